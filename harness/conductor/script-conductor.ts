@@ -1,7 +1,7 @@
 /**
  * Runs the script of a directed scenario. It executes each command and resumes the script with the result, gives every
- * op its index and time, validates every completion, and enforces the attempt's deadline. script-faults.ts handles the
- * faults. Every operation has its own process, so operations in progress never block the script.
+ * op its index and time, validates every completion, and enforces the attempt's deadline. The interpreter of plans
+ * executes its verbs, and script-load.ts its workload. Every operation has its own process, so operations in progress never block the script.
  */
 
 import type { ClientRequest, Completion } from '../contracts/client.ts'
@@ -10,14 +10,23 @@ import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts
 import { invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
+import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
-import { ScriptFaults } from './script-faults.ts'
+import { type Load, ScriptLoad } from './script-load.ts'
+import { ScriptVerbs, type VerbSetting } from './script-verbs.ts'
+import type { RecordFault } from './sim-host.ts'
 
 /** The default probe: a node is ready when it answers this request. */
 const READY_REQUEST: ClientRequest = { f: 'read', key: 'ready', value: null }
 
-export type ScriptSetting = {
-  readonly runtime: ScriptRuntime
+/** Beside a workload, the processes of a script are numbered from here, which the workload's never reach. */
+const FIRST_PROCESS_BESIDE_LOAD = 1_000_000
+
+export type HostingRuntime = ScriptRuntime & { host(record: RecordFault): Host }
+
+export type ScriptSetting = VerbSetting & {
+  readonly runtime: HostingRuntime
+  readonly load?: Load | undefined
   readonly schema: OpSchema
   readonly record: (op: Op) => void
   /** The total time for all scripts of this conductor, so that no script can block an attempt forever. */
@@ -35,19 +44,26 @@ type Operation = Call & {
 export class ScriptConductor {
   readonly #setting: ScriptSetting
   readonly #endNs: number
-  readonly faults: ScriptFaults
+  readonly verbs: ScriptVerbs
+  readonly load: ScriptLoad | undefined
   /** The operations, keyed by the index of their invocation. */
   readonly #operations = new Map<number, Operation>()
   readonly #breaches: string[] = []
   #index = 0
 
   constructor(setting: ScriptSetting) {
-    const { runtime, deadlineMs } = setting
+    const { runtime, deadlineMs, load } = setting
     this.#setting = setting
     this.#endNs = runtime.nowNs() + deadlineMs * 1e6
-    this.faults = new ScriptFaults(runtime.cluster, (f, value) =>
-      this.#write<FaultOp>({ process: 'nemesis', type: 'info', f, value }),
-    )
+    const host = runtime.host((f, value) => this.#write<FaultOp>({ process: 'nemesis', type: 'info', f, value }))
+    this.verbs = new ScriptVerbs(runtime, host, this.#endNs, setting)
+    this.load =
+      load && new ScriptLoad(load, runtime, host, ({ index: _, time: __, ...op }) => this.#write<ClientOp>(op))
+  }
+
+  /** The keys that the scripts' own operations have used so far. */
+  get keys(): readonly string[] {
+    return [...new Set([...this.#operations.values()].flatMap(({ request }) => request.key ?? []))]
   }
 
   /** The descriptions of all contract breaches by clients, in order. */
@@ -65,19 +81,33 @@ export class ScriptConductor {
    * pass through.
    */
   *run(script: Script): Steps<void> {
-    const { runtime, deadlineMs } = this.#setting
+    const { runtime } = this.#setting
     let answer: ScriptAnswer = { timeNs: runtime.nowNs() }
     for (;;) {
       const { done, value: command } = script.next(answer)
       if (done === true) return
-      if (runtime.nowNs() > this.#endNs) throw new NotReached(`the script took more than ${deadlineMs} ms`)
+      if (runtime.nowNs() > this.#endNs) throw this.#tooLong()
       const result = yield* this.#carryOut(command)
       answer = { ...result, timeNs: runtime.nowNs() }
     }
   }
 
+  /** Runs the scenario's own script, and then waits for the steps that it has left in the background. Throws as `run` does. */
+  *runWithSteps(script: Script): Steps<void> {
+    yield* this.run(script)
+    yield* this.verbs.join()
+    if (!this.verbs.runner.interpreter.background.isIdle) throw this.#tooLong()
+    yield* this.verbs.stop()
+    this.verbs.assertNoDoubt()
+  }
+
+  #tooLong(): NotReached {
+    return new NotReached(`the script took more than ${this.#setting.deadlineMs} ms`)
+  }
+
   /** Throws PluginError CLIENT_BREACH if a client broke its contract. */
   assertNoBreach(): void {
+    this.load?.assertNoBreach()
     if (this.#breaches.length === 0) return
     throw new PluginError('CLIENT_BREACH', `the client broke its contract: ${this.#breaches[0]}`, {
       hint: 'Each breach was recorded as info. Contract: harness/contracts/client.ts and the op schema of scripts.',
@@ -101,8 +131,13 @@ export class ScriptConductor {
       case 'sleep':
         yield* settled(runtime.sleep(command.ms))
         return {}
+      case 'step': {
+        const outcome = yield* this.verbs.step(command.step)
+        if (outcome === undefined) throw this.#tooLong()
+        return { outcome }
+      }
       default:
-        return yield* this.faults.carryOut(command)
+        return yield* this.verbs.complete(this.verbs.commands.carryOut(command))
     }
   }
 
@@ -115,7 +150,10 @@ export class ScriptConductor {
         hint: 'Contract: harness/contracts/script.ts, and the op schema of scripts.',
         facts: { breaches: [problem] },
       })
-    const operation: Operation = { ...call, process: this.#operations.size }
+    const operation: Operation = {
+      ...call,
+      process: (this.load === undefined ? 0 : FIRST_PROCESS_BESIDE_LOAD) + this.#operations.size,
+    }
     const index = this.#writeClient(operation, { type: 'invoke', value })
     this.#operations.set(index, operation)
     operation.wait = this.#setting.runtime.invoke(call, (completion) => this.#complete(index, operation, completion))
@@ -172,7 +210,9 @@ export class ScriptConductor {
   /** Records an op and returns its index in the history. */
   #write<Recorded extends Op>(op: Omit<Recorded, 'index' | 'time'>): number {
     const index = this.#index++
-    this.#setting.record({ index, time: this.#setting.runtime.nowNs(), ...op } as unknown as Op)
+    const recorded = { index, time: this.#setting.runtime.nowNs(), ...op } as unknown as Op
+    this.#setting.record(recorded)
+    this.verbs.runner.note(recorded)
     return index
   }
 }

@@ -1,27 +1,27 @@
 /**
- * Executes the fault commands of a scenario's script, such as kill, pause or partition. It injects each through the
- * runtime's fault interfaces (ports), measures whether it took effect, and records that in the history. There is at
- * most one partition and one set of message rules, and each is replaced as a whole.
+ * Executes the fault commands of a script, such as those of `steps.kill` and `steps.cut`. Unlike a verb of a plan, a command acts at
+ * once and waits for its measurement, and a new cut or set of rules replaces the previous one. The faults in force are kept together
+ * with those of the verbs, so that either kind of step can heal the other's.
  */
 
+import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
 import type { ScriptAnswer, ScriptCommand } from '../contracts/script.ts'
-import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import type { Grudge } from '../core/faults/fault.ts'
-import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
+import type { Task } from './ask.ts'
+import { type FaultLabel, performAll, recordOf } from './fault-steps.ts'
+import type { ActiveFault } from './plan/faults.ts'
+import type { PlanRunner } from './plan/runner.ts'
+import type { Origin } from './plan/scope.ts'
 
-/**
- * The fault id that every partition of a script uses in the runtime, so that a new partition replaces the previous one.
- */
-const CUT = 0
+/** The history gives this as the target of a command's fault. */
+export const SCRIPT_TARGET = 'script'
 
-type FaultCommand = Extract<
+export type FaultCommand = Extract<
   ScriptCommand,
   { do: 'kill' | 'power' | 'start' | 'pause' | 'resume' | 'clock' | 'cut' | 'rules' | 'remove' }
 >
-
-type Fault = { readonly family: string; readonly number: number; readonly nodes: readonly string[] }
 
 /**
  * The answer to a fault command. If the measurement shows that the fault did not take effect, `impugned` holds that
@@ -29,20 +29,28 @@ type Fault = { readonly family: string; readonly number: number; readonly nodes:
  */
 type Answer = Pick<ScriptAnswer, 'impugned'>
 
-export class ScriptFaults {
-  readonly #ports: ScriptRuntime['cluster']['ports']
-  readonly #record: (family: string, value: FaultPhaseValue) => void
-  readonly #dead = new Map<string, Fault>()
-  readonly #paused = new Map<string, Fault>()
-  #cut: Fault | undefined
-  #rules: Fault | undefined
-  #members: readonly string[]
-  #count = 0
+/** `step` also ends the fault `replaced`, so there is no moment without either. A fault without `heal` is permanent. */
+type Change = {
+  readonly label: FaultLabel
+  readonly nodes: readonly string[]
+  readonly step: PortStep
+  readonly check: PortCheck
+  readonly heal?: FaultFamily['heal']
+  readonly detail?: Json
+  readonly replaced?: ActiveFault | undefined
+}
 
-  constructor({ ports, nodes }: ScriptRuntime['cluster'], record: (family: string, value: FaultPhaseValue) => void) {
-    this.#ports = ports
+export class ScriptFaults {
+  readonly #runner: PlanRunner
+  readonly #origin: Origin
+  readonly #nodes: readonly string[]
+  #members: readonly string[]
+
+  constructor(runner: PlanRunner, origin: Origin, nodes: readonly string[]) {
+    this.#runner = runner
+    this.#origin = origin
+    this.#nodes = nodes
     this.#members = nodes
-    this.#record = record
   }
 
   /** The nodes that have not been removed from the cluster. */
@@ -50,111 +58,141 @@ export class ScriptFaults {
     return this.#members
   }
 
-  /** The nodes that were killed or lost power, and have not been restarted. */
-  get dead(): readonly string[] {
-    return [...this.#dead.keys()]
+  /** Returns the nodes that are dead and wait for a start, or that are paused and wait to be resumed. */
+  waitingFor(how: 'start' | 'resume'): readonly string[] {
+    return [...new Set(this.#endedBy(how).flatMap(({ hit }) => hit))]
   }
 
-  /** The nodes that are currently paused. */
-  get paused(): readonly string[] {
-    return [...this.#paused.keys()]
-  }
-
-  *carryOut(command: FaultCommand): Steps<Answer> {
+  *carryOut(command: FaultCommand): Task<Answer> {
     switch (command.do) {
       case 'kill':
       case 'power':
-        return yield* this.#stop(command.do, command.nodes, this.#dead, 'dead')
-      case 'start':
-        return yield* this.#continue('start', command.nodes, this.#dead)
       case 'pause':
-        return yield* this.#stop('pause', command.nodes, this.#paused, 'paused')
+        return yield* this.#stop(command.do, command.nodes)
+      case 'start':
       case 'resume':
-        return yield* this.#continue('resume', command.nodes, this.#paused)
+        return yield* this.#continue(command.do, command.nodes)
       case 'clock': {
-        // A clock fault is never healed: it lasts until the end of the attempt.
         const { nodes, ratePpm } = command
-        const step = { port: 'clock', do: 'set', nodes, ratePpm } as const
-        return yield* this.#apply(this.#fault('clock', nodes), step, { port: 'clock', nodes, ratePpm }, { ratePpm })
+        const check = { port: 'clock', nodes, ratePpm } as const
+        const step = { ...check, do: 'set' } as const
+        const heal = () => [{ ...step, ratePpm: 0 }]
+        return yield* this.#apply({ label: this.#label('clock'), nodes, step, check, heal, detail: { ratePpm } })
       }
       case 'remove': {
-        const fault = this.#fault('members', command.nodes)
-        this.#members = this.#members.filter((node) => !command.nodes.includes(node))
-        const check = { port: 'admin', fault: fault.number } as const
-        return yield* this.#apply(fault, { ...check, do: 'members', nodes: this.#members }, check)
+        const { nodes } = command
+        const label = this.#label('members')
+        this.#members = this.#members.filter((node) => !nodes.includes(node))
+        const check = { port: 'admin', fault: label.fault } as const
+        return yield* this.#apply({ label, nodes, step: { ...check, do: 'members', nodes: this.#members }, check })
       }
       case 'cut':
         return yield* this.#replaceCut(command.grudge)
       case 'rules': {
         const { rules } = command
-        const before = this.#rules
+        const replaced = this.#own('message-rules')
         const step = { port: 'messages', do: 'rules', rules } as const
-        this.#rules = rules.length === 0 ? undefined : this.#fault('message-rules', [])
-        if (this.#rules === undefined) return yield* this.#heal(step, before)
-        return yield* this.#apply(this.#rules, step, { port: 'messages', rules }, null, before)
+        if (rules.length === 0) return yield* this.#perform(step, replaced)
+        const label = this.#label('message-rules')
+        const heal = () => [{ ...step, rules: [] }]
+        return yield* this.#apply({ label, nodes: [], step, check: { port: 'messages', rules }, heal, replaced })
       }
     }
   }
 
-  *#stop(
-    how: 'kill' | 'power' | 'pause',
-    nodes: readonly string[],
-    stopped: Map<string, Fault>,
-    state: 'dead' | 'paused',
-  ) {
-    const fault = this.#fault(how, nodes)
-    for (const node of nodes) stopped.set(node, fault)
-    return yield* this.#apply(fault, { port: 'process', do: how, nodes }, { port: 'process', nodes, state })
+  *#stop(how: 'kill' | 'power' | 'pause', nodes: readonly string[]): Task<Answer> {
+    const [state, undo] = how === 'pause' ? (['paused', 'resume'] as const) : (['dead', 'start'] as const)
+    yield* this.#runner.faults.awaitProcesses({ needs: ['process'] }, nodes)
+    return yield* this.#apply({
+      label: this.#label(how),
+      nodes,
+      step: { port: 'process', do: how, nodes },
+      check: { port: 'process', nodes, state },
+      heal: ({ hit }) => [{ port: 'process', do: undo, nodes: hit }],
+    })
   }
 
-  *#continue(how: 'start' | 'resume', nodes: readonly string[], stopped: Map<string, Fault>): Steps<Answer> {
-    yield* settled(this.#ports.perform({ port: 'process', do: how, nodes }))
-    for (const node of nodes) {
-      const fault = stopped.get(node)
-      if (fault !== undefined) this.#write({ ...fault, nodes: [node] }, 'healed')
-      stopped.delete(node)
-    }
+  *#continue(how: 'start' | 'resume', nodes: readonly string[]): Task<Answer> {
+    const { faults } = this.#runner
+    yield* faults.awaitProcesses({ needs: ['process'] }, nodes)
+    yield* this.#perform({ port: 'process', do: how, nodes })
+    for (const node of nodes)
+      for (const fault of this.#endedBy(how)) if (fault.hit.includes(node)) yield* faults.release(fault, [node])
     return {}
   }
 
-  *#replaceCut(grudge: Grudge): Steps<Answer> {
-    const before = this.#cut
+  *#replaceCut(grudge: Grudge): Task<Answer> {
+    const { faults } = this.#runner
+    const replaced = this.#own('partition')
     const nodes = Object.keys(grudge)
-    this.#cut = nodes.length === 0 ? undefined : this.#fault('partition', nodes)
-    if (this.#cut !== undefined) {
-      const step = { port: 'links', do: 'drop', fault: CUT, grudge } as const
-      return yield* this.#apply(this.#cut, step, { port: 'links', grudge }, grudge, before)
+    if (nodes.length === 0) {
+      for (const fault of faults.active) if (fault.family.needs.includes('links')) yield* faults.heal(fault)
+      return {}
     }
-    return before === undefined ? {} : yield* this.#heal({ port: 'links', do: 'restore', fault: CUT }, before)
+    const label = this.#label('partition')
+    // The runtime replaces a cut if the new one has the same number.
+    const fault = replaced?.applied.id ?? label.fault
+    const step = { port: 'links', do: 'drop', fault, grudge } as const
+    const heal = () => [{ port: 'links', do: 'restore', fault } as const]
+    return yield* this.#apply({ label, nodes, step, check: { port: 'links', grudge }, heal, detail: grudge, replaced })
   }
 
-  /**
-   * Injects a fault, measures whether it took effect, and records both in the history. The same action (`step`) also
-   * ends the fault `replaced`, such as the previous partition, so there is no moment without either.
-   */
-  *#apply(fault: Fault, step: PortStep, check: PortCheck, detail: Json = null, replaced?: Fault): Steps<Answer> {
-    yield* this.#heal(step, replaced)
-    this.#write(fault, 'applied', detail)
-    const measured = yield* settled(this.#ports.measure(check))
-    this.#write(fault, measured.holds ? 'verified' : 'impugned', measured.detail)
-    return measured.holds ? {} : { impugned: JSON.stringify(measured.detail) }
+  /** Injects a fault, measures whether it took effect, and records both in the history. */
+  *#apply({ label, nodes, step, check, heal, detail = null, replaced }: Change): Task<Answer> {
+    const { nowNs: beganNs = 0 } = yield { ask: 'now' }
+    yield* this.#perform(step, replaced)
+    yield recordOf(label, 'applied', nodes, detail)
+    const { measurement: { holds = false, detail: measured = null } = {} } = yield { ask: 'measure', check }
+    yield recordOf(label, holds ? 'verified' : 'impugned', nodes, measured)
+    if (heal !== undefined) {
+      const type = label.family
+      const fault = { type, target: 'all', parameters: {} } as const
+      const family = {
+        type,
+        summary: type,
+        needs: [step.port],
+        targets: [],
+        plan: () => fault,
+        apply: () => [step],
+        verify: () => [check],
+        heal,
+      }
+      const applied = { id: replaced?.applied.id ?? label.fault, fault, hit: nodes, nodes: this.#nodes }
+      this.#runner.faults.adopt({
+        origin: this.#origin,
+        text: type,
+        family,
+        label,
+        applied,
+        plannedNs: beganNs,
+        waitedNs: 0,
+        flapNs: undefined,
+      })
+    }
+    return holds ? {} : { impugned: JSON.stringify(measured) }
   }
 
-  /**
-   * Performs the action `step` on the cluster, and then records `fault`, which that action ends, as healed if there is
-   * one.
-   */
-  *#heal(step: PortStep, fault: Fault | undefined): Steps<Answer> {
-    yield* settled(this.#ports.perform(step))
-    if (fault !== undefined) this.#write(fault, 'healed')
+  /** Acts on the cluster, and records that this has ended the fault `ended`, if there is one. */
+  *#perform(step: PortStep, ended?: ActiveFault): Task<Answer> {
+    const { faults } = this.#runner
+    yield* faults.act(performAll([step]))
+    if (ended !== undefined) yield* faults.release(ended, ended.hit)
     return {}
   }
 
-  #fault(family: string, nodes: readonly string[]): Fault {
-    return { family, number: this.#count++, nodes }
+  /** Returns the faults in force whose whole heal is to start or to resume their nodes. */
+  #endedBy(how: 'start' | 'resume'): readonly ActiveFault[] {
+    return this.#runner.faults.active.filter(({ family, applied }) => {
+      const steps = family.heal(applied)
+      return steps.length > 0 && steps.every((step) => step.port === 'process' && step.do === how)
+    })
   }
 
-  #write({ family, number, nodes }: Fault, phase: FaultPhaseValue['phase'], detail: Json = null): void {
-    this.#record(family, { fault: number, phase, target: 'script', nodes, detail })
+  #own(family: string): ActiveFault | undefined {
+    return this.#runner.faults.active.find(({ label }) => label.family === family && label.target === SCRIPT_TARGET)
+  }
+
+  #label(family: string): FaultLabel {
+    return { family, fault: this.#runner.faults.nextFault(), target: SCRIPT_TARGET }
   }
 }

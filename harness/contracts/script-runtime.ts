@@ -37,12 +37,14 @@ export function after<First, Result>(
 }
 
 export interface ScriptRuntime {
-  readonly cluster: Pick<AsyncCluster | SimCluster, 'nodes' | 'ports' | 'status' | 'messages'>
+  readonly cluster: Pick<AsyncCluster | SimCluster, 'nodes' | 'ports' | 'leader' | 'status' | 'messages'>
   /** Returns the time in ns since the run's start, as an integer that never decreases. */
   nowNs(): number
   sleep(ms: number): Awaitable<void>
   /** Waits until the nodes' status or messages may have changed, but at most until the time `endNs`. */
   change(endNs: number): Awaitable<void>
+  /** Waits until `isOver` returns true, which the end of an operation or of a step must bring about. */
+  until(isOver: () => boolean): Awaitable<void>
   /** Sends an operation, and calls `done` once when it completes. The returned function waits for that completion. */
   invoke(call: Call, done: (completion: Completion) => void): () => Awaitable<void>
   /** Sends the request to all these nodes at once, and returns for each node whether it answered with ok. */
@@ -54,6 +56,9 @@ export interface ScriptRuntime {
   search(patterns: readonly MessagePattern[]): MessageLook | undefined
 }
 
-export type Call = Omit<Extract<ScriptCommand, { do: 'begin' }>, 'do'>
+export type Call = Omit<Extract<ScriptCommand, { do: 'begin' }>, 'do'> & {
+  /** The calls of one process of a workload share a client. A call without a session has a client of its own. */
+  readonly session?: { readonly worker: number; readonly process: number }
+}
 
 export type MessageLook = (leftMs: number) => Awaitable<readonly TraceRecord[] | undefined>

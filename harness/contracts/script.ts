@@ -1,19 +1,22 @@
 /**
- * The contract of directed scenarios. A scenario has a script that forces one situation, and facts that show whether
- * the situation occurred and whether the guarantee held. A script is a generator function that yields commands and is
- * resumed with answers. It runs unchanged on containers and on the simulator. Write scripts with the steps of
- * script-steps.ts.
+ * The contract of directed scenarios. A scenario has a script that forces one situation, and may have facts that show
+ * whether the situation occurred and whether the guarantee held. A script is a generator function that yields commands
+ * and is resumed with answers. It runs unchanged on containers and on the simulator. Write scripts with the verbs of
+ * plans (plan.ts) and the steps of script-steps.ts.
  */
 import type { Fact } from '../core/fact.ts'
 import type { Grudge } from '../core/faults/fault.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { History } from '../core/history/history.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
+import type { StepCommand, StepOutcome } from '../core/plan/step.ts'
 import type { NodeStatus, RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
 import type { ClientRequest, Completion } from './client.ts'
+import type { FaultFamily } from './nemesis.ts'
+import type { Verbs } from './plan-verbs.ts'
 
 /** A condition that a script waits for. It is polled until it holds or the deadline passes. */
 export type Condition =
@@ -33,6 +36,8 @@ export type Condition =
   | { readonly is: 'caught-up'; readonly nodes: readonly string[]; readonly indexAtLeast: number }
 
 export type ScriptCommand =
+  /** Has the interpreter of plans execute one step. The verbs in the script's context yield this. */
+  | StepCommand
   /**
    * Sends a client operation under a new process id, without waiting for it. The script gets back the index of the
    * invocation as `operation`.
@@ -80,6 +85,8 @@ export type ScriptAnswer = {
   readonly timeNs: number
   /** The index in the history of the invocation that a `begin` command sent. */
   readonly operation?: number
+  /** After `step`, this has the nodes that the step hit or chose. */
+  readonly outcome?: StepOutcome
   /** After `await`, this is the outcome of the operation. */
   readonly completion?: Completion
   /**
@@ -110,6 +117,8 @@ export type ScriptContext = {
    * records them as it goes, so they survive if it stops early.
    */
   readonly tell: NoteRecorder
+  /** The verbs of plans, as in `yield* t.isolate('leader')`. A step that fails or is late ends the attempt as not reached. */
+  readonly t: Verbs
 }
 
 export interface NoteRecorder {
@@ -181,7 +190,17 @@ export type DirectedScenario = {
    * the clients' history alone, and needs no Raft log.
    */
   readonly object?: ScriptObject
-  /** The client functions that the script uses. */
+  /**
+   * A workload that runs in the background for as long as the script does. Its checkers then judge the whole history,
+   * after its final reads. `rate` counts operations per second, and `concurrency` counts clients.
+   */
+  readonly load?: string | { readonly workload: string; readonly rate?: number; readonly concurrency?: number }
+  /**
+   * The user's own fault families, and the names of built-in ones that the cluster must prepare before it starts. In
+   * containers, the families that change a clock need that.
+   */
+  readonly uses?: readonly (string | FaultFamily)[]
+  /** The client functions that the script itself calls. */
   readonly functions: readonly string[]
   /**
    * The argument and result schemas of the client functions that the script calls beyond those of the register
@@ -192,8 +211,10 @@ export type DirectedScenario = {
   /**
    * Decides from the script's notes and the evidence whether the intended situation was reached and whether the
    * guarantee held. It is called only if the script ran to its end. `form` names the variant of the scenario that ran.
+   * Without a fact about the situation, the attempt must have tested something. Without a fact about the guarantee,
+   * the checkers decide.
    */
-  facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[]
+  facts?(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[]
 }
 
 /**

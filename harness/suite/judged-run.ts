@@ -7,11 +7,11 @@ import { reasonsOf } from '../../reports/run-sentences.ts'
 import { type FormAttempts, formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped } from '../../reports/visible.ts'
-import { concludeFacts } from '../core/fact.ts'
+import { CHECKERS_FACT, concludeFacts } from '../core/fact.ts'
 import type { History } from '../core/history/history.ts'
 import { anomaliesOf } from '../core/results/case-result.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import type { ScriptRecord } from '../core/results/script-record.ts'
+import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
 import type { Failure, JudgedRun } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
 import type { Verdict } from '../core/verdict.ts'
@@ -67,7 +67,8 @@ export function kindsOf(
  */
 function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
   const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
-  return [...violated, ...anomaliesOf({ results })]
+  // The anomalies say more than the fact that only sums them up.
+  return [...violated.filter(({ name }) => name !== CHECKERS_FACT), ...anomaliesOf({ results })]
 }
 
 export function failureOfRun(record: RunRecord, history: History): Failure {
@@ -84,7 +85,7 @@ export function failureOfScript(record: ScriptRecord, attempts: FormAttempts): F
   const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
   return {
     kind: broken?.name ?? record.verdict,
-    cause: broken?.sentence ?? [record.outcome, open ?? []].flat().join(': '),
+    cause: broken?.sentence ?? [outcomeWord(record), open ?? []].flat().join(': '),
     // The last line is dropped, because it holds the report's path, which changes when shards are merged.
     witness: formText(attempts, false).replace(/\n.*\n$/, ''),
     repeat: record.replay,

@@ -3,9 +3,9 @@
  */
 
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
-import type { ScriptPlan, ScriptRecord } from '../../harness/core/results/script-record.ts'
+import { type ScriptPlan, type ScriptRecord, whyNotReached } from '../../harness/core/results/script-record.ts'
 import { counted, wrapped } from '../format.ts'
-import { visibleLine } from '../visible.ts'
+import { clipped, visibleLine } from '../visible.ts'
 
 /** A try whose files were kept. `folder` holds these files and the report. */
 export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
@@ -17,6 +17,8 @@ export type Tries = readonly KeptTry[]
 export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
   readonly seconds: number
+  /** For each try that was repeated, this has the reason why it did not reach the situation. */
+  readonly missed?: readonly string[]
 }
 
 /** The attempts of one form of a scenario. Only the try in `shown` is printed in detail. */
@@ -30,6 +32,7 @@ export type FormAttempts = {
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
 const COLOUR: Readonly<Record<FactStatus, string>> = { proved: '32', refuted: '1;31', unknown: '1;33' }
 const PROOFS_SHOWN = 6
+const REASONS_SHOWN = 3
 /** The facts are limited to this many lines, so that they fit on a screen of 40 lines with the heading and the path. */
 const FACT_LINES = 34
 const WIDTH = 80
@@ -51,7 +54,8 @@ export function formOf(plan: ScriptPlan, attempts: readonly Tries[]): FormAttemp
       if (record === undefined) return []
       const { outcome, verdict, timings } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
-      return [{ outcome, verdict, tries: tries.length, seconds }]
+      const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
+      return [{ outcome, verdict, tries: tries.length, seconds, missed }]
     }),
     shown: last.find(({ record }) => record.verdict !== 'valid') ?? last.at(-1),
   }
@@ -100,12 +104,37 @@ export function formText(
   const { scenario, form, system, version, image, nodes, seed } = plan
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
+  const remarks = [...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
   const lines = [
     `${paint('1', `${scenario}:${form}`)}  ${[system, version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(code, result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
-    ...(shown === undefined ? [] : attemptLines(shown, paint, mostLines)),
+    ...remarks,
+    ...(shown === undefined ? [] : attemptLines(shown, paint, mostLines - remarks.length)),
   ]
   return `${lines.join('\n')}\n`
+}
+
+/** Explains why more attempts can be violated than reached. */
+function unreachedViolations(results: readonly AttemptResult[]): readonly string[] {
+  const count = results.filter(({ outcome, verdict }) => outcome === 'not reached' && verdict === 'invalid').length
+  if (count === 0) return []
+  return [`  In ${counted(count, 'attempt')} that did not reach the situation, a checker found a violation.`]
+}
+
+/** Lists the most frequent reasons why tries were repeated. */
+function retryLines(results: readonly AttemptResult[]): readonly string[] {
+  // Reasons that differ only in nodes and numbers are counted together, and the first one stands for them.
+  const groups = Map.groupBy(
+    results.flatMap(({ missed = [] }) => missed),
+    (reason) => reason.replaceAll(/\d+/g, ''),
+  )
+  const sorted = [...groups.values()].sort((a, b) => b.length - a.length)
+  const lines = sorted.slice(0, REASONS_SHOWN).map((same) => {
+    const example = same.some((reason) => reason !== same[0]) ? ', for example' : ''
+    return `  retried ${counted(same.length, 'time')}${example}: ${clipped(visibleLine(same[0] ?? ''), 200)}`
+  })
+  const others = sorted.slice(REASONS_SHOWN).flat().length
+  return others === 0 ? lines : [...lines, `  retried ${counted(others, 'time')} for other reasons`]
 }
 
 export type AttemptCounts = {
@@ -171,7 +200,8 @@ function factLines(
   { name, kind, status, sentence, proofs }: Fact,
   paint: (code: string, text: string) => string,
 ): readonly string[] {
-  const line = `  ${paint(COLOUR[status], SYMBOL[status])} ${kind.padEnd(7)} ${name}: ${visibleLine(sentence)}`
+  const label = status === 'proved' ? kind : status === 'refuted' && kind === 'reached' ? 'missed' : status
+  const line = `  ${paint(COLOUR[status], SYMBOL[status])} ${label.padEnd(7)} ${name}: ${visibleLine(sentence)}`
   if (status === 'proved')
     return [
       `${line}${proofs[0] === undefined ? '' : `  [${proofText(proofs[0])}${proofs.length > 1 ? `, +${proofs.length - 1}` : ''}]`}`,

@@ -50,19 +50,17 @@ export function acknowledged(notes: ScriptNotes, history: History, name: string,
     : unknown(`the ${what} was not acknowledged`)
 }
 
-/**
- * Checks that the operation labelled 'write' was answered ok no later than the time that the script labelled `moment`,
- * at which the leader was killed.
- */
+/** Checks that the operation labelled 'write' was answered ok no later than the time that the script labelled `moment`. */
 export function acknowledgedBefore(notes: ScriptNotes, history: History, moment: string): Finding {
   const operation = operationOf(notes, history, 'write')
   const at = notes.moments.find(({ name }) => name === moment)
-  if (operation?.completion === undefined || at === undefined) return unknown('the write or the kill is not recorded')
+  if (operation?.completion === undefined) return unknown("the end of the operation 'write' is not recorded")
+  if (at === undefined) return unknown(`the moment '${moment}' is not recorded`)
   const { index, type, time } = operation.completion
   const proofs = [{ op: index, shows: `the write ends ${type}` }]
   if (type !== 'ok') return refuted(`the write was not acknowledged: it ended ${type}`, proofs)
-  if (time > at.timeNs) return refuted('the write was acknowledged after the kill', proofs)
-  return proved('the write was acknowledged before its leader was killed', proofs)
+  if (time > at.timeNs) return refuted(`the write was acknowledged after the moment '${moment}'`, proofs)
+  return proved(`the write was acknowledged before the moment '${moment}'`, proofs)
 }
 
 /**

@@ -5,6 +5,7 @@
 import type { AppliedFault, FaultFamily } from '../../contracts/nemesis.ts'
 import { nodesHit } from '../../contracts/nodes-hit.ts'
 import type { PortStep } from '../../contracts/ports.ts'
+import type { Json } from '../../core/json.ts'
 import type { Host, Task } from '../ask.ts'
 import {
   appliedDetail,
@@ -32,9 +33,10 @@ export type Injection = {
   readonly flapNs: number | undefined
 }
 
-export type ActiveFault = Injection & {
+export type ActiveFault = Omit<Injection, 'applied'> & {
+  applied: AppliedFault
   /** The nodes that the fault's steps really hit. */
-  readonly hit: readonly string[]
+  hit: readonly string[]
   readonly beganNs: number
   /** The fault cannot end before this time, because its own steps wait until then. */
   earliestEndNs: number
@@ -43,6 +45,8 @@ export type ActiveFault = Injection & {
   isConfirmed: boolean
   countFlaps?: ReturnType<StepLog['add']>
 }
+
+type Flaps = { count: number; confirmed: number; lastMeasured?: Json }
 
 /** A measurement that another step disturbed is repeated, up to this many times in all. */
 const MEASUREMENTS_MAX = 4
@@ -79,7 +83,7 @@ export class PlanFaults {
   }
 
   /** A kill would make the measurement of a pause on the same node fail, so it lets that measurement finish. */
-  *awaitProcesses(family: FaultFamily, nodes: readonly string[]): Task {
+  *awaitProcesses(family: Pick<FaultFamily, 'needs'>, nodes: readonly string[]): Task {
     const isInTheWay = (other: ActiveFault): boolean =>
       other.state === 'measuring' &&
       other.family.needs.includes('process') &&
@@ -103,7 +107,7 @@ export class PlanFaults {
     }
     this.#active.add(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
-    const measured = yield* this.#act(performAll(steps))
+    const measured = yield* this.act(performAll(steps))
     const doneNs = this.#host.nowNs()
     const detail = appliedDetail(steps, beganNs, applied.hit, hit)
     if (detail?.['beganNs'] !== undefined) fault.earliestEndNs = doneNs
@@ -131,7 +135,7 @@ export class PlanFaults {
   *flap(fault: ActiveFault, flapNs: number, endNs: number, isOver: () => boolean): Task {
     const { family, applied, origin, text } = fault
     const hasEnded = (): boolean => isOver() || isEnding(fault) || this.#host.nowNs() >= endNs
-    const flaps = { count: 1, confirmed: 0 }
+    const flaps: Flaps = { count: 1, confirmed: 0 }
     const measuring = new Group(this.#host)
     let isOnTime = true
     yield* this.#bell.until(() => fault.state !== 'measuring')
@@ -144,7 +148,7 @@ export class PlanFaults {
       if (isOnTime) isOnTime = this.#log.checkTime(origin, `a flap of '${text}'`, this.#host.nowNs(), dueNs)
       const isOn = turn % 2 === 0
       fault.state = 'acting'
-      yield* this.#act(performAll(isOn ? family.apply(applied) : this.#healSteps(fault)))
+      yield* this.act(performAll(isOn ? family.apply(applied) : this.#healSteps(fault)))
       this.#set(fault, 'steady')
       flaps.count += Number(isOn)
       if (isOn && measuring.isIdle) measuring.spawn(this.#countFlap(fault, flaps))
@@ -166,7 +170,7 @@ export class PlanFaults {
     }
     const beganNs = this.#host.nowNs()
     this.#set(fault, 'healing')
-    yield* this.#act(performAll(this.#healSteps(fault)))
+    yield* this.act(performAll(this.#healSteps(fault)))
     const { label, hit: nodes, earliestEndNs } = fault
     this.#active.delete(fault)
     yield recordOf(label, 'healed', nodes)
@@ -177,6 +181,48 @@ export class PlanFaults {
     this.#set(fault, 'healed')
   }
 
+  /** Takes over a fault that a command of a directed scenario has injected and measured, so that a step can heal it. */
+  adopt(injection: Injection): void {
+    const {
+      origin,
+      text,
+      label,
+      applied: { hit },
+      plannedNs: beganNs,
+    } = injection
+    this.#active.add({ ...injection, hit, beganNs, earliestEndNs: beganNs, state: 'steady', isConfirmed: true })
+    this.#log.add(origin, {
+      did: 'inject',
+      text,
+      nodes: hit,
+      fault: label.fault,
+      plannedNs: beganNs,
+      beganNs,
+      doneNs: this.#host.nowNs(),
+    })
+  }
+
+  /** Records that such a command has ended the fault on these nodes. The fault stays in force on its other nodes. */
+  *release(fault: ActiveFault, nodes: readonly string[]): Task {
+    const { origin, label, applied } = fault
+    const nowNs = this.#host.nowNs()
+    fault.hit = fault.hit.filter((node) => !nodes.includes(node))
+    fault.applied = { ...applied, hit: fault.hit }
+    yield recordOf(label, 'healed', nodes)
+    this.#log.add(origin, {
+      did: 'heal',
+      text: `heal ${label.family}`,
+      nodes,
+      fault: label.fault,
+      plannedNs: nowNs,
+      beganNs: nowNs,
+      doneNs: nowNs,
+    })
+    if (fault.hit.length > 0) return
+    this.#active.delete(fault)
+    this.#set(fault, 'healed')
+  }
+
   #set(fault: ActiveFault, state: ActiveFault['state']): void {
     fault.state = state
     this.#bell.ring()
@@ -184,7 +230,9 @@ export class PlanFaults {
 
   /** A process has no count of the faults on it, so a node stays dead or paused until the last such fault ends. */
   #healSteps(fault: ActiveFault): readonly PortStep[] {
-    const others = this.active.filter((other) => other !== fault && other.family === fault.family && !isEnding(other))
+    const others = this.active.filter(
+      (other) => other !== fault && other.family.type === fault.family.type && !isEnding(other),
+    )
     const held = others.flatMap(({ hit }) => hit)
     return fault.family.heal(fault.applied).flatMap((step): readonly PortStep[] => {
       if (step.port !== 'process') return [step]
@@ -193,7 +241,8 @@ export class PlanFaults {
     })
   }
 
-  *#act<Result>(action: Task<Result>): Task<Result> {
+  /** Every action on the cluster must go through here, so that a measurement can tell that it was disturbed. */
+  *act<Result>(action: Task<Result>): Task<Result> {
     this.#actions.begun += 1
     const result = yield* action
     this.#actions.ended += 1
@@ -223,12 +272,14 @@ export class PlanFaults {
     this.#set(fault, 'steady')
   }
 
-  *#countFlap(fault: ActiveFault, flaps: { confirmed: number }): Task {
+  *#countFlap(fault: ActiveFault, flaps: Flaps): Task {
     const { measured } = yield* this.#measure(fault)
-    flaps.confirmed += Number(isConfirmed(measured))
+    if (!isConfirmed(measured)) return
+    flaps.confirmed += 1
+    flaps.lastMeasured = measured.map((measurement) => measurement?.detail ?? null)
   }
 
-  *#endFlaps(fault: ActiveFault, measuring: Group, flaps: { count: number; confirmed: number }): Task {
+  *#endFlaps(fault: ActiveFault, measuring: Group, flaps: Flaps): Task {
     yield* measuring.join()
     fault.countFlaps?.(flaps)
   }

@@ -102,7 +102,7 @@ export class Interpreter {
     } catch (error) {
       if (!(error instanceof Missed)) throw error
       if (!(error instanceof RunEnded && scope.isEndless))
-        this.#log.doubt(scope.originOf(step), error.message, error.hint)
+        this.#log.doubt(scope.originOf(step), error.message, error.hint, error instanceof Mistake)
       return undefined
     }
   }

@@ -5,7 +5,12 @@ import type { StepRecord } from '../../core/results/step-record.ts'
 import type { CheckResult } from '../../core/verdict.ts'
 import type { Origin } from './scope.ts'
 
-export type Doubt = { readonly origin: Origin; readonly sentence: string; readonly hint?: string | undefined }
+export type Doubt = {
+  readonly origin: Origin
+  readonly sentence: string
+  readonly hint?: string | undefined
+  readonly isMistake?: boolean
+}
 
 /** The verdict quotes this many doubts. One late step often makes all later ones late. */
 const DOUBTS_SHOWN = 3
@@ -61,8 +66,8 @@ export class StepLog {
     return false
   }
 
-  doubt(origin: Origin, sentence: string, hint?: string): void {
-    this.#doubts.push({ origin, sentence, hint })
+  doubt(origin: Origin, sentence: string, hint?: string, isMistake: boolean = false): void {
+    this.#doubts.push({ origin, sentence, hint, isMistake })
   }
 
   /** A plan finds no anomaly, so its result is valid if every step happened on time, and unknown otherwise. */

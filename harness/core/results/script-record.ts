@@ -28,6 +28,8 @@ export type ScriptPlan = {
   readonly sameImages?: string[]
   readonly settings: { readonly [name: string]: string }
   readonly nodes: number
+  /** The workload that runs in the background, with its operations per second and its number of clients. */
+  readonly load?: { readonly workload: string; readonly rate: number; readonly concurrency: number }
   /** The resource limits of each node, if the user set any. */
   readonly limits?: NodeLimits
   /** The seed of a simulated attempt. Together with the attempt number, it determines every byte of the result. */
@@ -64,7 +66,7 @@ export type ScriptRecord = {
   /** The wall clock time at which the attempt began, in ISO 8601 and UTC. */
   readonly startedAt: string
   readonly outcome: ScenarioOutcome
-  /** The reason why the script stopped early, if it did. */
+  /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string
   /**
    * The verdict is invalid if the guarantee was violated or a checker rejects the clients' history. Otherwise it is
@@ -88,4 +90,16 @@ export type ScriptRecord = {
   readonly timings: ScriptTimings
   /** The command that repeats this attempt. */
   readonly replay: string
+}
+
+/** Returns the reason why a try did not reach its situation, or undefined if it did. */
+export function whyNotReached(record: Pick<ScriptRecord, 'stopped' | 'facts'>): string | undefined {
+  const missed = record.facts.find(({ kind, status }) => kind === 'reached' && status !== 'proved')
+  return record.stopped ?? (missed && `${missed.name}: ${missed.sentence}`)
+}
+
+/** Returns the outcome for a title. `outcome` alone comes from the facts, and can be 'held' although a checker disagrees. */
+export function outcomeWord({ outcome, verdict }: Pick<ScriptRecord, 'outcome' | 'verdict'>): string {
+  if (verdict === 'invalid') return outcome === 'violated' ? outcome : 'invalid'
+  return verdict === 'unknown' && outcome === 'held' ? 'undecided' : outcome
 }

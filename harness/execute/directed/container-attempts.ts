@@ -10,17 +10,19 @@ import { isLocal } from '../../contracts/system.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/trust.ts'
 import { writePlan } from '../../run/directed/attempt-files.ts'
+import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
 import { tryUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store.ts'
 import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
+import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { withImages } from '../with-images.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { type AttemptPlan, replayOf } from './plan-attempts.ts'
+import { type AttemptPlan, functionsOf, refuseLacking, replayOf } from './plan-attempts.ts'
 
 /**
  * Runs the script on fresh clusters until it forces its intended situation or the retries run out, and resolves with
@@ -46,7 +48,11 @@ async function tryOnce(
 ) {
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
   if (!isLocal(system)) await removeDeadRuns(onStep)
-  const { pinned: plan, images } = await withImages(system, given, scenario.functions, observer)
+  const { pinned: plan, images } = await withImages(system, given, functionsOf(system, scenario), observer)
+  const families = familiesOf(scenario)
+  await tryWhatIsNeeded(system, families)
+  refuseLacking(scenario, system, plan)
+  const ports = [...new Set(families.flatMap(({ needs }) => needs))]
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
   writePlan(store, plan)
@@ -58,7 +64,8 @@ async function tryOnce(
     plan,
     store,
     startedAt,
-    start: () => startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep, images }),
+    start: () =>
+      startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep, images }, ports),
     versions: ownVersions(),
     replay: replayOf(plan),
     monotonicNs: () => process.hrtime.bigint(),

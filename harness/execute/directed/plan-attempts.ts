@@ -7,16 +7,22 @@ import { systemNamed } from '../../../systems/index.ts'
 import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
-import { acceptsAnyFunction, unsupported } from '../../contracts/workload.ts'
+import { acceptsAnyFunction, optionsOfRun, unsupported, type Workload, workloadFor } from '../../contracts/workload.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
+import { nodeNames } from '../../core/node-names.ts'
 import { limitArgs, sameImageArgs } from '../../core/replay-command.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
+import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
+import { readsRaftLogs } from '../../run/directed/attempt-clients.ts'
+import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
+import { DEFAULTS } from '../../scenario/defaults.ts'
 import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
+import { lacking } from '../../scenario/possible-families.ts'
 import { type LimitOptions, limitsOf, sameImagesOf, versionOf } from '../../scenario/scenario-options.ts'
-import { workloadNamed } from '../../workloads/index.ts'
+import { workloadNamed, workloadOn } from '../../workloads/index.ts'
 
 export type ScriptOptions = LimitOptions & {
   /** The files or packages that hold the user's scenarios or systems. The caller has already loaded them. */
@@ -41,6 +47,8 @@ const DEFAULT_SYSTEM = 'etcd'
 const WAYS: readonly ScenarioForm['by'][] = ['messages', 'packets', 'clients']
 /** This setting makes a system in containers route the messages between its nodes through a proxy. */
 const PROXIED: Settings = { peers: 'proxied' }
+/** An attempt keeps every message between the nodes, so its workload is slower than that of a run unless it says otherwise. */
+const LOAD_RATE = 100
 
 /**
  * Plans the named directed scenarios. Without names, it plans every variant that the system can run, except for
@@ -184,6 +192,8 @@ function planAttempt(
       `${scenario.name}:${form.name} needs ${against.join('=')}, not ${given[against[0]]}`,
     )
   const { plugin = [] } = options
+  const workload = backgroundWorkload(system, scenario)
+  const table = workload === undefined ? system.options : optionsOfRun(system, workload)
   const plan: ScriptPlan = {
     format: SCRIPT_RECORD_FORMAT,
     ...(plugin.length === 0 ? {} : { plugins: plugin }),
@@ -191,12 +201,41 @@ function planAttempt(
     form: form.name,
     system: system.name,
     ...choices,
-    settings: { ...resolveSettings(system.options, { ...given, ...needed }) },
+    settings: { ...resolveSettings(table, { ...given, ...needed }) },
     nodes: form.nodes,
+    ...(workload && { load: paced(workload, scenario, nodesWithClients(nodeNames(form.nodes), system.roles).length) }),
     attempt: 1,
   }
-  checkCombination(system, { ...plan, functions: scenario.functions })
+  checkCombination(system, { ...plan, functions: functionsOf(system, scenario) })
+  familiesOf(scenario) // This refuses an unknown name before a cluster starts.
+  if (system.runtime === 'sim') refuseLacking(scenario, system, plan)
   return { scenario, system, plan }
+}
+
+/** Throws UsageError NOT_ON_SYSTEM if a family in `uses` is impossible. For containers, `tryWhatIsNeeded` must come first. */
+export function refuseLacking(scenario: DirectedScenario, system: System, { form, settings }: ScriptPlan): void {
+  const lacks = familiesOf(scenario).flatMap((family) =>
+    lacking(family, system, settings).map((lack) => `${family.type}: ${lack}`),
+  )
+  if (lacks.length > 0)
+    throw new UsageError('NOT_ON_SYSTEM', `${scenario.name}:${form} cannot run on ${system.name}: ${lacks.join('; ')}`)
+}
+
+/** Returns the client functions that the script and its workload call. */
+export function functionsOf(system: System, scenario: DirectedScenario): readonly string[] {
+  const workload = backgroundWorkload(system, scenario)
+  return [...scenario.functions, ...Object.keys(workload === undefined ? {} : workloadFor(workload, system).schema)]
+}
+
+function backgroundWorkload(system: System, { load }: DirectedScenario): Workload | undefined {
+  return load === undefined ? undefined : workloadOn(system, typeof load === 'string' ? load : load.workload)
+}
+
+function paced({ name, pace }: Workload, { load }: DirectedScenario, nodes: number): NonNullable<ScriptPlan['load']> {
+  const usual = pace ?? DEFAULTS
+  const { rate = Math.min(usual.rate, LOAD_RATE), concurrency = usual.workersPerNode * nodes } =
+    typeof load === 'object' ? load : {}
+  return { workload: name, rate, concurrency }
 }
 
 function whyNot(system: System, scenario: DirectedScenario, form: ScenarioForm): string | undefined {
@@ -206,11 +245,15 @@ function whyNot(system: System, scenario: DirectedScenario, form: ScenarioForm):
   if (missing.length > 0) return `its client has no ${missing.join(', ')}`
   const { workload: name } = scenario
   const workload = name === undefined ? { plainValues: false } : workloadNamed(name)
-  const { reason } = unsupported({ ...workload, schema: {} }, system) ?? {}
+  const background = backgroundWorkload(system, scenario)
+  const { reason } = unsupported(background ?? { ...workload, schema: {} }, system) ?? {}
   if (reason !== undefined) return reason
-  if (system.runtime === 'sim') return system.raft === undefined ? 'nothing understands its messages' : undefined
+  const needsLogs = readsRaftLogs(scenario, background?.name)
+  if (system.runtime === 'sim') {
+    const isBlackBox =
+      form.by !== 'messages' && !needsLogs && (background !== undefined || scenario.facts === undefined)
+    return system.raft === undefined && !isBlackBox ? 'nothing understands its messages' : undefined
+  }
   if (form.by === 'messages' && system.startPeerProxy === undefined) return 'nothing understands its messages'
-  return scenario.object === undefined && name === undefined && system.raftLog === undefined
-    ? 'its log cannot be read'
-    : undefined
+  return needsLogs && system.raftLog === undefined ? 'its log cannot be read' : undefined
 }

@@ -7,7 +7,7 @@ import { writeScriptReports } from '../../../reports/write.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
 import { Random } from '../../core/random.ts'
-import type { ScriptPlan, ScriptRecord } from '../../core/results/script-record.ts'
+import { type ScriptPlan, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/trust.ts'
@@ -31,6 +31,8 @@ export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
   /** The simulated seconds that the last execution of the script took. */
   readonly seconds: number
+  /** For each try that was repeated, this has the reason why it did not reach the situation. */
+  readonly missed?: readonly string[]
 }
 
 /**
@@ -53,10 +55,13 @@ export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
  * times with derived seeds.
  */
 export function simulate(attemptPlan: AttemptPlan): SimulatedAttempt {
+  const reasons: string[] = []
   return simulateUntilReached((attempt) => {
     const finished = simulateTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
-    const { outcome, verdict } = judgeAttempt(finished)
-    return { outcome, verdict, tries: attempt, seconds: finished.details.timings.scriptMs / 1000 }
+    const { outcome, verdict, facts } = judgeAttempt(finished)
+    const missed = attempt === 1 ? {} : { missed: [...reasons] }
+    reasons.push(whyNotReached({ ...finished.details, facts }) ?? '')
+    return { outcome, verdict, tries: attempt, seconds: finished.details.timings.scriptMs / 1000, ...missed }
   })
 }
 
@@ -87,17 +92,13 @@ function simulateTry(
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
 ): FinishedAttempt {
-  invariant(
-    system.runtime === 'sim' && system.raft !== undefined,
-    'only a simulated Raft system gets a simulated attempt',
-    { name: system.name },
-  )
+  invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
   return runSimulatedAttempt({
     scenario,
     plan,
     cluster: startCluster(system, plan),
-    logged: (request) => raft.logged(request),
+    logged: (request) => raft?.logged(request),
     startedAt,
     versions,
     replay: replayOf(plan),

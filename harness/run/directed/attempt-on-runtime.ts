@@ -1,13 +1,19 @@
 /**
  * Runs one attempt of a directed scenario on a running cluster. Containers and the simulator share these phases:
  *
- * 1. The main phase runs the scenario's script. If the script stops early, the reason is noted and the attempt
+ * 1. The main phase runs the scenario's script, and its workload if it has one. If the script stops early, the reason is noted and the attempt
  *    continues.
  * 2. The recovery phase heals all faults.
  * 3. The final phase makes the commit index durable, and reads from every node.
  */
 
-import { ScriptConductor } from '../../conductor/script-conductor.ts'
+import { cut as cutFamily } from '../../../nemesis/cut.ts'
+import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
+import type { Task } from '../../conductor/ask.ts'
+import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import { verbsFor } from '../../contracts/plan.ts'
 import {
   type DirectedScenario,
   type NoteRecorder,
@@ -15,7 +21,7 @@ import {
   type Script,
   type ScriptContext,
 } from '../../contracts/script.ts'
-import type { ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
+import type { Steps } from '../../contracts/script-runtime.ts'
 import {
   caughtUp,
   cut,
@@ -29,22 +35,28 @@ import {
   succeed,
 } from '../../contracts/script-steps.ts'
 import type { Op } from '../../core/history/op.ts'
+import { schemaProblem } from '../../core/history/op-schema.ts'
+import { checkedScript } from '../../core/plan/checked-script.ts'
+import type { ScriptPlan } from '../../core/results/script-record.ts'
+import type { StepRecord } from '../../core/results/step-record.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { directedObject } from '../../workloads/directed.ts'
+import { ATTEMPT_DEADLINE_MS, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
 
-/** This deadline covers all phases of an attempt. The longest scenario needs a third of it. */
-const ATTEMPT_DEADLINE_MS = 180_000
 const READY_MS = 60_000
 /**
  * The key of the two writes that make the commit index durable before the final reads. It is separate, so that they do
  * not overwrite what the script wrote.
  */
 const FLUSH_KEY = 'flush'
+/** The top of the report lists at most this many steps. */
+const STEPS_TOLD = 20
 
 export type AttemptParts = {
   readonly scenario: DirectedScenario
-  readonly form: string
-  readonly runtime: ScriptRuntime
+  readonly plan: ScriptPlan
+  /** The seed of the workload, and of the verbs' random choices. */
+  readonly seed: number
+  readonly runtime: HostingRuntime
   readonly record: (op: Op) => void
   readonly onStep?: (text: string) => void
 }
@@ -56,29 +68,50 @@ export type AttemptTrace = {
   readonly conductor: ScriptConductor
 }
 
-export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }: AttemptParts): Steps<AttemptTrace> {
+export function* runAttemptOnRuntime({
+  scenario,
+  plan,
+  seed,
+  runtime,
+  record,
+  onStep,
+}: AttemptParts): Steps<AttemptTrace> {
   const { object } = scenario
   const { nodes, messages } = runtime.cluster
+  const { schema } = checksOf(scenario, plan).facts
+  const families = [...familiesOf(scenario)]
   const conductor = new ScriptConductor({
     runtime,
-    schema: directedObject(scenario).schema,
+    schema,
     record,
     deadlineMs: ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
+    load: loadOf(plan, seed),
+    seed,
+    roles: SYSTEMS.find(({ name }) => name === plan.system)?.roles,
+    family: (type) => [...families, ...FAULT_FAMILIES, cutFamily].find((family) => family.type === type),
   })
+  const { verbs, load } = conductor
   const { notes, tell } = newNotes()
-  const context = { nodes, form, tell }
+  const context = contextOf({ nodes, form: plan.form, tell }, conductor, families)
   const reasons: string[] = []
   conductor.phase('main')
   onStep?.('the script')
-  yield* runPhase('the script', scenario.script(context), conductor, reasons)
+  load?.start()
+  yield* runPhase('the script', conductor.runWithSteps(checkedScript(() => scenario.script(context))), reasons)
+  yield* verbs.stop()
+  if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
+    tellSteps(verbs.runner.log.steps, tell)
+  if (load !== undefined) yield* load.stop()
   conductor.phase('recovery')
   onStep?.('healing')
-  const { members } = conductor.faults
+  // A workload without registers leaves it to the system to say when its nodes answer.
+  const canRead =
+    load === undefined ||
+    (schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined)
   const isHealed = yield* runPhase(
     'healing',
-    heal(members, conductor.faults, messages !== undefined),
-    conductor,
+    heal(conductor, messages !== undefined, canRead || object !== undefined),
     reasons,
   )
   conductor.phase('final')
@@ -86,26 +119,53 @@ export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }
   // a violation by themselves.
   if (isHealed) {
     onStep?.('the closing reads')
-    yield* runPhase(
-      'the closing reads',
-      (object?.closing ?? (scenario.workload === undefined ? closingReads : finalReads))({
-        ...context,
-        nodes: members,
-      }),
-      conductor,
-      reasons,
-    )
+    if (load !== undefined) yield* load.finalReads()
+    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], { nodes: verbs.commands.members, tell })
+    yield* runPhase('the closing reads', conductor.run(closing), reasons)
   }
   return { notes, reasons, conductor }
 }
 
+/** Returns the fault families that the scenario declares in `uses`. Throws UsageError UNKNOWN_NEMESIS. */
+export function familiesOf({ uses = [] }: DirectedScenario): readonly FaultFamily[] {
+  return uses.map((family) => (typeof family === 'string' ? faultFamily(family) : family))
+}
+
 /**
- * Runs a script and returns true if it finished. Otherwise it adds the reason to `reasons`. This is not a closure,
+ * Arms the triggers only when the script takes the verbs, which it usually does in its first line. Following the leader costs many
+ * requests a second, and other scripts should not pay for that.
+ */
+function contextOf(
+  known: Omit<ScriptContext, 't'>,
+  { verbs }: ScriptConductor,
+  families: FaultFamily[],
+): ScriptContext {
+  const t = verbsFor(families)
+  return {
+    ...known,
+    get t() {
+      verbs.arm()
+      return t
+    },
+  }
+}
+
+/** Gives the report a sequence of events for a script that has not described its own. */
+function tellSteps(steps: readonly StepRecord[], tell: NoteRecorder): void {
+  for (const [i, { text, nodes, beganNs }] of steps.slice(0, STEPS_TOLD).entries()) {
+    const where = nodes.length === 0 ? '' : ` (${nodes.join(', ')})`
+    const more = i === STEPS_TOLD - 1 && steps.length > STEPS_TOLD ? `; ${steps.length - STEPS_TOLD} more followed` : ''
+    tell.moment(text, beganNs, `At ${(beganNs / 1e9).toFixed(3)} s: ${text}${where}${more}.`)
+  }
+}
+
+/**
+ * Runs a phase and returns true if it finished. Otherwise it adds the reason to `reasons`. This is not a closure,
  * because V8 would keep the captured simulated cluster alive until its next full garbage collection.
  */
-function* runPhase(step: string, script: Script, conductor: ScriptConductor, reasons: string[]): Steps<boolean> {
+function* runPhase(step: string, phase: Steps<void>, reasons: string[]): Steps<boolean> {
   try {
-    yield* conductor.run(script)
+    yield* phase
     return true
   } catch (error) {
     if (!(error instanceof NotReached)) throw error
@@ -142,35 +202,61 @@ function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder 
 
 /**
  * Heals every fault, and waits until the nodes are ready. `byMessages` is true if the cluster has message rules to
- * clear.
+ * clear, and `isProbed` if a client's request can tell that a node is ready.
  */
-function* heal(
-  nodes: readonly string[],
-  { dead, paused }: { readonly dead: readonly string[]; readonly paused: readonly string[] },
-  byMessages: boolean,
-): Step<void> {
+function* heal(conductor: ScriptConductor, byMessages: boolean, isProbed: boolean): Steps<void> {
+  const { verbs } = conductor
+  const { commands } = verbs
+  yield* verbs.heal()
+  yield* conductor.run(undo(commands.waitingFor('resume'), commands.waitingFor('start'), byMessages))
+  if (isProbed) return yield* conductor.run(ready(commands.members, READY_MS))
+  const failure = yield* verbs.complete(whyNotReady())
+  if (failure !== undefined) throw new NotReached(failure)
+}
+
+/** A clock that `steps.clockRate` has changed stays so until the end of the attempt. */
+function* undo(paused: readonly string[], dead: readonly string[], byMessages: boolean): Step<void> {
   if (byMessages) yield* rules()
   if (paused.length > 0) yield* resume(...paused)
   yield* cut({})
   if (dead.length > 0) yield* start(...dead)
-  yield* ready(nodes, READY_MS)
+}
+
+function* whyNotReady(): Task<string | undefined> {
+  return (yield { ask: 'ready' }).failure?.split('\n', 1)[0]
+}
+
+type Closing = Pick<ScriptContext, 'nodes' | 'tell'>
+
+/** `keys` are those that the script has used. The checkers need them all read, whereas facts ask for the reads that they need. */
+function* closingOf(
+  scenario: DirectedScenario,
+  { load }: ScriptPlan,
+  keys: readonly string[],
+  closing: Closing,
+): Script {
+  if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
+  const isFlushed = readsRaftLogs(scenario, load?.workload)
+  if (isFlushed) yield* flush(closing.nodes)
+  const isByCheckers = scenario.facts === undefined || load !== undefined
+  for (const key of isByCheckers ? [...keys, ...(isFlushed ? [FLUSH_KEY] : [])] : [SCRIPT_KEY])
+    yield* finalReads(key, closing)
 }
 
 /**
  * Writes twice before the final reads. A member logs its commit index, but syncs it only with the next entries (etcd:
  * server/storage/wal Save, MustSync). So the second write makes the first one's commit durable everywhere.
  */
-function* closingReads({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Step<void> {
+function* flush(nodes: readonly string[]): Step<void> {
   const [first = ''] = nodes
   for (const value of [1, 2]) yield* succeed(first, { f: 'write', key: FLUSH_KEY, value }, 10_000)
   const { lastIndex } = yield* statusOf(first)
   yield* caughtUp(nodes, lastIndex, 20_000)
-  yield* finalReads({ nodes, tell })
 }
 
-function* finalReads({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Step<void> {
+function* finalReads(key: string, { nodes, tell }: Closing): Step<void> {
   for (const node of nodes) {
-    const { operation } = yield* succeed(node, { f: 'read', key: SCRIPT_KEY, value: null }, 10_000)
-    tell.operation(`final-${node}`, operation)
+    const { operation } = yield* succeed(node, { f: 'read', key, value: null }, 10_000)
+    if (key === SCRIPT_KEY) tell.operation(`final-${node}`, operation)
   }
 }

@@ -65,7 +65,9 @@ async function runOnCluster(
     store.flush()
     parts.onStep?.(text)
   }
-  const running = runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => store.append(op), onStep })
+  // No seed repeats an attempt in containers, so any will do that differs from one attempt to the next.
+  const seed = parts.startedAt.getTime() % 2 ** 31
+  const running = runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => store.append(op), onStep })
   const { notes, reasons, conductor } = await runtime.run(running).finally(() => runtime.close())
   // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
   // stopped.

@@ -4,22 +4,31 @@
  */
 
 import { setTimeout } from 'node:timers/promises'
+import type { Host } from '../../conductor/ask.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
+import type { RecordFault } from '../../conductor/sim-host.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
 import { PluginError } from '../../core/errors.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
+import { AsyncHost } from '../async-host.ts'
 
 /** The harness waits this long past a client's deadline before it gives up on the answer. */
 const GRACE_MS = 100
+const CLOSE_DEADLINE_MS = 2_000
 
 export class ContainerRuntime implements ScriptRuntime {
   readonly cluster: AsyncCluster
   readonly nowNs: () => number
   readonly #signal: AbortSignal
   readonly #startNs: number
-  readonly #calls: Promise<void>[] = []
+  readonly #calls = new Set<Promise<void>>()
+  /** The clients of a workload's processes, by worker. */
+  readonly #sessions = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
+  readonly #closed = new AbortController()
+  /** Makes `until` look at its condition again. */
+  #changed: () => void = () => {}
   /**
    * The first exception from a client. It is stored for later, because the script may not be waiting for that
    * operation.
@@ -32,6 +41,7 @@ export class ContainerRuntime implements ScriptRuntime {
     this.cluster = cluster
     this.nowNs = nowNs
     this.#signal = signal
+    signal.addEventListener('abort', () => this.#changed(), { once: true, signal: this.#closed.signal })
   }
 
   /**
@@ -60,6 +70,9 @@ export class ContainerRuntime implements ScriptRuntime {
    * cluster. Rejects if an operation could not be executed.
    */
   async close(): Promise<void> {
+    this.#closed.abort()
+    await Promise.all(this.#calls)
+    for (const worker of this.#sessions.keys()) this.#endSession(worker)
     await Promise.all(this.#calls)
     if (this.#failed !== undefined) throw this.#failed.error
   }
@@ -72,12 +85,65 @@ export class ContainerRuntime implements ScriptRuntime {
     return this.sleep(POLL_MS)
   }
 
+  host(record: RecordFault): Host {
+    const fail = (error: unknown) => void this.#track(Promise.reject(error))
+    const host = new AsyncHost({ cluster: this.cluster, nowNs: this.nowNs, record, fail })
+    this.#closed.signal.addEventListener('abort', () => host.close())
+    return {
+      nodes: host.nodes,
+      leaderPollNs: host.leaderPollNs,
+      watch: host.watch,
+      nowNs: host.nowNs,
+      wakeAt: (timeNs, wake) => host.wakeAt(timeNs, wake),
+      spawn: (task, done) =>
+        host.spawn(task, () => {
+          done?.()
+          this.#changed()
+        }),
+    }
+  }
+
+  async until(isOver: () => boolean): Promise<void> {
+    while (!isOver() && !this.#signal.aborted && this.#failed === undefined)
+      await new Promise<void>((resolve) => (this.#changed = resolve))
+  }
+
   invoke(call: Call, done: (completion: Completion) => void): () => Promise<void> {
-    const invoking = this.#invoke(call, done).catch((error: unknown) => {
-      this.#failed ??= { error }
-    })
-    this.#calls.push(invoking)
+    // An attempt that is interrupted must not go on with its workload.
+    const invoking = this.#track(this.#closed.signal.aborted ? Promise.resolve() : this.#invoke(call, done))
     return () => invoking
+  }
+
+  /** Makes `close` wait for the work, and keeps its error for `run`. */
+  #track(work: Promise<void>): Promise<void> {
+    const tracked: Promise<void> = work
+      .catch((error: unknown) => {
+        this.#failed ??= { error }
+      })
+      .then(() => {
+        this.#calls.delete(tracked)
+        this.#changed()
+      })
+    this.#calls.add(tracked)
+    return tracked
+  }
+
+  #clientOf({ node, session }: Call): AsyncClient {
+    if (session === undefined) return this.cluster.open(node)
+    const held = this.#sessions.get(session.worker)
+    if (held?.process === session.process) return held.client
+    this.#endSession(session.worker)
+    const client = this.cluster.open(node)
+    this.#sessions.set(session.worker, { process: session.process, client })
+    return client
+  }
+
+  /** The client of a process whose last call was never answered may not close either, so the wait for it is limited. */
+  #endSession(worker: number): void {
+    const client = this.#sessions.get(worker)?.client
+    this.#sessions.delete(worker)
+    const closed = (async () => client?.close())().catch(() => {})
+    this.#track(Promise.race([closed, setTimeout(CLOSE_DEADLINE_MS, undefined, { ref: false })]))
   }
 
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): Promise<readonly boolean[]> {
@@ -100,16 +166,22 @@ export class ContainerRuntime implements ScriptRuntime {
     const shifted = patterns.map((pattern) =>
       pattern.sinceNs === undefined ? pattern : { ...pattern, sinceNs: this.#startNs + pattern.sinceNs },
     )
-    return messages && ((leftMs) => messages.awaitMessages(shifted, 0, leftMs))
+    if (messages === undefined) return undefined
+    // The trace has the machine's clock, and a script counts all times from the start of the attempt.
+    return async (leftMs) =>
+      (await messages.awaitMessages(shifted, 0, leftMs))?.map((record) => ({
+        ...record,
+        timeNs: record.timeNs - this.#startNs,
+      }))
   }
 
   /**
-   * Executes one operation on a new client, and passes its completion to `done`. A missed deadline completes as info.
+   * Executes one operation, and passes its completion to `done`. A missed deadline completes as info.
    * Rejects only if the client itself throws, which is a bug in the client.
    */
   async #invoke(call: Call, done: (completion: Completion) => void): Promise<void> {
-    const { node, request, deadlineMs } = call
-    const client = this.cluster.open(node)
+    const { request, deadlineMs, session } = call
+    const client = this.#clientOf(call)
     const timer = new AbortController()
     const late = wait(deadlineMs + GRACE_MS, timer.signal).then((): Completion => {
       const error = { code: 'deadline', message: `no answer within ${deadlineMs} ms` }
@@ -119,7 +191,7 @@ export class ContainerRuntime implements ScriptRuntime {
       done(await Promise.race([answerOf(client, call), late]))
     } finally {
       timer.abort()
-      await client.close()
+      if (session === undefined) await client.close()
     }
   }
 }

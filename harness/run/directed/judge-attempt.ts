@@ -5,15 +5,15 @@
 
 import { compose } from '../../../checkers/compose.ts'
 import { recheckResults } from '../../../checkers/recheck.ts'
-import type { RunFacts } from '../../contracts/checker.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
 import { concludeFacts, type ScenarioOutcome } from '../../core/fact.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
-import { directedObject } from '../../workloads/directed.ts'
+import { checksOf } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
+import { withDefaultFacts } from './default-facts.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 
@@ -30,16 +30,15 @@ export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 're
 
 export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAttempt): Judgement {
   const { story: notes, stopped } = details
-  const facts = stopped === undefined ? scenario.facts(notes, evidence, plan.form) : []
+  const checks = checksOf(scenario, plan)
+  const results = [...failureRows(details.failures ?? []), ...compose(checks.checkers, evidence.history, checks.facts)]
+  const form = scenario.forms.find(({ name }) => name === plan.form)
+  const facts =
+    stopped === undefined
+      ? withDefaultFacts(scenario.facts?.(notes, evidence, plan.form) ?? [], form, evidence.history, results)
+      : []
   const outcome = concludeFacts(facts)
-  const checked = compose(directedObject(scenario).checkers, evidence.history, checkerFacts(scenario))
-  const results = [...failureRows(details.failures ?? []), ...checked]
   return { outcome, verdict: verdictOf(outcome, results), facts, results }
-}
-
-function checkerFacts(scenario: DirectedScenario): RunFacts {
-  const { schema, model } = directedObject(scenario)
-  return { schema, model, requestedFaults: [], expectsFinalPhase: true }
 }
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
@@ -60,7 +59,9 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     facts,
     story: notes,
     results,
-    ...(hasAnomaly && { confirmation: { twin: recheckResults(evidence.history, checkerFacts(scenario), results) } }),
+    ...(hasAnomaly && {
+      confirmation: { twin: recheckResults(evidence.history, checksOf(scenario, plan).facts, results) },
+    }),
     logs: logMoments(notes, evidence.raft),
     messages,
     messagesLeftOut,

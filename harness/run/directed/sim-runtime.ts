@@ -3,6 +3,7 @@
  * condition holds. Throws InternalError SIM_STUCK if the simulation runs out of events.
  */
 
+import { type RecordFault, SimHost } from '../../conductor/sim-host.ts'
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
@@ -29,14 +30,14 @@ export class SimRuntime implements ScriptRuntime {
 
   /** Advances the simulation until no operation is pending. */
   close(): void {
-    this.#advanceUntil(() => this.#calls === 0)
+    this.until(() => this.#calls === 0)
   }
 
   sleep(ms: number): void {
     if (ms === 0) return
     const endNs = this.nowNs() + ms * 1e6
     this.cluster.wakeAt(endNs, () => {})
-    this.#advanceUntil(() => this.nowNs() >= endNs)
+    this.until(() => this.nowNs() >= endNs)
   }
 
   /**
@@ -48,6 +49,10 @@ export class SimRuntime implements ScriptRuntime {
     this.#advance()
   }
 
+  host(record: RecordFault): SimHost {
+    return new SimHost(this.cluster, record)
+  }
+
   invoke({ node, request, deadlineMs }: Call, done: (completion: Completion) => void): () => void {
     let isOpen = true
     this.#calls++
@@ -56,13 +61,13 @@ export class SimRuntime implements ScriptRuntime {
       this.#calls--
       done(completion)
     })
-    return () => this.#advanceUntil(() => !isOpen)
+    return () => this.until(() => !isOpen)
   }
 
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): readonly boolean[] {
     const types = new Map<string, Completion['type']>()
     for (const node of nodes) this.cluster.invoke(node, request, deadlineMs, ({ type }) => types.set(node, type))
-    this.#advanceUntil(() => types.size === nodes.length)
+    this.until(() => types.size === nodes.length)
     return nodes.map((node) => types.get(node) === 'ok')
   }
 
@@ -72,7 +77,7 @@ export class SimRuntime implements ScriptRuntime {
     return search && (() => search.look())
   }
 
-  #advanceUntil(isOver: () => boolean): void {
+  until(isOver: () => boolean): void {
     while (!isOver()) this.#advance()
   }
 

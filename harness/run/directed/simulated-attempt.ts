@@ -8,6 +8,7 @@ import type { SimCluster } from '../../contracts/cluster.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import { Random } from '../../core/random.ts'
 import type { ScriptPlan } from '../../core/results/script-record.ts'
 import { storeEvidence } from '../evidence.ts'
 import type { RunStore } from '../store.ts'
@@ -39,10 +40,11 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
  */
 export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
   const { scenario, plan, cluster, logged } = parts
+  const seed = Random.stream(plan.seed ?? 0, `script ${plan.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
   const runtime = new SimRuntime(cluster)
   const { notes, reasons, conductor } = runtime.run(
-    runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => builder.add(op) }),
+    runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op) }),
   )
   runtime.close()
   conductor.assertNoBreach()

@@ -6,7 +6,7 @@
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
-import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
+import { outcomeWord, type ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { value } from '../../format.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
@@ -46,7 +46,7 @@ const SCRIPT_STYLE = constantMarkup(`
 
 export function scriptReport(record: ScriptRecord, history: History): string {
   return htmlDocument({
-    title: `${VERDICT_SYMBOL[record.verdict]} ${record.outcome} · ${scriptTitle(record)}`,
+    title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
     brand: ['directed scenario', `${record.plan.scenario} · ${record.startedAt}`],
     styles: [STYLE, RAFT_STYLE, SCRIPT_STYLE],
     main: html`${scriptBanner(record)}
@@ -58,7 +58,7 @@ ${checks(record)}
 ${files(record)}`,
     footer:
       'Times are seconds since the script\u2019s start. ' +
-      'The page is made from the play\u2019s record and history alone; making it again never changes a verdict.',
+      'The page is made from the attempt\u2019s record and history alone; making it again never changes a verdict.',
   })
 }
 
@@ -90,7 +90,7 @@ function files(record: ScriptRecord): Markup {
   const facts = FILES.map(([name, what]): [Content, Content] => [html`<a href="${name}">${name}</a>`, what])
   facts.push([isSimulated ? "The members' logs" : "Copies of the members' logs", linked('evidence')])
   if (!isSimulated) facts.push(['What their servers wrote', linked('nodes')])
-  return card('files', 'Files of this play', ownLines(factList(facts)))
+  return card('files', 'Files of this attempt', ownLines(factList(facts)))
 }
 
 /** Lists the facts of the attempt with their proofs. */
@@ -98,7 +98,7 @@ function factSection({ facts, messages }: ScriptRecord): Markup {
   const shown = new Set(messages.map(({ n }) => n))
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
   const body = ownLines(
-    facts.length === 0 && html`<p class="soft">The script did not come to its end, so nothing was judged.</p>`,
+    facts.length === 0 && html`<p class="soft">The attempt stopped early, so no fact was judged.</p>`,
     [group('The situation', of('reached'), shown), group('The guarantee', of('held'), shown)],
   )
   return card('facts', 'What was proved', body)
@@ -161,7 +161,19 @@ were, is wrong. It is recorded as <b>unknown</b> here.</p>`
 function operationSection(record: ScriptRecord, history: History): Markup {
   const names = new Map(Object.entries(record.story.operations).map(([name, index]) => [index, name]))
   const all = [...history.operations()]
-  const rows = all.slice(0, OPERATIONS_SHOWN).flatMap(({ invocation, completion }): OperationRow[] => {
+  // Under a workload there are too many operations to list, so those that the page refers to come before the others.
+  const cited = new Set([
+    ...names.keys(),
+    ...record.results.flatMap(({ anomalies }) => anomalies.flatMap(({ ops }) => ops)),
+  ])
+  for (const proof of record.facts.flatMap(({ proofs }) => proofs)) if ('op' in proof) cited.add(proof.op)
+  const rank = ({ invocation, completion = -1 }: (typeof all)[number]) =>
+    cited.has(invocation) || cited.has(completion) ? 0 : 1
+  const shown = all
+    .toSorted((a, b) => rank(a) - rank(b))
+    .slice(0, OPERATIONS_SHOWN)
+    .sort((a, b) => a.invocation - b.invocation)
+  const rows = shown.flatMap(({ invocation, completion }): OperationRow[] => {
     const begun = history.op(invocation)
     const ended = completion === undefined ? undefined : history.op(completion)
     if (!isClientOp(begun)) return []
@@ -197,5 +209,5 @@ function isUnacknowledged({ story }: ScriptRecord, history: History): boolean {
   const index = story.operations['write']
   if (index === undefined || index >= history.length) return false
   const pair = history.columns.pair[index] ?? -1
-  return pair < 0 || history.op(pair).type !== 'ok'
+  return pair < 0 || history.op(pair).type === 'info'
 }

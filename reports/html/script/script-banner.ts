@@ -1,7 +1,7 @@
 /** Builds the top of an attempt's page, which shows the situation that the script forced and the outcome. */
 
-import type { ScenarioOutcome } from '../../../harness/core/fact.ts'
-import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
+import { CHECKERS_FACT, type ScenarioOutcome } from '../../../harness/core/fact.ts'
+import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../chosen-settings.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { counted } from '../../format.ts'
@@ -28,17 +28,37 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
 /** Only this many facts are shown at the top of the page. The first facts are the closest to the cause. */
 const REFUTED_SHOWN = 4
 
+/** The outcome comes from the facts alone, so the checkers take over the headline whenever they contradict it. */
+function headlineOf({ outcome, verdict, facts }: ScriptRecord): readonly [headline: string, meaning: string] {
+  const isByCheckers = facts.some(({ name }) => name === CHECKERS_FACT)
+  if (verdict === 'invalid' && (outcome !== 'violated' || isByCheckers)) {
+    const ofFacts =
+      outcome === 'held' ? 'The facts of the scenario are proved, but they do not cover this violation.' : ''
+    const ofSituation =
+      outcome === 'not reached'
+        ? 'It is not certain that the situation was reached, but the violation counts anyway.'
+        : ''
+    return ['A checker found a violation', ofFacts + ofSituation]
+  }
+  if (outcome === 'held' && verdict === 'unknown')
+    return [HEADLINE.undecided, 'The facts of the scenario are proved, but a checker could not decide.']
+  if (outcome === 'held' && isByCheckers)
+    return ['The checkers found no violation', 'The script ran to its end, and what clients saw is valid.']
+  return [HEADLINE[outcome], MEANING[outcome]]
+}
+
 export function scriptBanner(record: ScriptRecord): Markup {
-  const { plan, outcome, verdict, upstream, stopped } = record
+  const { plan, verdict, upstream, stopped } = record
   const settings = chosenSettings(plan).map((setting) => [' ', tag('setting', clipped(setting, 60))])
   const subtitle = [scriptTitle(record), settings]
-  const isOtherViolation = verdict === 'invalid' && outcome !== 'violated'
-  const meaning = [MEANING[outcome], isOtherViolation && ' What clients saw breaks a guarantee all the same.']
+  const [headline, meaning] = headlineOf(record)
+  const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
-  return verdictCard(verdict, HEADLINE[outcome], subtitle, [
+  return verdictCard(verdict, headline, subtitle, [
     explanation(record),
-    html`<p class="lead">${meaning}</p>`,
-    stopped !== undefined && html`<p class="lead">The script stopped early: ${clipped(stopped, 800)}</p>`,
+    meaning !== '' && html`<p class="lead">${meaning}</p>`,
+    missed !== undefined &&
+      html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
@@ -46,13 +66,15 @@ export function scriptBanner(record: ScriptRecord): Markup {
 }
 
 function explanation(record: ScriptRecord): Markup {
-  const { plan, outcome, verdict, summary, facts } = record
+  const { plan, verdict, summary, facts, results } = record
   const { T, i } = record.story.numbers
   const steps = record.story.moments.flatMap(({ sentence }) => sentence ?? [])
   // A sequence of steps needs a conclusion. If the guarantee held, the proved facts are that conclusion.
-  const shown = steps.length > 0 && outcome === 'held' ? 'proved' : 'refuted'
-  const found = facts
-    .filter(({ kind, status }) => kind === 'held' && status === shown)
+  const shown = steps.length > 0 && verdict === 'valid' ? 'proved' : 'refuted'
+  const ofFacts = facts.filter(
+    ({ kind, status, name }) => kind === 'held' && status === shown && name !== CHECKERS_FACT,
+  )
+  const found = (ofFacts.length > 0 ? ofFacts : results.flatMap(({ anomalies }) => anomalies))
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${clipped(sentence, 300)}</p>`)
   const why = settingSentences(plan).join(' ')

@@ -25,13 +25,13 @@ describe('a directed scenario from a user’s file', () => {
 
   it('is checked with the copy that the attempt stored, after the original file is deleted', async () => {
     const { exitCode, stdout, stderr } = await ordeal(['check', attempt], { cwd: folder })
-    expect([exitCode, stdout, stderr]).toEqual([0, expect.stringContaining('read-from-the-next-leader'), ''])
+    expect([exitCode, stdout, stderr]).toEqual([0, expect.stringContaining('history-is-valid'), ''])
   })
 
   it('is not executed if the attempt came from another machine, and the stored record is shown with a note', async () => {
     const state = { XDG_STATE_HOME: temporaryFolder() }
     const { exitCode, stdout, stderr } = await ordeal(['check', attempt], { cwd: folder, env: state })
-    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('read-from-the-next-leader')])
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('history-is-valid')])
     expect(stderr).toContain('this is the stored record')
     const report = await ordeal(['report', attempt], { cwd: folder, env: state })
     expect([report.exitCode, report.stderr]).toEqual([0, ''])

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { ScriptConductor } from '../../../harness/conductor/script-conductor.ts'
+import { type HostingRuntime, ScriptConductor } from '../../../harness/conductor/script-conductor.ts'
+import { SimHost } from '../../../harness/conductor/sim-host.ts'
 import type { Completion } from '../../../harness/contracts/client.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../harness/contracts/ports.ts'
 import { NotReached, type Script } from '../../../harness/contracts/script.ts'
-import type { ScriptRuntime } from '../../../harness/contracts/script-runtime.ts'
 import {
   begin,
   clockRate,
@@ -49,7 +49,7 @@ function driven(script: () => Script, measurement = IN_FORCE, completions: reado
     asks.push(ask)
     time += 1e6
   }
-  const runtime: ScriptRuntime = {
+  const runtime: HostingRuntime = {
     cluster: {
       nodes: ['n1', 'n2', 'n3'],
       ports: {
@@ -67,6 +67,8 @@ function driven(script: () => Script, measurement = IN_FORCE, completions: reado
       for (const complete of open) complete()
     },
     change: () => {},
+    until: () => {},
+    host: (record) => new SimHost({ ...runtime.cluster, nowNs: () => time }, record),
     invoke(_, done) {
       asked({ ask: 'invoke' })
       const complete = () => completions.forEach(done)
@@ -148,7 +150,7 @@ describe('the conductor of scripts', () => {
       ['message-rules', { fault: 0, phase: 'healed' }],
       ['kill', { fault: 1, phase: 'healed', nodes: ['n1'] }],
     ])
-    expect(conductor.faults.dead).toEqual(['n2'])
+    expect(conductor.verbs.commands.waitingFor('start')).toEqual(['n2'])
   })
 
   it('tracks powered-off and paused nodes until they are restarted or resumed', () => {
@@ -157,7 +159,10 @@ describe('the conductor of scripts', () => {
       yield* pause('n3')
       yield* start('n2')
     })
-    expect([conductor.faults.dead, conductor.faults.paused]).toEqual([['n1'], ['n3']])
+    expect([conductor.verbs.commands.waitingFor('start'), conductor.verbs.commands.waitingFor('resume')]).toEqual([
+      ['n1'],
+      ['n3'],
+    ])
     expect(shown.map(({ f, value }) => [f, value])).toMatchObject([
       ['power', { fault: 0, phase: 'applied', nodes: ['n1', 'n2'] }],
       ['power', { fault: 0, phase: 'verified' }],
@@ -173,7 +178,7 @@ describe('the conductor of scripts', () => {
       yield* pause('n3')
       yield* resume('n3')
     })
-    expect(resumed.conductor.faults.paused).toEqual([])
+    expect(resumed.conductor.verbs.commands.waitingFor('resume')).toEqual([])
     expect(resumed.shown.at(-1)).toMatchObject({ f: 'pause', value: { phase: 'healed', nodes: ['n3'] } })
   })
 

@@ -63,7 +63,7 @@ describe('the terminal report of a directed scenario', () => {
   it('shows the failed attempt instead of the last one, with the file, offset and op of its evidence', () => {
     const shown = text(tries(VIOLATED), tries(HELD))
     expect(shown).toContain('VIOLATED 1/2')
-    expect(shown).toContain('✗ held    kept: kept is refuted\n      n2 0.wal:4096: entry (3, 17)\n      op 7: a read')
+    expect(shown).toContain('✗ refuted kept: kept is refuted\n      n2 0.wal:4096: entry (3, 17)\n      op 7: a read')
   })
 
   it('counts an attempt as violated if the clients’ history is invalid, and prints the anomaly', () => {

@@ -208,7 +208,9 @@ describe('an attempt in containers', () => {
         return []
       },
     }
-    expect(judgeStoredAttempt(directory, curious, NOTATION_READER).record.outcome).toBe('not reached')
+    expect(judgeStoredAttempt(directory, curious, NOTATION_READER).record.facts.map(({ name }) => name)).toContain(
+      'history-is-valid',
+    )
     expect(seen).toEqual([{ node: 'n1', events: [], problem: 'the disk was full' }])
   })
 })

@@ -1,0 +1,135 @@
+/** Lets a script use the interpreter of plans. It executes the script's steps in one scope, and turns a doubt into NotReached. */
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import { NotReached } from '../contracts/script.ts'
+import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
+import { invariant, UsageError } from '../core/errors.ts'
+import type { PlanStep, StepOutcome } from '../core/plan/step.ts'
+import type { Roles } from '../core/roles.ts'
+import type { Host, Task } from './ask.ts'
+import { Mistake } from './plan/mistake.ts'
+import { PlanRunner } from './plan/runner.ts'
+import { Scope } from './plan/scope.ts'
+import { doubtText } from './plan/step-log.ts'
+import { SCRIPT_TARGET, ScriptFaults } from './script-faults.ts'
+
+export type VerbSetting = {
+  /** The seed of the random choices of nodes and parameters. */
+  readonly seed?: number
+  readonly roles?: Roles | undefined
+  family?(type: string): FaultFamily | undefined
+}
+
+const PLAN = { name: 'script' }
+
+export class ScriptVerbs {
+  readonly runner: PlanRunner
+  readonly commands: ScriptFaults
+  readonly #runtime: ScriptRuntime
+  readonly #host: Host
+  readonly #scope = new Scope(PLAN)
+  readonly #endNs: number
+  #isArmed = false
+
+  /** No step begins after the time `endNs`. */
+  constructor(runtime: ScriptRuntime, host: Host, endNs: number, { seed = 0, roles, family }: VerbSetting) {
+    this.#runtime = runtime
+    this.#host = host
+    this.#endNs = endNs
+    const hasLeader = runtime.cluster.leader !== undefined
+    this.runner = new PlanRunner(host, {
+      roles,
+      hasLeader,
+      seed,
+      timeNs: endNs,
+      family: (type) => this.#possible(family?.(type)),
+    })
+    this.commands = new ScriptFaults(
+      this.runner,
+      { plan: PLAN.name, place: undefined, toleranceNs: undefined },
+      host.nodes,
+    )
+  }
+
+  /** This is true if the script has taken the verbs. */
+  get isArmed(): boolean {
+    return this.#isArmed
+  }
+
+  /** A script cannot be rehearsed, so only the triggers that have no details are known before the script reaches them. */
+  arm(): void {
+    if (this.#isArmed) return
+    this.#isArmed = true
+    const leader = this.#runtime.cluster.leader === undefined ? [] : [{ on: 'new-leader' } as const]
+    this.runner.start([], [...leader, { on: 'start' }, { on: 'exit' }])
+    // A wait for a step must look at the clock when the time is up, even if nothing else happens then.
+    this.#host.spawn(sleepUntil(this.#host, this.#endNs))
+  }
+
+  /** Returns undefined if the time ran out first. */
+  *step(step: PlanStep): Steps<StepOutcome | undefined> {
+    return yield* this.#unlessDoubted(this.runner.interpreter.step(step, this.#scope))
+  }
+
+  /** Waits for the steps in the background, apart from those that repeat forever. */
+  *join(): Steps<void> {
+    yield* this.#unlessDoubted(this.runner.interpreter.background.join())
+  }
+
+  /** Ends all steps, and waits for their measurements. */
+  *stop(): Steps<void> {
+    yield* this.complete(this.runner.stop())
+  }
+
+  /** Heals the faults that verbs have left in force. */
+  *heal(): Steps<void> {
+    const { faults } = this.runner
+    for (const fault of faults.active)
+      if (fault.label.target !== SCRIPT_TARGET) yield* this.complete(faults.heal(fault))
+  }
+
+  /** Throws NotReached if a step has failed or was late, and UsageError PLAN_MISTAKE if it can never work. */
+  assertNoDoubt(): void {
+    const [doubt] = this.runner.log.doubts
+    if (doubt === undefined) return
+    const { isMistake, hint, origin } = doubt
+    if (isMistake !== true) throw new NotReached(doubtText(doubt))
+    throw new UsageError('PLAN_MISTAKE', doubtText(doubt), { ...(hint && { hint }), facts: { ...origin.place } })
+  }
+
+  /** Executes a task beside the steps in the background, and waits for its result. */
+  *complete<Result>(task: Task<Result>): Steps<Result> {
+    const ended = yield* this.#spawned(task, () => false)
+    invariant(ended !== undefined, 'a runtime waits until the task has ended')
+    return ended.result
+  }
+
+  *#unlessDoubted<Result>(task: Task<Result>): Steps<Result | undefined> {
+    const ended = yield* this.#spawned(task, () => this.#host.nowNs() >= this.#endNs)
+    this.assertNoDoubt()
+    return ended?.result
+  }
+
+  *#spawned<Result>(task: Task<Result>, givesUp: () => boolean): Steps<{ readonly result: Result } | undefined> {
+    let ended: { readonly result: Result } | undefined
+    this.#host.spawn(
+      (function* () {
+        ended = { result: yield* task }
+      })(),
+    )
+    yield* settled(this.#runtime.until(() => ended !== undefined || givesUp()))
+    return ended
+  }
+
+  #possible(family: FaultFamily | undefined): FaultFamily | undefined {
+    const missing = family?.needs.find((port) => !this.#runtime.cluster.ports.names.includes(port))
+    if (family === undefined || missing === undefined) return family
+    throw new Mistake(
+      `'${family.type}' needs the port '${missing}', which this cluster lacks`,
+      `Add uses: ['${family.type}'] to the scenario. Ordeal then prepares the cluster, or says why it cannot.`,
+    )
+  }
+}
+
+export function* sleepUntil(host: Host, timeNs: number): Task {
+  yield { ask: 'park', park: (resume) => host.wakeAt(timeNs, resume) }
+}

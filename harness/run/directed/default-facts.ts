@@ -1,0 +1,68 @@
+/**
+ * An outcome needs a fact about the situation and a fact about the guarantee. These facts stand in for each kind of which a
+ * scenario states none, so that it holds only if it tested something and the checkers accept the history.
+ */
+import { overallVerdict } from '../../../checkers/compose.ts'
+import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { stats } from '../../../checkers/stats.ts'
+import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
+import type { ScenarioForm } from '../../contracts/script.ts'
+import { CHECKERS_FACT, type Fact, type FactKind } from '../../core/fact.ts'
+import type { History } from '../../core/history/history.ts'
+import { isClientOp, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
+import type { CheckResult } from '../../core/verdict.ts'
+
+export function withDefaultFacts(
+  own: readonly Fact[],
+  form: ScenarioForm | undefined,
+  history: History,
+  results: readonly CheckResult[],
+): readonly Fact[] {
+  const lacks = (kind: FactKind) => own.every((each) => each.kind !== kind)
+  const situation = () => [
+    // A form that works by client operations alone needs no fault.
+    ...(form?.by === 'clients' ? [] : [fact('reached', 'fault-in-force', faultInForce(history))]),
+    fact('reached', 'clients-served', clientsServed(history, results)),
+  ]
+  return [
+    ...(lacks('reached') ? situation() : []),
+    ...own,
+    ...(lacks('held') ? [fact('held', CHECKERS_FACT, historyIsValid(results))] : []),
+  ]
+}
+
+function faultInForce(history: History): Finding {
+  const families = new Set<string>()
+  for (const op of history.ops()) if (isFaultOp(op) && op.value.phase === 'verified') families.add(op.f)
+  return families.size === 0
+    ? refuted("the script put no fault in force; a form that needs none must say by: 'clients'")
+    : proved(`measurements confirmed these faults: ${[...families].join(', ')}`)
+}
+
+/** A history in which nothing changed, or in which nobody looked afterwards, is valid on any system. */
+function clientsServed(history: History, results: readonly CheckResult[]): Finding {
+  const counted =
+    results.find(({ checker }) => checker === stats.name) ??
+    stats.check(history, { schema: {}, requestedFaults: [], expectsFinalPhase: true }, DEFAULT_BUDGET)
+  let [served, changes] = [0, 0]
+  for (const op of history.ops()) {
+    if (isPhaseOp(op) && op.value.phase !== 'main') break
+    if (!isClientOp(op) || op.type !== 'ok') continue
+    served += 1
+    if (!op.f.startsWith('read')) changes += 1
+  }
+  if (changes === 0)
+    return refuted(
+      `${served === 0 ? 'no operation' : 'only reads'} succeeded while the script ran, so nothing was tested`,
+    )
+  if (counted.verdict !== 'valid') return refuted(counted.reason ?? 'too little was tested')
+  return proved(`${served === 1 ? '1 operation' : `${served} operations`} succeeded while the script ran`)
+}
+
+function historyIsValid(results: readonly CheckResult[]): Finding {
+  const verdict = overallVerdict(results)
+  const names = results.flatMap((result) => (result.verdict === verdict ? [result.checker] : [])).join(', ')
+  if (verdict === 'valid') return proved(`these checkers found no violation: ${names}`)
+  if (verdict === 'invalid') return refuted(`these checkers found a violation: ${names}`)
+  return unknown(names === '' ? 'no checker applies' : `these checkers could not decide: ${names}`)
+}
