@@ -1,5 +1,7 @@
 /** Builds the anomalies of the leadership and lease checkers. */
+
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { isFaultOp } from '../../harness/core/history/op.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 
@@ -21,4 +23,14 @@ export function firstClockFault(history: History, moreFamilies: readonly string[
   for (let index = 0; index < history.length; index++)
     if (history.columns.process[index] === NEMESIS && families.includes(history.op(index).f)) return index
   return history.length
+}
+
+/** Returns the families of the faults in the history, which a plan may use without the run requesting them. A cut is a partition. */
+export function familiesIn(history: History): ReadonlySet<string> {
+  const families = new Set<string>()
+  for (let index = 0; index < history.length; index++) {
+    const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
+    if (op !== undefined && isFaultOp(op)) families.add(op.f === 'cut' ? 'partition' : op.f)
+  }
+  return families
 }

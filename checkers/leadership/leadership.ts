@@ -13,7 +13,7 @@ import { leaseEndedEarly, overlap, tokenWentBack, twoLeaders } from './claims.ts
 import { deposedLeaderCommits, twoValuesChosen } from './commits.ts'
 import { LEADERSHIP_ANOMALIES } from './declared.ts'
 import { lowTokenRemains, tokenUsedAgain } from './falling-tokens.ts'
-import { firstClockFault } from './finding.ts'
+import { familiesIn, firstClockFault } from './finding.ts'
 import { measures } from './measures.ts'
 import { recheck } from './recheck.ts'
 import { staleEffectFinding, staleEffects } from './resource.ts'
@@ -40,6 +40,7 @@ function check(history: History, run: RunFacts): CheckResult {
   const [unfenced, fenced] = [staleEffects(writes, false), staleEffects(writes, true)]
   const [stale] = isUnfenced ? unfenced : fenced
   const late = missedBound(history, claims, election.electsWithinMs)
+  const faults = [...requestedFaults, ...familiesIn(history)]
   const skewed = firstClockFault(history, election.leaseMayEndUnder)
   const beforeSkew = claims.filter(({ completed }) => completed < skewed)
   const early = leaseEndedEarly(beforeSkew, tokenName)
@@ -50,7 +51,7 @@ function check(history: History, run: RunFacts): CheckResult {
     [tokenWentBack(tenures, tokenName) ?? tokenUsedAgain(claims, tokenName), hasUniqueTokens],
     [early ?? leaseEndedEarly(claims, tokenName), early !== undefined],
     [stale && staleEffectFinding(stale, tokenName, !isUnfenced), isUnfenced || hasUniqueTokens],
-    [overlap(tenures, tokenName), exclusiveUnder && requestedFaults.every((fault) => exclusiveUnder.includes(fault))],
+    [overlap(tenures, tokenName), exclusiveUnder && faults.every((fault) => exclusiveUnder.includes(fault))],
     [isBoundExact && late, true],
   ] as const
   const anomalies = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && isRuledOut ? [anomaly] : []))

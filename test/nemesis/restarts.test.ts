@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type Answer, type Ask, Nemesis } from '../../harness/conductor/nemesis-script.ts'
+import type { Answer, Ask } from '../../harness/conductor/ask.ts'
+import { Nemesis } from '../../harness/conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Measurement } from '../../harness/contracts/ports.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
@@ -22,7 +23,7 @@ function asked(
   const script = nemesis.run({ do: 'apply', fault: 0 })
   const asks: string[] = []
   for (let step = script.next({}); step.done !== true; step = script.next(answer(step.value)))
-    asks.push(text(step.value))
+    if (step.value.ask !== 'now') asks.push(text(step.value))
   return asks
 }
 

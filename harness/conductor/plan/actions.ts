@@ -10,8 +10,16 @@ import type { Host, Task } from '../ask.ts'
 import { recordOf } from '../fault-steps.ts'
 import { faultOf, targetFor, targetNamed } from './fault-of-step.ts'
 import { type ActiveFault, isEnding, type PlanFaults } from './faults.ts'
-import { Missed, Mistake, RunEnded } from './mistake.ts'
-import { type ChoiceContext, candidatesOf, chooseNodes, needsLeader, PLAN_TARGET, trueTarget } from './node-choice.ts'
+import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
+import {
+  type ChoiceContext,
+  candidatesOf,
+  chooseEach,
+  chooseNodes,
+  needsLeader,
+  PLAN_TARGET,
+  trueTarget,
+} from './node-choice.ts'
 import type { Scope } from './scope.ts'
 import { seconds } from './step-log.ts'
 import { type Bell, Group } from './waiting.ts'
@@ -45,29 +53,28 @@ export function contextOf({ host, roles, faults, random }: Stage, names: Scope, 
 
 function* leaderFor(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
   if (!needsLeader(choice, scope)) return undefined
-  if (!stage.hasLeader)
-    throw new Mistake('this system does not say which node leads', 'Choose nodes by name, by role or at random.')
+  if (!stage.hasLeader) throw noLeaders()
   return (yield { ask: 'leader' }).leader
 }
 
-/** Waits until each choice can be met, and returns with the turn to act. Later choices avoid the nodes of earlier ones. */
+/** Waits until each choice can be met, and returns with the turn to act. */
 export function* choose(stage: Stage, choices: readonly NodeChoice[], { step, scope }: Due): Task<Chosen> {
   const { host, bell, isOver } = stage
   const { withinNs = WITHIN_NS } = step
   let firstNs: number | undefined
   for (;;) {
     if (!isOver()) yield { ask: 'turn' }
-    if (isOver()) throw new RunEnded(`'${actionText(step.action)}'`)
+    if (isOver())
+      throw new RunEnded(`the run ended before '${actionText(step.action)}'`, 'Give a longer `--time`, or none.')
     const askedNs = host.nowNs()
     firstNs ??= askedNs
     const leader = yield* leaderFor(stage, choices, scope)
-    const sides: (readonly string[])[] = []
-    for (const choice of choices) {
-      const nodes = chooseNodes(choice, contextOf(stage, scope, leader), sides.flat())
-      if (nodes !== undefined) sides.push(nodes)
-    }
-    if (sides.length === choices.length) return { sides, leader, waitedNs: askedNs - firstNs }
-    if (!needsLeader(choices, scope)) throw new Mistake(`too few nodes are left for '${actionText(step.action)}'`)
+    const sides = chooseEach(choices, contextOf(stage, scope, leader))
+    // The two sides of a cut need two nodes between them.
+    if (sides !== undefined && (sides.length === 1 || new Set(sides.flat()).size > 1))
+      return { sides, leader, waitedNs: askedNs - firstNs }
+    if (!needsLeader(choices, scope))
+      throw new Mistake(`'${actionText(step.action)}' needs more nodes than it can choose from`)
     if (host.nowNs() >= firstNs + withinNs) {
       const seen = leader === undefined ? 'no leader was known' : `${leader} led`
       throw new Missed(
@@ -133,11 +140,8 @@ function faultOfAction(
   random: Random,
   place: Place | undefined,
 ): Fault {
-  if (action.do === 'cut') {
-    if (from.every((sender) => to.every((receiver) => receiver === sender)))
-      throw new Mistake(`both sides of the cut are ${from.join(', ')}`)
+  if (action.do === 'cut')
     return { type: family.type, target: 'all', parameters: { from, to, oneWay: action.isOneWay } }
-  }
   const aim =
     action.was === undefined ? { target: targetFor(family, from.length, host.nodes.length) } : targetNamed(action.was)
   return faultOf(family, aim, action.parameters, random, place)

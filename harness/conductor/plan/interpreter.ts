@@ -16,10 +16,10 @@ import {
   type Trigger,
   WITHIN_NS,
 } from '../../core/plan/step.ts'
-import { triggerText } from '../../core/plan/text.ts'
+import { actionText, triggerText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
 import { choose, contextOf, type Due, heal, inject, last, type Stage } from './actions.ts'
-import { Missed, Mistake, RunEnded } from './mistake.ts'
+import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
 import type { Scope } from './scope.ts'
 import { type StepLog, seconds } from './step-log.ts'
@@ -32,6 +32,9 @@ type Done = Task<StepOutcome | undefined>
 const ROUNDS_REHEARSED = 2
 /** A round that takes less time than this has no pause in it, and must not repeat without a count. */
 const ROUND_MIN_NS = 1_000_000
+/** A rehearsal takes a few milliseconds to find another leader, which must not make the next step late. */
+const REHEARSAL_SLACK_NS = 50_000_000
+const NEVER = Number.POSITIVE_INFINITY
 
 export class Interpreter {
   /** The steps that run in the background and that the end of the plans waits for. */
@@ -43,7 +46,10 @@ export class Interpreter {
   readonly #events: EventSource
   readonly #log: StepLog
   readonly #isRehearsal: boolean
+  /** The steps within endless loops that have been executed at least once. */
+  readonly #executed = new Set<string>()
   #stepCount = 0
+  #eventCount = 0
 
   constructor(stage: Stage, events: EventSource, log: StepLog, isRehearsal: boolean) {
     this.#stage = stage
@@ -101,8 +107,8 @@ export class Interpreter {
       return yield* task
     } catch (error) {
       if (!(error instanceof Missed)) throw error
-      if (!(error instanceof RunEnded && scope.isEndless))
-        this.#log.doubt(scope.originOf(step), error.message, error.hint, error instanceof Mistake)
+      const isRepeatCutShort = error instanceof RunEnded && this.#executed.has(keyOf(step))
+      if (!isRepeatCutShort) this.#log.doubt(scope.originOf(step), error.message, error.hint, error instanceof Mistake)
       return undefined
     }
   }
@@ -111,7 +117,12 @@ export class Interpreter {
     const { host } = this.#stage
     const { atNs, afterNs = 0, when } = step
     const reachedNs = host.nowNs()
-    if (atNs !== undefined && this.#isRehearsal && reachedNs > atNs && step.toleranceNs === undefined)
+    if (
+      atNs !== undefined &&
+      this.#isRehearsal &&
+      reachedNs > atNs + REHEARSAL_SLACK_NS &&
+      step.toleranceNs === undefined
+    )
       throw new Mistake(
         `the step is due at ${seconds(atNs)}, but the steps before it last until ${seconds(reachedNs)}`,
         '`at` counts from the start of the run. Use `after` for a delay, or `background: true` on the step before.',
@@ -123,76 +134,65 @@ export class Interpreter {
   }
 
   *#repeating(step: PlanStep, scope: Scope, firstNs: number): Done {
-    const { host, isOver } = this.#stage
-    const { times, duringNs = Number.POSITIVE_INFINITY, everyNs } = step
-    const isCounted = typeof times === 'number'
-    const rounds = isCounted
-      ? times
-      : this.#isRehearsal && times === 'forever'
-        ? ROUNDS_REHEARSED
-        : Number.POSITIVE_INFINITY
+    const { host, bell, isOver } = this.#stage
+    const { times, everyNs } = step
+    const lastNs = firstNs + (step.duringNs ?? NEVER)
     let outcome: StepOutcome | undefined
-    for (let round = 0, dueNs = firstNs; round < rounds && dueNs < firstNs + duringNs; round++) {
+    for (let round = 0, dueNs = firstNs; round < this.#roundsOf(step) && dueNs < lastNs; round++) {
+      const events = this.#eventCount
       outcome = yield* this.#round({ step, scope, dueNs })
-      if (outcome === undefined || (scope.isEndless && isOver())) break
-      if (
-        this.#isRehearsal &&
-        !isCounted &&
-        everyNs === undefined &&
-        host.nowNs() - dueNs < ROUND_MIN_NS &&
-        step.action.do !== 'steps'
-      )
+      if (outcome === undefined || (scope.isEndless && isOver())) return outcome
+      const isInstant = everyNs === undefined && events === this.#eventCount && host.nowNs() - dueNs < ROUND_MIN_NS
+      if (this.#isRehearsal && isInstant && typeof times !== 'number')
         throw new Mistake('the step repeats without a pause', 'Add `for` or `every`.')
+      // In a rehearsal, triggers fire at once, so a loop that only waits for them would never use up its time.
+      if (this.#isRehearsal && events < this.#eventCount && typeof times !== 'number') {
+        if (lastNs < NEVER) yield* bell.until(isOver, lastNs)
+        return outcome
+      }
       dueNs = everyNs === undefined ? host.nowNs() : firstNs + (round + 1) * everyNs
     }
     return outcome
   }
 
+  /** Returns the largest number of rounds. A rehearsal executes only the first rounds of a step that could go on without end. */
+  #roundsOf({ times, duringNs, when }: PlanStep): number {
+    if (typeof times === 'number') return times
+    if (times === undefined && duringNs === undefined) return 1
+    if (!this.#isRehearsal) return NEVER
+    if (when !== undefined) return 1
+    return times === 'forever' ? ROUNDS_REHEARSED : NEVER
+  }
+
   /** Each event begins a round at once, so that an election during a pause of the last leader is answered on time. */
   *#reacting(step: PlanStep, trigger: Trigger, scope: Scope): Done {
-    const { host, bell, isOver } = this.#stage
+    const { host, bell, isOver, hasLeader } = this.#stage
     const { atNs = 0, afterNs = 0, times, duringNs } = step
-    if (trigger.on === 'new-leader' && !this.#stage.hasLeader)
-      throw new Mistake('this system does not say which node leads')
+    if (trigger.on === 'new-leader' && !hasLeader) throw noLeaders()
     this.#events.arm(trigger)
     yield* bell.until(isOver, atNs)
     const reachedNs = host.nowNs()
+    const lastNs = reachedNs + (duringNs ?? NEVER)
+    // A step that goes on for a time or forever has done its job if it fired once.
     const needed = typeof times === 'number' && duringNs === undefined ? times : 1
-    const most =
-      typeof times === 'number'
-        ? times
-        : (times ?? duringNs) === undefined || this.#isRehearsal
-          ? 1
-          : Number.POSITIVE_INFINITY
-    const lastNs = reachedNs + (duringNs ?? Number.POSITIVE_INFINITY)
+    const withinNs = step.withinNs ?? duringNs ?? (times === 'forever' ? NEVER : WITHIN_NS)
     const rounds = new Branches(this.#stage, scope)
-    let count = 0
-    for (; count < most && !rounds.hasFailed; count++) {
-      const isOpenEnded = times === 'forever' || duringNs !== undefined
-      const withinNs = count >= needed ? undefined : (step.withinNs ?? (isOpenEnded ? duringNs : WITHIN_NS))
-      const event = yield* this.#nextEvent(
-        step,
-        trigger,
-        scope,
-        Math.min(lastNs, host.nowNs() + (withinNs ?? Number.POSITIVE_INFINITY)),
-      )
-      if (event === undefined && count < needed)
-        throw neverFired(trigger, count, needed, isOver() ? undefined : withinNs)
-      if (event === undefined) break
+    for (let count = 0; count < this.#roundsOf(step) && !rounds.hasFailed; count++) {
+      const untilNs = count < needed ? Math.min(lastNs, host.nowNs() + withinNs) : lastNs
+      const event = yield* this.#nextEvent(step, trigger, scope, untilNs)
+      if (event === undefined && count >= needed) break
+      if (event === undefined) {
+        // The rounds that have begun must end first, or their faults would outlive the plan.
+        yield* rounds.join()
+        throw neverFired(trigger, count, needed, host.nowNs() < untilNs ? undefined : withinNs)
+      }
       scope.setIt(event.node)
       const branch = scope.branch(step)
       branch.setIt(event.node)
-      rounds.spawn(
-        branch,
-        this.#noting(
-          step,
-          branch,
-          this.#round({ step, scope: branch, dueNs: Math.max(event.timeNs + afterNs, reachedNs) }),
-        ),
-      )
+      const dueNs = Math.max(event.timeNs + afterNs, reachedNs)
+      rounds.spawn(branch, this.#noting(step, branch, this.#round({ step, scope: branch, dueNs })))
     }
-    if (duringNs !== undefined && count >= most && this.#isRehearsal && times === undefined)
-      yield* bell.until(isOver, lastNs)
+    if (this.#isRehearsal && duringNs !== undefined && typeof times !== 'number') yield* bell.until(isOver, lastNs)
     return yield* rounds.join()
   }
 
@@ -210,6 +210,7 @@ export class Interpreter {
     }
     yield* bell.until(hasCome, untilNs)
     if (event === undefined) return undefined
+    this.#eventCount += 1
     const times = { plannedNs: event.timeNs, beganNs: host.nowNs(), doneNs: host.nowNs() }
     this.#log.add(scope.originOf(step), { did: 'trigger', text: triggerText(trigger), nodes: [event.node], ...times })
     return event
@@ -255,7 +256,10 @@ export class Interpreter {
     }
   }
 
-  #named({ step: { as: name }, scope }: Due, nodes: readonly string[], fault?: number): StepOutcome {
+  /** Notes that the step has been executed, and gives its nodes their name. */
+  #named({ step, scope }: Due, nodes: readonly string[], fault?: number): StepOutcome {
+    const { as: name } = step
+    if (scope.isEndless) this.#executed.add(keyOf(step))
     if (name === undefined) return this.#outcome(nodes)
     if ([...this.#stage.host.nodes, ...NODE_WORDS, IT].includes(name))
       throw new Mistake(`'${name}' already names nodes`, 'Give `as` another name.')
@@ -309,14 +313,17 @@ export function* ignoring(task: Task<unknown>): Task {
   yield* task
 }
 
+/** `withinNs` is absent if the run ended first. */
 function neverFired(trigger: Trigger, count: number, needed: number, withinNs: number | undefined): Missed {
-  const what =
-    count === 0
-      ? `the trigger '${triggerText(trigger)}' never fired`
-      : `the trigger '${triggerText(trigger)}' fired only ${count} of ${needed} times`
+  const what = `the trigger '${triggerText(trigger)}' ${count === 0 ? 'never fired' : `fired only ${count} of ${needed} times`}`
   return withinNs === undefined
-    ? new Missed(`${what} before the run ended`, 'Give a longer `--time`, or add a step that causes the event.')
+    ? new RunEnded(`${what} before the run ended`, 'Give a longer `--time`, or add a step that causes the event.')
     : new Missed(`${what} in a wait of ${seconds(withinNs)}`, 'Raise `within`, or add a step that causes the event.')
+}
+
+/** A TypeScript plan makes new steps in each round, so a step is known by its place and its action. */
+function keyOf({ place, action }: PlanStep): string {
+  return `${place?.file} ${place?.line} ${actionText(action)}`
 }
 
 function ofUser<Result>(scope: Scope, code: () => Result): Result {

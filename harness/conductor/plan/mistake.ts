@@ -14,11 +14,14 @@ export class Missed extends Error {
 /** The step can never work on this cluster. A rehearsal finds that before the cluster starts. */
 export class Mistake extends Missed {}
 
-/** The main phase ended before the step could begin. That is no fault of a step that repeats forever. */
-export class RunEnded extends Missed {
-  constructor(what: string) {
-    super(`the run ended before ${what}`, 'Give a longer `--time`, or none.')
-  }
+/** The main phase ended before the step could begin. That is bound to happen to some round of a step that repeats forever. */
+export class RunEnded extends Missed {}
+
+export function noLeaders(): Mistake {
+  return new Mistake(
+    'this system does not say which node leads',
+    'Choose nodes by name, by role or at random, and use another trigger.',
+  )
 }
 
 export function unknownWord(what: string, got: string, valid: readonly string[]): Mistake {

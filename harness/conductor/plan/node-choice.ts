@@ -49,18 +49,29 @@ export function chooseNodes(
       taken,
     )
   }
-  const chosen = new Set<string>()
-  // Fixed choices go first, so that `[one, leader]` is two nodes just as `[leader, one]` is.
-  for (const each of choice.toSorted((a, b) => Number(isDrawn(a, context)) - Number(isDrawn(b, context)))) {
-    const nodes = chooseNodes(each, context, [...taken, ...chosen])
+  const chosen = chooseEach(choice, context, taken)?.flat()
+  return chosen && context.nodes.filter((node) => chosen.includes(node))
+}
+
+/** Returns the nodes of each choice. Fixed choices go first, so that `[one, leader]` is two nodes just as `[leader, one]` is. */
+export function chooseEach(
+  choices: readonly NodeChoice[],
+  context: ChoiceContext,
+  taken: readonly string[] = [],
+): (readonly string[])[] | undefined {
+  const chosen: (readonly string[])[] = choices.map(() => [])
+  for (const [i, choice] of [...choices.entries()].sort(
+    ([, a], [, b]) => Number(isDrawn(a, context)) - Number(isDrawn(b, context)),
+  )) {
+    const nodes = chooseNodes(choice, context, [...taken, ...chosen.flat()])
     if (nodes === undefined) return undefined
-    for (const node of nodes) chosen.add(node)
+    chosen[i] = nodes
   }
-  return context.nodes.filter((node) => chosen.has(node))
+  return chosen
 }
 
 /** Returns true if the choice is made at random. */
-export function isDrawn(choice: NodeChoice, context: Pick<ChoiceContext, 'names' | 'nodes'>): boolean {
+function isDrawn(choice: NodeChoice, context: Pick<ChoiceContext, 'names' | 'nodes'>): boolean {
   if (typeof choice !== 'string')
     return 'role' in choice ? isDrawn(choice.role, context) : choice.some((each) => isDrawn(each, context))
   return context.names.get(choice) === undefined && ![...context.nodes, 'leader', 'followers', 'all'].includes(choice)

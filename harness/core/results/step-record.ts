@@ -1,4 +1,5 @@
 /** The record of what the plans of a run did, with the planned and the real time of each step. */
+import type { Json } from '../json.ts'
 import type { Place } from '../plan/step.ts'
 
 /** One injection, heal or trigger. A step with `for` has two records, and a step that repeats has some for each round. */
@@ -19,6 +20,6 @@ export type StepRecord = {
   readonly beganNs: number
   /** The time at which the cluster had carried out the action. The measurement comes after it. */
   readonly doneNs: number
-  /** For a flap, this counts how often the fault was put in force, and how many of these times a measurement confirmed it. */
-  readonly flaps?: { readonly count: number; readonly confirmed: number }
+  /** For a flap, this counts how often the fault was put in force, and how many of these times a measurement confirmed it. `lastMeasured` is the last of those after the first, and has the packet counters of a cut. */
+  readonly flaps?: { readonly count: number; readonly confirmed: number; readonly lastMeasured?: Json }
 }

@@ -102,6 +102,13 @@ describe('the statistics of the leadership checker', () => {
     expect(under('kill').broken).toEqual(['overlap'])
     expect(under('kill', 'pause')).toMatchObject({ verdict: 'valid', allowed: ['overlap'] })
   })
+
+  it('count the faults of a plan too, although the run requested no family', () => {
+    const under = (family: string, exclusiveUnder: string[]) =>
+      judged([...overlapping, fault(900, family, 'applied')], { exclusiveUnder }, { requestedFaults: [] }).broken
+    expect(under('cut', ['kill'])).toEqual([])
+    expect(under('cut', ['partition'])).toEqual(['overlap'])
+  })
 })
 
 describe('the external resource that leaders write to', () => {

@@ -3,7 +3,7 @@
  * fake system reports as stuck at each check.
  */
 import { describe, expect, it } from 'vitest'
-import type { Answer, Ask } from '../../../harness/conductor/nemesis-script.ts'
+import type { Answer, Ask } from '../../../harness/conductor/ask.ts'
 import { recoverySteps } from '../../../harness/conductor/recovery-script.ts'
 import type { StuckNode } from '../../../harness/core/results/liveness.ts'
 
