@@ -14,6 +14,7 @@ import type { PeerProxy, PeerProxyPlan } from './peer-proxy.ts'
 import type { PortName } from './ports.ts'
 import type { RaftLogReader } from './raft-log-reader.ts'
 import type { SystemFacts } from './system-facts.ts'
+import type { WatchCluster } from './watch.ts'
 
 /**
  * The name and address of a node. It includes a role if the nodes have roles, and a port if each node has a different
@@ -136,6 +137,13 @@ export type Recover = {
   stuck(nodes: readonly NodeAddress[], deadlineMs: number, settings: Settings): Promise<readonly StuckNode[]>
 }
 
+/** A system gets the same object in all questions about one cluster, so that it can keep state between them. */
+export type LiveCluster = {
+  /** Connections may stay open until this signal aborts. */
+  readonly stopped: AbortSignal
+  readonly watch?: WatchCluster | undefined
+}
+
 export type ContainerSystem = SystemFacts & {
   readonly runtime: 'containers'
   /** The port on which the server listens for clients. */
@@ -185,14 +193,13 @@ export type ContainerSystem = SystemFacts & {
   readonly examinesAttached?: true
   /**
    * Returns the current leader as the nodes report it, or undefined if there is none. A plan that waits for a new leader
-   * calls it every few tens of ms, so it should not wait for a silent node once a majority agrees. It may keep
-   * connections open until `stopped` aborts, which is the same signal in all calls for one cluster.
+   * calls it every few tens of ms, so it should not wait for a silent node once a majority agrees.
    */
   leader?(
     nodes: readonly NodeAddress[],
     deadlineMs: number,
     settings: Settings,
-    stopped?: AbortSignal,
+    cluster?: LiveCluster,
   ): Promise<string | undefined>
   /**
    * Returns the features that the running cluster has enabled, with their levels. The record stores them with the

@@ -3,7 +3,7 @@
  * search for the leader keeps its connections, because the other queries are rare and the nodes may be down.
  */
 import { apiVersionsV3, Connection, describeQuorumV0, metadataV12, ResponseError } from '@platformatic/kafka'
-import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
@@ -37,10 +37,10 @@ export function leader(
   nodes: readonly NodeAddress[],
   deadlineMs: number,
   settings: Settings,
-  stopped?: AbortSignal,
+  cluster?: LiveCluster,
 ): Promise<string | undefined> {
   const find = setting(settings, 'leader') === 'controller' ? findController : findLogLeader
-  return find(nodes, deadlineMs, settings, stopped)
+  return find(nodes, deadlineMs, settings, cluster)
 }
 
 const findController = finderOf(controllerClaim)

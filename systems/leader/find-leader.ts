@@ -2,7 +2,7 @@
  * Finds a cluster's leader by asking all its nodes. A plan does that every few tens of ms, and just when the old leader is
  * paused, dead or cut off. So a call ends as soon as a majority agrees, and the connections stay open between calls.
  */
-import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { AskedNode, type Connect } from './asked-node.ts'
 
@@ -27,22 +27,31 @@ export type FindLeader = (
   nodes: readonly NodeAddress[],
   deadlineMs: number,
   settings?: Settings,
-  stopped?: AbortSignal,
+  cluster?: LiveCluster,
 ) => Promise<string | undefined>
 
 /** While a call waits for a silent node, it asks the others again at this interval, since they may elect a leader. */
 const ASK_AGAIN_MS = 25
 const CLAIM_GRACE_MS = 200
 
-/** The returned function keeps its connections until `stopped` aborts. Without that signal, it keeps nothing. */
-export function leaderFinder<Answer>(rules: LeaderRules<Answer>): FindLeader {
-  const clusters = new WeakMap<AbortSignal, AskedCluster<Answer>>()
-  return (nodes, deadlineMs, _, stopped) => {
-    const cluster = (stopped?.aborted === false ? clusters.get(stopped) : undefined) ?? new AskedCluster(rules)
-    if (stopped?.aborted !== false) return cluster.leader(nodes, deadlineMs).finally(() => cluster.keepOnly([]))
-    if (!clusters.has(stopped)) stopped.addEventListener('abort', () => cluster.keepOnly([]))
-    clusters.set(stopped, cluster)
-    return cluster.leader(nodes, deadlineMs)
+/**
+ * The returned function keeps its connections until the cluster stops, and keeps nothing if it is given no cluster.
+ * `rules` may be a function, which is called once for each cluster.
+ */
+export function leaderFinder<Answer>(
+  rules: LeaderRules<Answer> | ((cluster: LiveCluster | undefined) => LeaderRules<Answer>),
+): FindLeader {
+  const kept = new WeakMap<LiveCluster, AskedCluster<Answer>>()
+  const open = (cluster?: LiveCluster) => new AskedCluster(typeof rules === 'function' ? rules(cluster) : rules)
+  return (nodes, deadlineMs, _, cluster) => {
+    if (cluster === undefined || cluster.stopped.aborted) {
+      const once = open()
+      return once.leader(nodes, deadlineMs).finally(() => once.keepOnly([]))
+    }
+    const asked = kept.get(cluster) ?? open(cluster)
+    if (!kept.has(cluster)) cluster.stopped.addEventListener('abort', () => asked.keepOnly([]))
+    kept.set(cluster, asked)
+    return asked.leader(nodes, deadlineMs)
   }
 }
 

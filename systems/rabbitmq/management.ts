@@ -22,8 +22,8 @@ export type QueueReport = {
 }
 
 /**
- * Lists the queues without message counts, which keeps the request fast while a node is down. Like all queries here, it
- * rejects unless a complete response arrives in time.
+ * Lists the queues without message counts, which keeps the request fast while a node is dead, though not while one is
+ * silent. Like all queries here, it rejects unless a complete response arrives in time.
  */
 export function queues(address: string, deadlineMs: number, agent?: Agent): Promise<readonly QueueReport[]> {
   return ask(address, '/api/queues?disable_stats=true', deadlineMs, agent)
@@ -39,6 +39,11 @@ export async function unacknowledged(address: string, queue: string, deadlineMs:
   const { messages, messages_ready: ready } = reports.find(({ name }) => name === queue) ?? {}
   if (messages === undefined || ready === undefined) throw new Error(`the node reports no numbers of queue '${queue}'`)
   return messages - ready
+}
+
+/** Resolves if the node answers a request for which it needs no other node. */
+export async function answers(address: string, deadlineMs: number, agent: Agent): Promise<void> {
+  await ask(address, '/api/whoami', deadlineMs, agent)
 }
 
 /** Returns the Erlang names of all members of the node's cluster, whether they are running or not. */

@@ -10,7 +10,8 @@ import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
-import { clusterMembers, type MemberReport, members, type QueueReport, queues } from './management.ts'
+import { Elections } from './elections.ts'
+import { answers, clusterMembers, type MemberReport, members, type QueueReport, queues } from './management.ts'
 import { within } from './timer.ts'
 
 /**
@@ -54,16 +55,39 @@ export async function requireOneCluster(
   await Promise.all(nodes.map(check))
 }
 
-/** Returns the node that leads the first queue by name, provided that a majority agrees, or else all nodes that reply. */
-export const leader: FindLeader = leaderFinder<readonly QueueReport[]>({
-  connect({ address }) {
-    const agent = new Agent({ keepAlive: true })
-    return { ask: (deadlineMs) => queues(address, deadlineMs, agent), close: () => agent.destroy() }
-  },
-  votes: (answers, nodes) =>
-    new Map([...answers].map(([node, report]) => [node, leaderAmong(namesOf(nodes), [report])])),
-  withoutMajority: (answers, nodes) => leaderAmong(namesOf(nodes), [...answers.values()]),
+/**
+ * Returns the node that leads the first queue by name. Once the logs have shown an election of that queue, they decide,
+ * and the nodes are only asked whether they answer. Until then a majority must agree, or else all nodes that reply.
+ */
+export const leader: FindLeader = leaderFinder<readonly QueueReport[]>((cluster) => {
+  const elections = new Elections(cluster?.watch)
+  return {
+    connect({ address }) {
+      const agent = new Agent({ keepAlive: true })
+      return { ask: (deadlineMs) => queuesAt(address, deadlineMs, agent, elections), close: () => agent.destroy() }
+    },
+    votes: (reports, nodes) =>
+      new Map([...reports].map(([node, report]) => [node, leaderAmong(namesOf(nodes), [report])])),
+    mustConfirm: true,
+    withoutMajority: (reports, nodes) => leaderAmong(namesOf(nodes), [...reports.values()]),
+  }
 })
+
+async function queuesAt(
+  address: string,
+  deadlineMs: number,
+  agent: Agent,
+  elections: Elections,
+): Promise<readonly QueueReport[]> {
+  if (elections.ofFirstQueue === undefined) {
+    const report = await queues(address, deadlineMs, agent)
+    elections.noteQueues(durable(report).map(({ name }) => name))
+    return report
+  }
+  await answers(address, deadlineMs, agent)
+  const { queue = '', node } = elections.ofFirstQueue ?? {}
+  return node === undefined ? [] : [{ name: queue, node: erlangName(node) }]
+}
 
 function namesOf(nodes: readonly NodeAddress[]): readonly string[] {
   return nodes.map(({ name }) => name)

@@ -247,6 +247,8 @@ async function clusterOf(
   const { raftLog } = system
   const processes = processPort(nodes)
   const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
+  const { onProgress } = options
+  const watch = containerWatch({ docker: engine.docker, nodes, containerOf, proxy, stopped, onProgress })
   return {
     nodes: plan.nodes.map(({ name }) => name),
     ports: await clusterPorts(nodes, { source: way.source, port: system.clientPort }, processes, proxy, wallClocks),
@@ -263,15 +265,8 @@ async function clusterOf(
     open: (name) => system.open(nodeNamed(plan.nodes, name), options.settings),
     ready: (deadlineMs, limitMs) =>
       awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
-    ...systemQuestions(system, () => plan.nodes, options.settings, stopped),
-    watch: containerWatch({
-      docker: engine.docker,
-      nodes,
-      containerOf,
-      proxy,
-      stopped,
-      onProgress: options.onProgress,
-    }),
+    ...systemQuestions(system, () => plan.nodes, options.settings, { stopped, watch }),
+    watch,
     ...(proxy && { messages: proxy }),
     ...(raftLog && {
       saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog.path, directory),
@@ -282,7 +277,7 @@ async function clusterOf(
     },
     stop: () =>
       stop().catch((error: unknown) => {
-        const report = options.onProgress ?? ((text: string) => process.emitWarning(text))
+        const report = onProgress ?? ((text: string) => process.emitWarning(text))
         report(`not removed: ${leftOf(options)}\n  why: ${messageOf(error)}`)
       }),
   }

@@ -73,7 +73,11 @@ class ContainerWatch {
   /** Both streams are opened with a start time, so nothing is lost while they are being opened. */
   async #listen(beganMs: number): Promise<void> {
     const { docker, nodes, containerOf, stopped } = this.#containers
-    const filters = { type: ['container'], event: ['start', 'die'], container: nodes.map(containerOf) }
+    const filters: Docker.GetEventsOptions['filters'] = {
+      type: ['container'],
+      event: ['start', 'die'],
+      container: nodes.map(containerOf),
+    }
     while (!stopped.aborted) {
       try {
         this.#aheadMs ??= await engineAheadMs(docker)

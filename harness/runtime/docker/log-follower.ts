@@ -71,12 +71,14 @@ export class LogFollower {
     this.#reading.abort()
   }
 
-  /** A stream can break or end while the server runs, so only the container's state says that nothing more will come. */
+  /** A stream can break or end early, so the log is complete only if it was opened after the server had exited. */
   async #readWhileRunning(signal: AbortSignal): Promise<void> {
+    let hasExited = false
     while (!signal.aborted) {
       try {
         await this.#read(await this.#open(signal), signal)
-        if (signal.aborted || !(await this.#container.inspect()).State.Running) return
+        if (signal.aborted || hasExited) return
+        hasExited = !(await this.#container.inspect()).State.Running
       } catch (error) {
         const status = statusOf(error)
         if (signal.aborted || status === 404 || status === 409) return // The container was removed, or is being removed.

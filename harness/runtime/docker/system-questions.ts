@@ -3,7 +3,7 @@
  * lacks are omitted.
  */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
+import type { ContainerSystem, LiveCluster, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 
 const LEADER_DEADLINE_MS = 1_000
@@ -11,15 +11,12 @@ const HASH_DEADLINE_MS = 5_000
 
 export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'status' | 'stateHashes' | 'recover'>>
 
-/**
- * `nodes` is called for each query, so that it uses the nodes' current addresses. `stopped` must abort when the cluster
- * stops, which closes the connections that the system keeps for finding the leader.
- */
+/** `nodes` is called for each query, so that it uses the nodes' current addresses. */
 export function systemQuestions(
   system: AskedSystem,
   nodes: () => readonly NodeAddress[],
   settings: Settings,
-  stopped: AbortSignal,
+  cluster: LiveCluster,
 ): Pick<AsyncCluster, 'leader' | 'status' | 'stateHashes' | 'recovery'> {
   const askLeader = system.leader?.bind(system)
   const askStatus = system.status?.bind(system)
@@ -32,7 +29,7 @@ export function systemQuestions(
         stuck: (deadlineMs: number) => recover.stuck(nodes(), deadlineMs, settings),
       },
     }),
-    ...(askLeader && { leader: () => askLeader(nodes(), LEADER_DEADLINE_MS, settings, stopped) }),
+    ...(askLeader && { leader: () => askLeader(nodes(), LEADER_DEADLINE_MS, settings, cluster) }),
     ...(askStatus && { status: () => askStatus(nodes(), LEADER_DEADLINE_MS) }),
     ...(askHashes && { stateHashes: () => askHashes(nodes(), HASH_DEADLINE_MS) }),
   }

@@ -70,6 +70,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     await ready(READY_DEADLINE_MS)
     for (const server of servers) server.requireRunning() // Nodes without clients were not probed.
     await system.examine?.(plan, READY_DEADLINE_MS)
+    const watch = localWatch(servers, stopping.signal)
     return {
       nodes: nodes.map(({ name }) => name),
       ports: processPort(servers),
@@ -80,8 +81,8 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
       },
       open: (name) => system.open(nodeNamed(nodes, name), settings),
       ready,
-      ...systemQuestions(system, () => nodes, settings, stopping.signal),
-      watch: localWatch(servers, stopping.signal),
+      ...systemQuestions(system, () => nodes, settings, { stopped: stopping.signal, watch }),
+      watch,
       saveLogs: async () => {}, // There is nothing to save, because the servers write directly to the run's log files.
       stop,
     }

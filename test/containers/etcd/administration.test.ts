@@ -64,8 +64,13 @@ describeWithEngine('administration of etcd', () => {
     expect(await logged('n3', 'local-member-id')).toHaveLength(2)
   }, 180_000)
 
-  it('restarts a member on the other version, and later faults reach its new container', async () => {
+  it('restarts a member on the other version, and watches and later faults reach its new container', async () => {
+    const seen = []
+    const pattern = /"starting an etcd server"/
+    for (const watched of [{ on: 'exit' }, { on: 'start' }, { on: 'log', pattern }] as const)
+      cluster.watch?.(watched, ({ node }) => seen.push(`${watched.on} ${node}`))
     await cluster.ports.perform({ port: 'version', do: 'next', fault: 3, nodes: ['n2'] })
+    await expect.poll(() => seen, { timeout: 20_000 }).toEqual(['exit n2', 'start n2', 'log n2'])
     expect(await cluster.ports.measure({ port: 'version', fault: 3 })).toMatchObject({ holds: true })
     await cluster.ready(60_000)
     expect(await logged('n2', 'etcd-version')).toEqual(['3.7.3', '3.7.4'])

@@ -38,8 +38,14 @@ for (const version of ['3.7.3', '3.5.16'])
       return completion
     }
 
-    it('serves reads and writes, and the proxy parses every frame', async () => {
+    it('serves reads and writes, and the proxy parses every frame and reports watched ones', async () => {
+      const receivers = new Set()
+      cluster.watch?.({ on: 'message', pattern: { type: 'append', withEntries: true } }, ({ node }) =>
+        receivers.add(node),
+      )
+      await cluster.messages?.trace() // The proxy answers in order, so it has begun to watch.
       expect(await invoke('n1', 'write', 1)).toMatchObject({ type: 'ok' })
+      await expect.poll(() => receivers.size, { timeout: 20_000 }).toBeGreaterThanOrEqual(2)
       expect(await invoke('n2', 'read', null)).toMatchObject({ type: 'ok', value: [expect.any(Number), 1] })
       const trace = await cluster.messages?.trace()
       expect(trace).toMatchObject({ unknownFrames: 0, notKept: 0 })

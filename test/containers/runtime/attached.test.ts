@@ -60,6 +60,20 @@ describeWithEngine('a cluster that the user started', () => {
     await expect.poll(() => users.log(first), { timeout: 20_000 }).toContain('start 2 on')
   })
 
+  it('reports new log lines once, and a restart by the user', async () => {
+    const seen = []
+    for (const watched of [{ on: 'exit' }, { on: 'start' }, { on: 'log', pattern: /^start|^got watched/ }] as const)
+      cluster.watch?.(watched, ({ node, text = watched.on }) =>
+        seen.push(`${node}: ${text.replace(/ (on|from) .*/, '')}`),
+      )
+    await users.send(second, '127.0.0.1', 'watched')
+    await expect.poll(() => seen, { timeout: 20_000 }).toEqual([`${second}: got watched`])
+    await users.container(second).restart({ t: 0 })
+    const all = ['got watched', 'exit', 'start', 'start 2'].map((text) => `${second}: ${text}`)
+    await expect.poll(() => seen, { timeout: 20_000 }).toEqual(all)
+    await process('start', second) // This waits until the helper has followed the restart.
+  })
+
   it('can have a node paused and resumed', async () => {
     await process('pause', second)
     expect(await isIn('paused', second)).toBe(true)

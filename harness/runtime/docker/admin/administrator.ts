@@ -58,7 +58,7 @@ export class Administrator {
         system,
         () => plan.nodes.filter(({ name }) => members?.isRemoved(name) !== true),
         plan.settings,
-        signal,
+        { stopped: signal, watch: cluster.watch },
       ),
       ...(members && this.#withMembers(cluster, members)),
       ports: withPorts(servers.guard(cluster.ports), members, versions),

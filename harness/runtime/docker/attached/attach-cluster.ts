@@ -126,17 +126,16 @@ async function clusterOf(
   parts: AttachedParts,
 ): Promise<AsyncCluster> {
   const { stopped } = parts
+  const watch = containerWatch({ docker, nodes, containerOf: ({ server }) => server.id, stopped, onProgress })
+  const called = () => nodes.filter(({ clients }) => clients !== false).map(addressOf)
   return {
     nodes: nodes.map(({ name }) => name),
     ports,
     lost,
     versions: { ...(await imagesOf(nodes.map(({ server }) => server))), ...facts, ...way.facts },
     open: (name) => withOwnKeys(system.open(addressOf(nodeNamed(nodes, name)), settings), run),
-    ...withoutRestarts(
-      systemQuestions(system, () => nodes.filter(({ clients }) => clients !== false).map(addressOf), settings, stopped),
-      ports.names,
-    ),
-    watch: containerWatch({ docker, nodes, containerOf: ({ server }) => server.id, stopped, onProgress }),
+    ...withoutRestarts(systemQuestions(system, called, settings, { stopped, watch }), ports.names),
+    watch,
     ready: (deadlineMs, limitMs) =>
       awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
     saveLogs: async (directory) => {

@@ -7,12 +7,12 @@ import type Docker from 'dockerode'
 import { type AsyncPorts, noSuchPort, type PortName, portsWhere } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { undoLater } from '../cleanup.ts'
-import { clusterPorts } from '../cluster-ports.ts'
+import { type ClusterPorts, clusterPorts } from '../cluster-ports.ts'
 import type { Engine } from '../engine/engine.ts'
 import { clusterLabels, type Labels } from '../labels.ts'
 import { createLease, type Lease } from '../lease.ts'
 import { nodeNamed } from '../node-named.ts'
-import { type ProcessPort, processPort } from '../ports/process-port.ts'
+import { processPort } from '../ports/process-port.ts'
 import { removeCluster } from '../reaper.ts'
 import { openWay, type Way } from '../routes.ts'
 import { WallClockPort } from '../wall-clock/wall-clock-port.ts'
@@ -58,6 +58,7 @@ export class AttachedParts {
   #lease: Lease | undefined
   #way: Way | undefined
   #following: Following | undefined
+  #ports: ClusterPorts | undefined
   #clocks: WallClockPort | undefined
 
   constructor(engine: Engine, examined: Examined, image: string, options: PartsOptions) {
@@ -102,7 +103,9 @@ export class AttachedParts {
     const following = new Following(nodes)
     this.#following = following
     const clients = { source: way.source, port: clientPort }
-    const ports = await clusterPorts(nodes, clients, followed(processPort(nodes), following), undefined, this.#clocks)
+    const processes = processPort(nodes, () => following.now())
+    const ports = await clusterPorts(nodes, clients, processes, undefined, this.#clocks)
+    this.#ports = ports
     await following.begin(docker, ports.renew)
     return {
       nodes,
@@ -174,26 +177,13 @@ export class AttachedParts {
     this.#stopping.abort()
     await this.#made.promise
     await this.#following?.stop()
+    await this.#ports?.close() // A step that is under way could otherwise put a rule back after the restoration.
     this.#lease?.release()
     this.#clocks?.stop()
     await this.#way?.close()
     const failures = await this.#restore()
     if (failures.length > 0) throw new EnvironmentError('NOT_RESTORED', failures.join('; '))
     await this.#keeper?.end()
-  }
-}
-
-/**
- * Wraps the handler that kills and starts servers, so that it resolves only after the run has seen the container's new
- * state and reapplied any active faults.
- */
-function followed(processes: ProcessPort, following: Following): ProcessPort {
-  return {
-    async perform(step) {
-      await processes.perform(step)
-      if (step.do === 'kill' || step.do === 'start') await following.now()
-    },
-    measure: processes.measure,
   }
 }
 
