@@ -19,16 +19,19 @@ import { CASES as isolation } from './isolation/cases.ts'
 import { CASES as kafka } from './kafka/cases.ts'
 import { CASES as largeRuns } from './large-runs/cases.ts'
 import { CASES as linkFaults } from './link-faults/cases.ts'
+import { CASES as planTiming } from './plan-timing.ts'
 import { CASES as porcupine } from './porcupine/cases.ts'
 import { CASES as rabbitmq } from './rabbitmq/cases.ts'
 import { CASES as raftGuarantees } from './raft-guarantees/cases.ts'
 import { CASES as registerRuns } from './register-runs.ts'
 import { CASES as sharedHost } from './shared-host/cases.ts'
+import { CASES as shrink } from './shrink.ts'
 import { CASES as simulator } from './simulator/cases.ts'
 import { CASES as sql } from './sql.ts'
 import { CASES as vendorImages } from './vendor-images/cases.ts'
 import { CASES as wallClocks } from './wall-clocks/cases.ts'
 import { CASES as watches } from './watches.ts'
+import { CASES as writtenPlans } from './written-plans.ts'
 
 export const SUITES = {
   'all-faults': allFaults,
@@ -48,6 +51,7 @@ export const SUITES = {
   kafka,
   'large-runs': largeRuns,
   'link-faults': linkFaults,
+  plans: { ...planTiming, ...writtenPlans, ...shrink },
   porcupine,
   rabbitmq,
   'raft-guarantees': raftGuarantees,

@@ -1,5 +1,5 @@
 /** Resolves the nodes that a step names, at the moment when the step begins. */
-import type { PlannedFault } from '../../core/faults/fault.ts'
+import { isRole, type PlannedFault } from '../../core/faults/fault.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
 import { nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
@@ -127,23 +127,17 @@ function draw({ among, count }: Pool, { nodes, faulty, random }: ChoiceContext, 
 export const PLAN_TARGET = 'plan'
 
 /**
- * Returns the target that a written plan remembers for these nodes if it describes them now, and otherwise `PLAN_TARGET`. The user may
- * have edited the nodes, and another node may lead.
+ * Returns the target that a written plan remembers for these nodes, or `PLAN_TARGET` if it is a role that they do not have now. The
+ * user may have edited the nodes, and another node may lead.
  */
 export function trueTarget(
   { fault: { target, role }, nodes: hit = [] }: Pick<PlannedFault, 'fault' | 'nodes'>,
   leader: string | undefined,
   { nodes, roles }: ClusterShape,
 ): string {
-  const [first = ''] = hit
-  const isOne = hit.length === 1
-  const holds = {
-    one: isOne && (role === undefined || nodesWithRole(nodes, roles, role).includes(first)),
-    minority: 2 * hit.length < nodes.length,
-    majority: 2 * hit.length > nodes.length,
-    all: hit.length === nodes.length,
-    leader: isOne && first === leader,
-    follower: isOne && leader !== undefined && first !== leader,
+  const hasRole = (node: string): boolean => {
+    if (role !== undefined) return nodesWithRole(nodes, roles, role).includes(node)
+    return !isRole(target) || (leader !== undefined && (node === leader) === (target === 'leader'))
   }
-  return hit.length === 0 || holds[target] ? (role ?? target) : PLAN_TARGET
+  return hit.every(hasRole) ? (role ?? target) : PLAN_TARGET
 }
