@@ -1,35 +1,65 @@
-/** `ordeal shrink` reduces an invalid case to a minimal one in which the same checker still finds the same anomaly. */
+/** `ordeal shrink` reduces an invalid run or case to a small one in which the same checker still finds the same anomaly. */
 
 import { counted } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
-import { shrinkText, sizeText } from '../../../reports/text/shrink.ts'
+import { planSizeText, shownText, shrinkText, shrunkPlanText, sizeText } from '../../../reports/text/shrink.ts'
 import { UsageError } from '../../core/errors.ts'
-import { anomaliesOf } from '../../core/results/case-result.ts'
+import type { ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import { keepShrunk, searchSmallest } from '../../execute/campaign/shrink-stored-case.ts'
-import { readCaseRun } from '../../execute/campaign/stored-case.ts'
+import { isCaseRun, readCaseRun } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
+import { chosenAnomaly, type FailedRunOptions, readFailedRun } from '../../execute/shrink/failed-run.ts'
+import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
+import { sizeOf } from '../../execute/shrink/timeline.ts'
 import { duration } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 
-export type ShrinkOptions = { readonly time?: string; readonly out: string; readonly json?: boolean }
+export type ShrinkOptions = FailedRunOptions & { readonly time?: string; readonly out: string; readonly json?: boolean }
 
-const TIME_DEFAULT = '60s'
+/** A try on a real cluster takes 10 to 30 s, and a search needs some dozens of them. */
+const TIME_DEFAULT = { real: '15m', simulated: '60s' }
 
 /**
- * Resolves with exit code 0 whether or not a smaller case exists. Throws UsageError NOTHING_TO_SHRINK if the run is not
- * invalid, and NOT_REPRODUCED if its case no longer shows the anomaly.
+ * Resolves with exit code 0 whether or not anything smaller exists. Throws UsageError NOTHING_TO_SHRINK if the run is not
+ * invalid, and NOT_REPRODUCED if the anomaly does not appear again.
  */
-export async function shrink(directory: string, options: ShrinkOptions): Promise<number> {
-  const timeMs = duration('time', options.time ?? TIME_DEFAULT)
+export function shrink(directory: string, options: ShrinkOptions): Promise<number> {
+  return isCaseRun(directory) ? shrinkCase(directory, options) : shrinkFaults(directory, options)
+}
+
+async function shrinkFaults(directory: string, options: ShrinkOptions): Promise<number> {
+  const beganMs = performance.now()
+  const failed = await readFailedRun(directory, options)
+  const time = options.time ?? TIME_DEFAULT[failed.isSimulated ? 'simulated' : 'real']
+  const budgetMs = duration('time', time) - (performance.now() - beganMs)
+  printMessage(
+    `shrinking ${planSizeText(sizeOf(failed.timeline))} that showed ${failed.anomaly.name}, for at most ${time}`,
+  )
+  let kept: ShrunkPlan | undefined
+  const result = await interruptible(
+    (terminal) => {
+      const onKept = (shrunk: ShrunkPlan) => {
+        if (shrunk.plan !== kept?.plan) terminal.onMessage(`best so far: ${planSizeText(shrunk.after)}`)
+        kept = shrunk
+      }
+      return shrinkRun(failed, { out: options.out, budgetMs, onKept }, terminal)
+    },
+    () =>
+      kept === undefined
+        ? 'removing what was started; no try has shown the anomaly yet'
+        : `removing what was started; the best plan so far showed ${shownText(kept)}, and stays in ${kept.file}`,
+  )
+  print(`${options.json === true ? JSON.stringify(result, null, 2) : shrunkPlanText(result)}\n`)
+  return EXIT.valid
+}
+
+async function shrinkCase(directory: string, options: ShrinkOptions): Promise<number> {
+  const timeMs = duration('time', options.time ?? TIME_DEFAULT.simulated)
   const { planned, result } = readCaseRun(directory)
-  const anomaly = anomaliesOf(result)[0]
-  if (anomaly === undefined)
-    throw new UsageError('NOTHING_TO_SHRINK', `${directory} shows no anomaly: its verdict is ${result.verdict}`, {
-      facts: { directory, verdict: result.verdict },
-    })
+  const anomaly = chosenAnomaly(directory, result, options.anomaly)
   const started = performance.now()
   let smallest = planned
   const afterSignal = () =>

@@ -1,8 +1,9 @@
-/** Declares the options and help of the commands for simulated cases: explore, replay, shrink and bugs. */
+/** Declares the options and help of shrink, and of the commands for simulated cases: explore, replay and bugs. */
 import type { Command } from 'commander'
 import { DEFAULTS } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 
 export function addCampaigns(program: Command, ended: Ended): void {
   program
@@ -34,18 +35,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .argument('<run>', 'folder of a run that `ordeal explore` or `ordeal shrink` kept')
     .option('--json', 'print the comparison as JSON')
     .action(async (run, options) => ended((await import('../commands/replay.ts')).replay(run, options)))
-  program
-    .command('shrink')
-    .summary('reduce an invalid case to a minimal one')
-    .description(
-      'Removes operations, faults, nodes and clients from a case while the same checker still reports the same anomaly, ' +
-        'and keeps the smallest case as a new run.',
-    )
-    .argument('<run>', 'folder of a run that `ordeal explore` kept')
-    .option('--time <duration>', 'stop after this time, with the smallest case so far (default: 60s)')
-    .option('--out <folder>', 'where the run is kept', 'runs')
-    .option('--json', 'print the record of the smallest run as JSON')
-    .action(async (run, options) => ended(await (await import('../commands/shrink.ts')).shrink(run, options)))
+  addShrink(program, ended)
   program
     .command('bugs')
     .summary('show which test catches each deliberate defect of raft-kv')
@@ -59,4 +49,23 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--workers <count>', 'threads of the search (default: one per core)')
     .option('--json', 'print the table as JSON')
     .action(async (names, options) => ended(await (await import('../commands/bugs.ts')).bugs(names, options)))
+}
+
+function addShrink(program: Command, ended: Ended): void {
+  const command = program
+    .command('shrink')
+    .summary('reduce an invalid run to a small plan of faults')
+    .description(
+      'Removes and shortens the faults of an invalid run, real or simulated, while the same checker still reports the same ' +
+        'anomaly, and writes the smallest plan as shrunk.yaml. From a case of a campaign it also removes operations, nodes ' +
+        'and clients, and keeps the smallest case as a new run.',
+    )
+    .argument('<run>', 'folder of an invalid run or case')
+    .option('--time <duration>', 'stop after this time, with the best so far (default: 15m; simulated: 60s)')
+    .option('--anomaly <name>', 'anomaly to keep, if the run shows several (default: the first in its report)')
+    .option('--out <folder>', 'where the result is kept', 'runs')
+    .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
+    .option('--json', 'print the result as JSON; for a case, the record of the smallest run')
+    .action(async (run, options) => ended(await (await import('../commands/shrink.ts')).shrink(run, options)))
+  addMachineOptions(command)
 }

@@ -1,6 +1,6 @@
 /** The order in which smaller timelines are tried, once one is known to show the anomaly. */
 import { without } from '../../campaign/shrink/edits.ts'
-import { GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
+import { CALM_NS, GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
 import { mostSuspectFirst } from './suspects.ts'
 import { inOrder, type TimedFault, type Timeline } from './timeline.ts'
 
@@ -11,9 +11,11 @@ export type Shrinking = {
   readonly attempt: (candidates: readonly Timeline[]) => Promise<boolean>
   /** Resolves with whether this timeline shows the anomaly at least once. Where tries are exact, it is always true. */
   readonly showsOnce: (timeline: Timeline) => Promise<boolean>
-  /** No fault, pause or run is shortened to less than this. */
-  readonly leastNs: number
+  readonly isExact: boolean
 }
+
+/** On a real cluster, a shorter time is within the noise of starting a fault, and not worth five more clusters. */
+const LEAST_NS = { real: 1e9, exact: 1e8 }
 
 export async function runPasses(shrinking: Shrinking): Promise<void> {
   const { best, attempt } = shrinking
@@ -29,7 +31,8 @@ export async function runPasses(shrinking: Shrinking): Promise<void> {
 
 /** Halves all times together, then each fault, and then the pauses, each for as long as the anomaly stays. */
 async function shorten(shrinking: Shrinking): Promise<void> {
-  const { best, attempt, showsOnce, leastNs } = shrinking
+  const { best, attempt, showsOnce, isExact } = shrinking
+  const leastNs = isExact ? LEAST_NS.exact : best().faults.length === 0 ? CALM_NS : LEAST_NS.real
   // A time just above a timeout of the system would pass today and miss on a busier day, so a third must work as well.
   const halve = async (lengthsNs: readonly number[], edit: (share: number) => Timeline) =>
     Math.min(...lengthsNs) >= 2 * leastNs && (await showsOnce(edit(1 / 3))) && (await attempt([edit(1 / 2)]))

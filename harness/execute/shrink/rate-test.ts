@@ -16,8 +16,7 @@
  * The tries are assumed to be independent, which holds as far as each has a fresh cluster.
  */
 
-/** A hit is a try that showed the anomaly. */
-export type Tally = { readonly hits: number; readonly tries: number }
+import type { Tally } from '../../core/results/shrunk-plan.ts'
 
 export type Decision = 'accepted' | 'rejected' | 'open'
 

@@ -8,8 +8,10 @@
  * 4. It runs the result afresh. The tries that chose it flatter it, because among many candidates some are lucky. If the
  *    fresh tries reject it, the search goes on from the timeline before.
  */
+import type { Tally } from '../../core/results/shrunk-plan.ts'
+import { scaled } from './edits.ts'
 import { runPasses } from './passes.ts'
-import { compareEvidence, type Decision, decide, NO_TRIES, RELIABLE, rateOf, type Tally, withTry } from './rate-test.ts'
+import { compareEvidence, type Decision, decide, NO_TRIES, RELIABLE, rateOf, withTry } from './rate-test.ts'
 import { guesses, untilAnomaly, type Witnesses, withSuspicion } from './suspects.ts'
 import { compareSize, type Timeline } from './timeline.ts'
 
@@ -48,8 +50,6 @@ const FRESH_TRIES = 5
 const ORIGINAL_HITS = 4
 /** A plan that shows nothing in this many tries has a rate below 0.1, with 95 % confidence. */
 const ORIGINAL_MISSES = 30
-/** On a real cluster, a shorter time is within the noise of starting a fault, and not worth five more clusters. */
-const LEAST_NS = { real: 1e9, exact: 1e8 }
 
 export function search(original: Timeline, witnesses: Witnesses, parts: SearchParts): Promise<SearchResult> {
   return new Search(withSuspicion(original, witnesses), witnesses, parts).run()
@@ -93,14 +93,13 @@ class Search {
     }
     const best = () => this.#best() as Timeline
     const { isExact } = this.#parts
-    const leastNs = isExact ? LEAST_NS.exact : LEAST_NS.real
     for (let before: Timeline | undefined; before !== best(); ) {
       before = best()
       await runPasses({
         best,
         attempt: (candidates) => this.#attempt(candidates),
         showsOnce: (each) => this.#showsOnce(each),
-        leastNs,
+        isExact,
       })
       // Where tries are dear, another round is made only if it may still remove a fault.
       if (!isExact && best().faults.length < 2) return
@@ -129,6 +128,8 @@ class Search {
       if (compareSize(candidate, this.#best() ?? this.#original) >= 0) continue
       const tried = this.#triesOf(candidate)
       if (tried.isRefuted || this.#isCalmerThanRejected(candidate)) continue
+      // The margin of passes.ts applies here too, because only its length makes a run without faults reliable.
+      if (candidate.faults.length === 0 && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
       while (this.#decide(tried.tally) === 'open' && (await this.#try(tried)) !== undefined);
       if (this.#decide(tried.tally) !== 'accepted') continue
       this.#accepted.push(candidate)
@@ -141,6 +142,7 @@ class Search {
   /** For a rare anomaly, "once" means within as many tries as the test needs to reject the timeline. */
   async #showsOnce(timeline: Timeline): Promise<boolean> {
     if (this.#parts.isExact) return true
+    if (this.#isCalmerThanRejected(timeline)) return false
     const tried = this.#triesOf(timeline)
     while (tried.tally.hits === 0 && this.#decide(tried.tally) === 'open' && (await this.#try(tried)) !== undefined);
     return tried.tally.hits > 0

@@ -1,6 +1,7 @@
 /** The form in which the search sees a plan: a flat list of faults, each with its time, its length and the nodes that it hit. */
 import type { Action, FaultPlan, NodeChoice, PlanStep } from '../../core/plan/step.ts'
 import type { LeaderSeen } from '../../core/results/record.ts'
+import type { PlanSize } from '../../core/results/shrunk-plan.ts'
 
 export type FaultAction = Extract<Action, { readonly do: 'fault' | 'cut' }>
 
@@ -38,11 +39,13 @@ function stepsIn(body: FaultPlan['body']): readonly PlanStep[] {
   return body.flatMap((step) => (step.action.do === 'steps' ? step.action.bodies.flatMap(stepsIn) : [step]))
 }
 
-/** The leader is only polled, so a fault that was aimed at the leader knows better who led. */
+/** The leader is only polled, so a fault that was aimed at the leader or at a follower knows better who led. */
 function leaderAt(atNs: number, action: FaultAction, leaders: readonly LeaderSeen[]): LeaderSeen | undefined {
   const seen = leaders.findLast(({ timeNs }) => timeNs <= atNs) ?? leaders[0]
-  const aimed = action.do === 'fault' && action.was === 'leader' ? nodesOf(action)[0] : undefined
-  return aimed === undefined || aimed === seen?.leader ? seen : { timeNs: atNs, leader: aimed }
+  const [node = ''] = nodesOf(action)
+  const was = action.do === 'fault' ? action.was : undefined
+  if (was === 'leader' && node !== seen?.leader) return { timeNs: atNs, leader: node }
+  return was === 'follower' && node === seen?.leader ? leaders.find(({ timeNs }) => timeNs > atNs) : seen
 }
 
 export function inOrder(faults: readonly TimedFault[]): readonly TimedFault[] {
@@ -62,16 +65,20 @@ export function namesIn(choice: NodeChoice): readonly string[] {
   return 'role' in choice ? [] : choice.flatMap(namesIn)
 }
 
+export function sizeOf({ faults, timeNs }: Timeline): PlanSize {
+  return { faults: faults.length, timeNs }
+}
+
 /**
  * Orders timelines by the number of faults, then by the number of nodes hit, and then by time. Of two that are otherwise
  * equal, the one with roles is the smaller, because it also works where another node leads.
  */
 export function compareSize(a: Timeline, b: Timeline): number {
-  const [first, second] = [sizeOf(a), sizeOf(b)]
+  const [first, second] = [figuresOf(a), figuresOf(b)]
   return first.map((figure, i) => figure - (second[i] as number)).find((difference) => difference !== 0) ?? 0
 }
 
-function sizeOf({ faults, timeNs, isByRole }: Timeline): readonly number[] {
+function figuresOf({ faults, timeNs, isByRole }: Timeline): readonly number[] {
   const sum = (figure: (fault: TimedFault) => number) => faults.reduce((total, fault) => total + figure(fault), 0)
   const isByName = !isByRole && faults.length > 0
   return [

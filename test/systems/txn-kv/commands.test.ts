@@ -11,13 +11,13 @@ it.each([
   expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)])
 })
 
-it('an invalid run of txn-kv can be checked again, but not shrunk', async () => {
+it('an invalid run of txn-kv can be checked again and shrunk', async () => {
   const out = temporaryFolder()
   const args = 'run --system txn-kv --workload append --set bug=write-skew --nemesis none --time 2s --seed 1'
   expect(await ordealHere([...args.split(' '), '--out', out])).toMatchObject({ exitCode: 1 })
   expect(await ordealHere(['check', `${out}/latest`])).toMatchObject({ exitCode: 1 })
-  expect(await ordealHere(['shrink', `${out}/latest`])).toMatchObject({
-    exitCode: 2,
-    stderr: expect.stringContaining('NOT_A_CASE'),
+  expect(await ordealHere(['shrink', `${out}/latest`, '--out', out])).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^Shrunk from no fault in 2\.0 s to no fault in 0\.\d s\n\n.*\n +steps: \[\]/),
   })
 })

@@ -1,0 +1,33 @@
+/** The result of shrinking the faults of a run. `ordeal shrink --json` prints it. */
+
+export type PlanSize = { readonly faults: number; readonly timeNs: number }
+
+/** A hit is a run that showed the anomaly. */
+export type Tally = { readonly hits: number; readonly tries: number }
+
+export type ShrunkPlan = {
+  /** The folder of the run that was shrunk. */
+  readonly original: string
+  readonly anomaly: { readonly checker: string; readonly name: string }
+  readonly before: PlanSize
+  readonly after: PlanSize
+  /** The plan as YAML, and the file that holds it. */
+  readonly plan: string
+  readonly file: string
+  /** The folder of one run of the plan that showed the anomaly. */
+  readonly folder: string
+  /** The command that runs the plan. */
+  readonly command: string
+  readonly isSimulated: boolean
+  /** All runs of the plan. */
+  readonly runs: Tally
+  /** Those of its runs that were made after the search had chosen it. Only they are an unbiased sample. */
+  readonly freshRuns: Tally
+}
+
+export type ShrinkResult = ShrunkPlan & {
+  /** The number of runs of all plans. */
+  readonly tries: number
+  readonly seconds: number
+  readonly ended: 'complete' | 'out-of-time' | 'clusters-failed'
+}

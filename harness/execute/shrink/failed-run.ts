@@ -1,0 +1,129 @@
+/** Reads from the folder of an invalid run what shrinking needs: its faults, its anomaly, and how to run other faults in its place. */
+import { existsSync, realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { watchOf } from '../../../checkers/compose.ts'
+import { systemNamed } from '../../../systems/index.ts'
+import { UsageError } from '../../core/errors.ts'
+import type { History } from '../../core/history/history.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { nodeNames } from '../../core/node-names.ts'
+import type { FaultPlan } from '../../core/plan/step.ts'
+import { planText } from '../../core/plan/write.ts'
+import { scenarioName } from '../../core/replay-command.ts'
+import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.ts'
+import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
+import { runFacts } from '../../run/run-facts.ts'
+import { PLAN_FILE } from '../../run/store.ts'
+import { readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
+import { writtenPlan } from '../../run/written-plan.ts'
+import type { RunPlan } from '../../scenario/run-plan.ts'
+import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
+import { workloadNamed } from '../../workloads/index.ts'
+import { recordOfRun } from '../stored-run.ts'
+import { stepsOf } from './roles.ts'
+import type { Witnesses } from './suspects.ts'
+import { compareSize, type Timeline, timelineOf } from './timeline.ts'
+
+const NAME = 'shrunk'
+export const SHRUNK_FILE = 'shrunk.yaml'
+
+export type FailedRun = {
+  readonly directory: string
+  readonly isSimulated: boolean
+  readonly anomaly: FoundAnomaly
+  readonly timeline: Timeline
+  readonly witnesses: Witnesses
+  readonly planOf: (timeline: Timeline) => FaultPlan
+  /** Returns the original run with the faults of this timeline in place of its own. */
+  readonly runOf: (timeline: Timeline) => RunPlan
+}
+
+export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
+
+/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid, and whatever `ordeal run FOLDER` would throw. */
+export async function readFailedRun(folder: string, options: FailedRunOptions): Promise<FailedRun> {
+  const run = readRun(folder)
+  const stored = await planStoredRun(folder, options.trustPlugins === true)
+  const { history } = readHistoryFile(run.historyPath)
+  const record = recordOfRun(run, history)
+  const all = record.results.flatMap(({ anomalies }) => anomalies)
+  const anomaly = chosenAnomaly(folder, record, options.anomaly ?? leadAnomaly(all)?.name)
+  const isSimulated = systemNamed(stored.scenario.system).runtime === 'sim'
+  const written = planOfRun(run, history, stored, isSimulated)
+  const original = timelineOf(written, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
+  const nodes = nodeNames(record.scenario.nodes)
+  const kindOf = (node: string) => record.scenario.roles?.[nodes.indexOf(node)]?.role
+  const planOf = (timeline: Timeline): FaultPlan => ({
+    name: NAME,
+    timeNs: Math.ceil(timeline.timeNs / 1e6) * 1e6,
+    // The original keeps the steps of its skipped faults, so that the simulator repeats it exactly.
+    body:
+      compareSize(timeline, original) === 0 && timeline.faults.length > 0
+        ? written.body
+        : stepsOf(timeline, { nodes, kindOf }),
+  })
+  const stops = stopsAt(anomaly, record)
+  return {
+    directory: realpathSync(folder), // The link `latest` will soon point to the shrunk run.
+    isSimulated,
+    anomaly,
+    timeline: original,
+    witnesses: all
+      .filter(({ name }) => name === anomaly.name)
+      .map(({ ops }) => ops.map((index) => history.op(index)))
+      .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) }))),
+    planOf,
+    runOf: (timeline) => withPlan(stored, planOf(timeline), stops),
+  }
+}
+
+/** The history also gives the plan, if the user has edited the file or an earlier release wrote none. */
+function planOfRun(run: StoredRun, history: History, { own }: RunPlan, isSimulated: boolean): FaultPlan {
+  const { directory, scenario, schedule = [], record } = run
+  const file = join(directory, PLAN_FILE)
+  if (existsSync(file) && !isPlanEdited(directory)) return loadPlanFile(file, own)
+  const scheduled = (fault: number) => schedule.find(({ id }) => id === fault)
+  return writtenPlan(history, scenario, isSimulated && scenario.plans === undefined ? { scheduled } : { ...record })
+}
+
+/** Returns the anomaly of this name, or else the first. Throws UsageError NOTHING_TO_SHRINK or UNKNOWN_NAME. */
+export function chosenAnomaly(
+  folder: string,
+  result: Pick<RunRecord, 'results' | 'verdict'>,
+  name?: string,
+): FoundAnomaly {
+  const found = anomaliesOf(result)
+  if (found.length === 0)
+    throw new UsageError('NOTHING_TO_SHRINK', `${folder} shows no anomaly: its verdict is ${result.verdict}`, {
+      facts: { directory: folder, verdict: result.verdict },
+    })
+  const chosen = found.find((each) => name === undefined || each.name === name)
+  if (chosen !== undefined) return chosen
+  throw unknownName('UNKNOWN_NAME', 'anomaly of this run:', String(name), [...new Set(found.map((each) => each.name))])
+}
+
+/** A try may stop at its first violation only if that is unlikely to be another anomaly than the one that is sought. */
+function stopsAt({ name }: FoundAnomaly, record: RunRecord): boolean {
+  const { scenario } = record
+  if (scenario.stopOnViolation === true) return true
+  const workload = workloadNamed(scenario.workload)
+  const isWatched = watchOf(workload.checkers, runFacts(scenario, workload)) !== undefined
+  return isWatched && anomaliesOf(record).every((each) => each.name === name)
+}
+
+/** The plan goes through its text, so that each try runs exactly what the user will get. */
+function withPlan({ schedule: _, ...stored }: RunPlan, plan: FaultPlan, stops: boolean): RunPlan {
+  const { intensity, beyondPromises, storedSchedule, untilPlansEnd, expect, ...rest } = stored.scenario
+  const { familyFiles = [] } = stored
+  const request = { name: NAME, from: SHRUNK_FILE, ...(familyFiles.length > 0 && { families: [...familyFiles] }) }
+  const scenario = { ...rest, nemeses: [], plans: [request], timeMs: (plan.timeNs as number) / 1e6 }
+  const text = planText(plan)
+  return {
+    ...stored,
+    scenario: { ...scenario, name: scenarioName(scenario), ...(stops && { stopOnViolation: true }) },
+    faultPlans: [parsePlanText(text, SHRUNK_FILE).read(stored.own)],
+    planFiles: [{ from: SHRUNK_FILE, files: [{ path: SHRUNK_FILE, text }] }],
+  }
+}

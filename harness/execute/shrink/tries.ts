@@ -1,0 +1,91 @@
+/** Makes the tries of a search, each as an ordinary run on a cluster of its own, and keeps them within a budget of time. */
+import { rmSync } from 'node:fs'
+import { planSizeText } from '../../../reports/text/shrink.ts'
+import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import { planText } from '../../core/plan/write.ts'
+import { showsSame } from '../../core/results/case-result.ts'
+import { executeRun } from '../execute-run.ts'
+import type { FinishedRun } from '../finished-run.ts'
+import { type Observer, prefixed } from '../observer.ts'
+import type { FailedRun } from './failed-run.ts'
+import { sizeOf, type Timeline } from './timeline.ts'
+
+/** A cluster may fail to start once by chance. After this many failures in a row, more tries would only waste the budget. */
+const FAILURES_MAX = 3
+const TIMER_MAX_MS = 2 ** 31 - 1
+
+export type Example = Pick<FinishedRun, 'directory' | 'record'>
+
+export class Tries {
+  /** The number of tries that reached a verdict. */
+  count = 0
+  /** The error that ended the tries before their time. */
+  failure: EnvironmentError | undefined
+  readonly #failed: FailedRun
+  readonly #folder: string
+  readonly #observer: Observer
+  readonly #endMs: number
+  readonly #timeUp: AbortSignal
+  readonly #examples = new Map<string, Example>()
+  /** The time that each try took beyond its main phase: to start the cluster, to let it recover, and to check. */
+  readonly #overheadsMs: number[] = []
+
+  /** The tries run below `folder`. */
+  constructor(failed: FailedRun, folder: string, budgetMs: number, observer: Observer) {
+    this.#failed = failed
+    this.#folder = folder
+    this.#observer = observer
+    this.#endMs = performance.now() + budgetMs
+    this.#timeUp = AbortSignal.timeout(Math.min(Math.max(0, Math.floor(budgetMs)), TIMER_MAX_MS))
+  }
+
+  keyOf(timeline: Timeline): string {
+    return planText(this.#failed.planOf(timeline))
+  }
+
+  /** Returns the first run of this timeline that showed the anomaly. No other run keeps its folder. */
+  exampleOf(timeline: Timeline): Example | undefined {
+    return this.#examples.get(this.keyOf(timeline))
+  }
+
+  hasTimeFor(timelines: readonly Timeline[]): boolean {
+    const medianMs = this.#overheadsMs.toSorted((a, b) => a - b)[this.#overheadsMs.length >> 1] ?? 0
+    const costsMs = timelines.map(({ timeNs }) => (this.#failed.isSimulated ? 0 : medianMs + timeNs / 1e6))
+    return costsMs.reduce((sum, ms) => sum + ms, performance.now()) < this.#endMs
+  }
+
+  /** Resolves with undefined if the time is up, or if the clusters keep failing. A try that reached no verdict is not counted. */
+  async shows(timeline: Timeline): Promise<boolean | undefined> {
+    for (let failures = 1; ; failures++) {
+      try {
+        return await this.#run(timeline)
+      } catch (error) {
+        this.#observer.signal?.throwIfAborted()
+        if (this.#timeUp.aborted) return undefined
+        // A family may refuse the nodes that a smaller plan gives it.
+        if (error instanceof UsageError && error.code === 'PLAN_MISTAKE') return false
+        if (!(error instanceof EnvironmentError)) throw error
+        this.#observer.onMessage?.(`a try reached no verdict: ${error.message}`)
+        if (failures < FAILURES_MAX) continue
+        this.failure = error
+        return undefined
+      }
+    }
+  }
+
+  async #run(timeline: Timeline): Promise<boolean> {
+    const beganMs = performance.now()
+    const { signal } = this.#observer
+    const left = () => `${Math.max(0, Math.round((this.#endMs - performance.now()) / 1000))} s to go`
+    const { record, directory } = await executeRun(this.#failed.runOf(timeline), this.#folder, {
+      ...prefixed(this.#observer, () => `try ${this.count + 1} (${planSizeText(sizeOf(timeline))}), ${left()}: `),
+      signal: signal === undefined ? this.#timeUp : AbortSignal.any([signal, this.#timeUp]),
+    })
+    this.count += 1
+    this.#overheadsMs.push(performance.now() - beganMs - (record.stopped?.timeNs ?? timeline.timeNs) / 1e6)
+    const isHit = showsSame(record, this.#failed.anomaly)
+    if (isHit && this.exampleOf(timeline) === undefined) this.#examples.set(this.keyOf(timeline), { record, directory })
+    else rmSync(directory, { recursive: true, force: true })
+    return isHit
+  }
+}

@@ -1,0 +1,61 @@
+import { existsSync } from 'node:fs'
+import { describe, expect, it, vi } from 'vitest'
+import { EnvironmentError } from '../../../../harness/core/errors.ts'
+import { executeRun } from '../../../../harness/execute/execute-run.ts'
+import { Tries } from '../../../../harness/execute/shrink/tries.ts'
+import { temporaryFolder } from '../../../support/ordeal-command.ts'
+
+vi.mock('../../../../harness/execute/execute-run.ts')
+
+const HOUR_MS = 3_600_000
+const CALM = { faults: [], timeNs: 1e6, isByRole: false }
+const FAILED = {
+  isSimulated: false,
+  anomaly: { checker: 'log', name: 'lost-write' },
+  planOf: ({ timeNs }) => ({ name: 'shrunk', timeNs, body: [] }),
+  runOf: () => ({}),
+}
+const NO_START = new EnvironmentError('NOT_READY', 'n1 did not start')
+
+/** Lets the next run show this anomaly, and returns its folder. */
+function nextRunShows(name) {
+  const directory = temporaryFolder()
+  vi.mocked(executeRun).mockResolvedValueOnce({
+    directory,
+    record: { results: [{ checker: 'log', anomalies: [{ name }] }] },
+  })
+  return directory
+}
+
+describe('the tries of a search', () => {
+  it('count only the same anomaly as a hit, and keep only the folder of the first hit', async () => {
+    const tries = new Tries(FAILED, '', HOUR_MS, {})
+    const folders = ['duplicate', 'lost-write', 'lost-write'].map(nextRunShows)
+    expect([await tries.shows(CALM), await tries.shows(CALM), await tries.shows(CALM)]).toEqual([false, true, true])
+    expect(folders.map(existsSync)).toEqual([false, true, false])
+  })
+
+  it('repeat a try whose cluster failed without counting it, and give up after three failures in a row', async () => {
+    const tries = new Tries(FAILED, '', HOUR_MS, {})
+    vi.mocked(executeRun).mockRejectedValueOnce(NO_START).mockRejectedValueOnce(NO_START)
+    nextRunShows('lost-write')
+    expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([true, 1, undefined])
+    vi.mocked(executeRun).mockRejectedValue(NO_START)
+    expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([undefined, 1, NO_START])
+  })
+
+  it('begin only if they fit into the budget', () => {
+    const tries = new Tries(FAILED, '', HOUR_MS, {})
+    const long = { ...CALM, timeNs: 0.6 * HOUR_MS * 1e6 }
+    expect([tries.hasTimeFor([long]), tries.hasTimeFor([long, long])]).toEqual([true, false])
+  })
+
+  it('are aborted when the budget ends', async () => {
+    vi.mocked(executeRun).mockImplementation(
+      (_plan, _out, { signal }) =>
+        new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason))),
+    )
+    const tries = new Tries(FAILED, '', 5, {})
+    expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([undefined, 0, undefined])
+  })
+})
