@@ -54,6 +54,8 @@ export async function planStoredRun(
   if (!trustPlugins) folder === undefined ? requireTrustedFile(file, stored) : requireTrust(folder)
   const hasValue = stored.plans?.some(({ from }) => from === undefined) === true
   if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
+  if (folder === undefined && basename(file) === SCENARIO_FILE && existsSync(join(dirname(file), SCHEDULE_FILE)))
+    onMessage(`the seed draws the faults anew; to execute the stored ones: ordeal run ${quoted(dirname(file))}`)
   // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
   const plugins = await loadPlugins(
     stored.plugins ?? [],
