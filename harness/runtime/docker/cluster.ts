@@ -145,10 +145,8 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     await awaitStart(system, nodes, cluster, { ...options, signal })
     await system.examine?.(plan, EXAMINE_DEADLINE_MS)
     const versions = { ...cluster.versions, ...(await featuresOf(system, plan)) }
-    return withPatience(
-      await administrator.administer({ ...cluster, versions }, system, created, options.upgrade),
-      nodes,
-    )
+    const administered = await administrator.administer({ ...cluster, versions }, system, created, options.upgrade)
+    return withPatience(administered, nodes)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw network?.way.lost.reason ?? error
