@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
+import { faultFamily } from '../../../nemesis/index.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
@@ -22,9 +23,9 @@ import type { RunPlan } from '../../scenario/run-plan.ts'
 import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { recordOfRun } from '../stored-run.ts'
-import { stepsOf } from './roles.ts'
+import { type ClusterShape, stepsOf } from './roles.ts'
 import type { Witnesses } from './suspects.ts'
-import { compareSize, type Timeline, timelineOf } from './timeline.ts'
+import { compareSize, nodesOf, type Timeline, timelineOf } from './timeline.ts'
 
 const NAME = 'shrunk'
 export const SHRUNK_FILE = 'shrunk.yaml'
@@ -53,16 +54,13 @@ export async function readFailedRun(folder: string, options: FailedRunOptions): 
   const isSimulated = systemNamed(stored.scenario.system).runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   const original = timelineOf(written, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
-  const nodes = nodeNames(record.scenario.nodes)
-  const kindOf = (node: string) => record.scenario.roles?.[nodes.indexOf(node)]?.role
+  const cluster = shapeOf(stored)
   const planOf = (timeline: Timeline): FaultPlan => ({
     name: NAME,
     timeNs: Math.ceil(timeline.timeNs / 1e6) * 1e6,
     // The original keeps the steps of its skipped faults, so that the simulator repeats it exactly.
     body:
-      compareSize(timeline, original) === 0 && timeline.faults.length > 0
-        ? written.body
-        : stepsOf(timeline, { nodes, kindOf }),
+      compareSize(timeline, original) === 0 && timeline.faults.length > 0 ? written.body : stepsOf(timeline, cluster),
   })
   const stops = stopsAt(anomaly, record)
   return {
@@ -76,6 +74,20 @@ export async function readFailedRun(folder: string, options: FailedRunOptions): 
       .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) }))),
     planOf,
     runOf: (timeline) => withPlan(stored, planOf(timeline), stops),
+  }
+}
+
+function shapeOf({ scenario, own }: RunPlan): ClusterShape {
+  const nodes = nodeNames(scenario.nodes)
+  return {
+    nodes,
+    kindOf: (node) => scenario.roles?.[nodes.indexOf(node)]?.role,
+    takesTime(action) {
+      if (action.do === 'cut') return false
+      const fault = { type: action.family, target: 'one', parameters: action.parameters } as const
+      const steps = faultFamily(action.family, own).apply({ id: 0, fault, hit: nodesOf(action), nodes })
+      return steps.some((step) => !('port' in step))
+    },
   }
 }
 

@@ -5,8 +5,13 @@
 import type { NodeChoice, PlanStep } from '../../core/plan/step.ts'
 import { endOf, type FaultAction, namesIn, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
 
-/** `kindOf` returns the fixed role of a node, such as 'worker', in a cluster that has several kinds of node. */
-export type ClusterShape = { readonly nodes: readonly string[]; readonly kindOf: (node: string) => string | undefined }
+export type ClusterShape = {
+  readonly nodes: readonly string[]
+  /** Returns the fixed role of a node, such as 'worker', in a cluster that has several kinds of node. */
+  readonly kindOf: (node: string) => string | undefined
+  /** Returns true if putting this fault in force includes waits, as a storm of restarts does. */
+  readonly takesTime: (action: FaultAction) => boolean
+}
 
 /** A node that a step chose by its role. The plan gives it a name only if another choice refers to it. */
 type Chosen = { readonly node: string; readonly fault: TimedFault; readonly choice: NodeChoice; name?: string }
@@ -16,11 +21,7 @@ export function stepsOf({ faults, isByRole }: Timeline, cluster: ClusterShape): 
   const roles = new Roles(cluster)
   // All choices are made first, because a later step decides whether an earlier one needs `as`.
   const choosers = faults.map((fault) => roles.choose(fault))
-  return faults.flatMap((fault, i) => {
-    const steps = (choosers[i] as () => readonly PlanStep[])()
-    const overlapsNext = endOf(fault) > (faults[i + 1]?.atNs ?? Number.POSITIVE_INFINITY)
-    return steps.map((step) => (overlapsNext && step.action.do !== 'choose' ? { ...step, isBackground: true } : step))
-  })
+  return choosers.flatMap((steps) => steps())
 }
 
 /** This is the form in which every run writes its plan, so what a removal leaves runs as it did in the original run. */
@@ -45,13 +46,13 @@ class Roles {
   choose(fault: TimedFault): () => readonly PlanStep[] {
     const { action, atNs } = fault
     const hit = nodesOf(action)
-    if (action.do === 'fault' && hit.length === this.#cluster.nodes.length)
-      return () => [
-        stepOf(
-          fault,
-          withNodes(action, () => 'all'),
-        ),
-      ]
+    // A slow fault must not hold up the next one. It would name its nodes too late for that one, so `choose` names them.
+    const isSlow = this.#cluster.takesTime(action)
+    const stepWith = (choiceOf: (nodes: readonly string[]) => NodeChoice): PlanStep => ({
+      ...stepOf(fault, withNodes(action, choiceOf)),
+      ...(isSlow && { isBackground: true }),
+    })
+    if (action.do === 'fault' && hit.length === this.#cluster.nodes.length) return () => [stepWith(() => 'all')]
     const fresh: Chosen[] = []
     const known = new Map<string, string>()
     for (const node of hit) {
@@ -61,16 +62,8 @@ class Roles {
     }
     return () => {
       const [first] = fresh
-      if (hit.length === 1 && first?.name !== undefined)
-        return [
-          {
-            ...stepOf(
-              fault,
-              withNodes(action, () => first.choice),
-            ),
-            as: first.name,
-          },
-        ]
+      if (hit.length === 1 && !isSlow && first?.name !== undefined)
+        return [{ ...stepWith(() => first.choice), as: first.name }]
       const choiceOf = (node: string): NodeChoice => {
         const chosen = fresh.find((each) => each.node === node)
         return chosen?.name ?? chosen?.choice ?? (known.get(node) as string)
@@ -78,13 +71,7 @@ class Roles {
       const naming = fresh.flatMap(({ choice, name }): PlanStep[] =>
         name === undefined ? [] : [{ atNs, action: { do: 'choose', nodes: choice }, as: name }],
       )
-      return [
-        ...naming,
-        stepOf(
-          fault,
-          withNodes(action, (nodes) => oneOrList(nodes.map(choiceOf))),
-        ),
-      ]
+      return [...naming, stepWith((nodes) => oneOrList(nodes.map(choiceOf)))]
     }
   }
 

@@ -22,7 +22,7 @@ describe('a plan by role', () => {
         3: 'n2',
       }),
     ).toEqual([
-      '{ at: 1s, partition: leader, for: 9s, as: leader1, background: true }',
+      '{ at: 1s, partition: leader, for: 9s, as: leader1 }',
       '{ at: 4s, pause: { role: leader, not: leader1 }, for: 1s }',
       '{ at: 6s, kill: leader1, for: 1s }',
     ])
@@ -39,8 +39,16 @@ describe('a plan by role', () => {
     expect(byRole([fault(1, 'pause', 'n1,n2', 5), fault(2, 'kill', 'n3', 1)])).toEqual([
       '{ at: 1s, choose: leader, as: leader1 }',
       '{ at: 1s, choose: follower, as: follower2 }',
-      '{ at: 1s, pause: [leader1, follower2], for: 5s, background: true }',
+      '{ at: 1s, pause: [leader1, follower2], for: 5s }',
       '{ at: 2s, kill: { role: one, not: [leader1, follower2] }, for: 1s }',
+    ])
+  })
+
+  it('names the node of a slow fault beforehand, and does not wait for that fault', () => {
+    expect(byRole([fault(1, 'restart-storm', 'n1', 2), fault(1.1, 'partition', 'n1', 1)])).toEqual([
+      '{ at: 1s, choose: leader, as: leader1 }',
+      '{ at: 1s, restart-storm: leader1, for: 2s, background: true }',
+      '{ at: 1.1s, partition: leader1, for: 1s }',
     ])
   })
 

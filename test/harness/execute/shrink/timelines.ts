@@ -1,7 +1,11 @@
 /** Builds timelines for the tests of shrinking. Times are in seconds. */
 import { timelineOf } from '../../../../harness/execute/shrink/timeline.ts'
 
-export const CLUSTER = { nodes: ['n1', 'n2', 'n3'], kindOf: () => undefined }
+export const CLUSTER = {
+  nodes: ['n1', 'n2', 'n3'],
+  kindOf: () => undefined,
+  takesTime: ({ family }) => family === 'restart-storm',
+}
 
 export function fault(at, family, nodes, length) {
   return {
