@@ -62,7 +62,7 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
 
 /** A fault on the links of all nodes has no other side, so it acts in both directions whatever its parameters say. */
 function withRealDirection(summary: FaultSummary, { scenario }: RunRecord): FaultSummary {
-  if (summary.nodes.length !== scenario.nodes || summary.parameters?.['direction'] === undefined) return summary
+  if (summary.parameters?.['direction'] === undefined || summary.nodes.length !== scenario.nodes) return summary
   return { ...summary, parameters: { ...summary.parameters, direction: 'both' } }
 }
 

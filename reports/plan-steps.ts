@@ -1,7 +1,7 @@
 /** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
-import { count, counted, duration, listed } from './format.ts'
+import { count, counted, duration, listed, seconds } from './format.ts'
 import { clipped } from './visible.ts'
 
 /** The name of the result that says whether the plans were carried out. It is no guarantee of the system. */
@@ -64,15 +64,16 @@ export function withNodes(text: string, nodes: string): string {
   return nodes === '' || isNamed ? text : `${text} (${nodes})`
 }
 
-/** Returns what the times of a step do not show: its wait for a role, and its flaps. */
-export function stepNotes({ waitedNs = 0, flaps }: StepRecord): readonly string[] {
+/** Returns what the times of a step do not show: its wait for a role, its flaps, and an event that came before the plan acted on it. */
+export function stepNotes({ did, plannedNs, beganNs, waitedNs = 0, flaps }: StepRecord): readonly string[] {
   return [
+    ...(did === 'trigger' && beganNs - plannedNs >= ON_TIME_NS ? [`the event was at ${seconds(plannedNs)}`] : []),
     ...(waitedNs < ON_TIME_NS ? [] : [`waited ${duration(waitedNs)} for a node with its role`]),
     ...(flaps === undefined ? [] : [`${counted(flaps.count, 'flap')}, ${count(flaps.confirmed)} confirmed`]),
   ]
 }
 
-/** Returns a text such as '2 faults, 1 heal and 1 trigger; at most 3.0 ms late (failover.yaml:2)'. It is absent without a plan. */
+/** Returns a text such as '2 faults, 1 heal and 1 trigger; began at most 3.0 ms late (failover.yaml:2)'. It is absent without a plan. */
 export function stepSummary(record: RunRecord): string | undefined {
   const { steps } = record
   // A record that was rebuilt from a history alone does not know the steps.
@@ -83,8 +84,9 @@ export function stepSummary(record: RunRecord): string | undefined {
     return number === 0 ? [] : [counted(number, kind === 'inject' ? 'fault' : kind)]
   })
   const [worst] = lateSteps(steps)
-  if (worst !== undefined) return `${listed(kinds)}; at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
-  return `${listed(kinds)}${steps.every(({ did }) => did === 'trigger') ? '' : '; none of them late'}`
+  if (worst !== undefined)
+    return `${listed(kinds)}; began at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
+  return `${listed(kinds)}${steps.every(({ did }) => did === 'trigger') ? '' : `; ${steps.length === 1 ? 'it' : 'all'} began on time`}`
 }
 
 /** Returns true if the run's plan.yaml has anything to run again. */

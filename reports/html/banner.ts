@@ -83,8 +83,8 @@ function replay(command: string): Markup {
 function planFile(record: RunRecord, folder: string | undefined): Content {
   if (!hasFaults(record)) return undefined
   const edit = html`<a href="plan.yaml">plan.yaml</a> has the faults of this run. Edit a copy, and run it with <code>--nemesis</code>.`
-  const shrink = html` <code>${shrinkCommand(folder)}</code> looks for fewer and shorter faults that show the same anomaly.`
-  return html`<div class="acting">${note([edit, isWorthShrinking(record) && shrink])}</div>`
+  const shrink = html`<code>${shrinkCommand(folder)}</code> looks for fewer and shorter faults that show the same anomaly.`
+  return html`<div class="acting">${note(edit)}${isWorthShrinking(record) && note(shrink)}</div>`
 }
 
 function meaning(record: RunRecord): string {
@@ -108,13 +108,17 @@ function guarantees(record: RunRecord): Content {
   const broken = results.filter(({ verdict }) => verdict === 'invalid')
   const others = results.filter(({ verdict }) => verdict !== 'invalid')
   const held = others.filter(({ verdict }) => verdict === 'valid').length
+  // Checks that pass say little if the faults that should have tested them never came.
+  const isUntested = verdict === 'unknown' && isPlanInDoubt(record)
+  const passed = isUntested ? `${counted(held, 'check')} found no violation` : `${counted(held, 'guarantee')} held`
+  const isGreen = held > 0 && !isUntested
   const rest = [
-    ...(held === 0 ? [] : [`${counted(held, 'guarantee')} held`]),
+    ...(held === 0 ? [] : [passed]),
     ...(others.length === held ? [] : [`${others.length - held} not judged`]),
   ]
   const summary = [
     broken.map(({ checker }) => [tag('invalid', `${VERDICT_SYMBOL.invalid} ${checker}`), ' ']),
-    rest.length > 0 && tag(held > 0 ? 'valid' : 'unknown', [held > 0 && `${VERDICT_SYMBOL.valid} `, rest.join(', ')]),
+    rest.length > 0 && tag(isGreen ? 'valid' : 'unknown', [isGreen && `${VERDICT_SYMBOL.valid} `, rest.join(', ')]),
   ]
   const body = scrollable('Guarantees', table(GUARANTEE_COLUMNS, [...broken, ...others]), 'stacked')
   return details(summary, [NEWLINE, body], 'guarantees', verdict === 'valid')

@@ -46,7 +46,7 @@ export function faultTable(record: RunRecord, faults: readonly FaultView[]): Mar
   const plans = plansText(record)
   const drawn =
     record.scenario.nemeses.length === 0 ? 'None were asked for.' : 'None was planned in the time of this run.'
-  const asked = plans === undefined ? drawn : `The ${plans} injected none.`
+  const asked = plans === undefined ? drawn : `None was injected by the ${plans}.`
   const body = ownLines(
     faults.length === 0 ? html`<p class="soft">${asked}</p>` : [kinds(record), eachFault(faults)],
     rest > 0 && note(`And ${count(rest)} more in record.json.`),
@@ -81,7 +81,12 @@ function appliedCell(fault: FaultView): Content {
 
 function eachFault(faults: readonly FaultView[]): Markup {
   const body = scrollable('Faults and their phases', table(COLUMNS, faults.slice(0, MOST_FAULTS)))
-  return details(`Each of the ${count(faults.length)} faults`, body, 'long-table', faults.length <= MOST_UNFOLDED)
+  return details(
+    faults.length === 1 ? 'The fault' : `Each of the ${count(faults.length)} faults`,
+    body,
+    'long-table',
+    faults.length <= MOST_UNFOLDED,
+  )
 }
 
 /** Lists each kind of fault on one line, with the median of each measured figure. */

@@ -90,9 +90,9 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
   return html`${parts}<path class="axis" d="M${LANES_START} ${bottom}H${LANES_END}"/>`
 }
 
-/** Labels a cut in the axis. The word "cut" keeps readers from mistaking its length for a point in time. */
+/** Labels a cut in the axis. The word "gap" keeps readers from mistaking it for a point in time, or for a cut link. */
 function cutLabel({ from, to }: TimePiece): string {
-  return `${duration(to - from)} cut`
+  return `${duration(to - from)} gap`
 }
 
 function anchorAt(x: number): 'start' | 'middle' | 'end' {

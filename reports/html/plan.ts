@@ -7,7 +7,7 @@ import {
   latenessText,
   lateSteps,
   placeOf,
-  plansText,
+  planNames,
   stepNotes,
   stepSummary,
   stepTitle,
@@ -40,7 +40,7 @@ const STEP_COLUMNS: readonly Column<StepRecord>[] = [
   {
     head: 'Began',
     isNumber: true,
-    cell: (step) => (acts(step) ? [unit('began'), seconds(step.beganNs)] : [unit('at'), seconds(step.plannedNs)]),
+    cell: (step) => [unit(acts(step) ? 'began' : 'at'), seconds(step.beganNs)],
   },
   { head: 'Lateness', isNumber: true, cell: (step) => acts(step) && latenessText(latenessNs(step)) },
   {
@@ -87,8 +87,9 @@ export function planSection(record: RunRecord): Content {
   const { steps = [] } = record
   const summary = stepSummary(record)
   if (summary === undefined) return undefined
+  const names = planNames(record)
   const body = ownLines(
-    html`<p>The ${plansText(record) ?? 'plan'}: ${summary}.</p>`,
+    html`<p>${names.length > 0 && html`<code>${clipped(names.join(', '), 200)}</code>: `}${summary}.</p>`,
     steps.length > MOST_UNFOLDED ? longList(steps) : steps.length > 0 && stepTable('Steps of the plan', steps),
   )
   return card('plan', 'Steps of the plan', body)

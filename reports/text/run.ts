@@ -75,7 +75,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const paths = pathLines(record, options, paint)
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
-  const short = shortLines(shortRows(record, history, diagnosis), room, paint)
+  const short = shortLines([...shortRows(record, history, diagnosis), ...planFileRows(record, options)], room, paint)
   const body =
     options.verbose === true
       ? [...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)]
@@ -95,7 +95,6 @@ function verboseLines(
   diagnosis: Diagnosis | undefined,
   paint: Paint,
 ): readonly string[] {
-  const plan = stepSummary(record)
   return [
     ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
     ...reasonLines(record, paint),
@@ -104,26 +103,30 @@ function verboseLines(
     ...leadershipRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
     ...livenessLines(record, paint),
     ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),
-    ...(plan === undefined ? [] : rows('plan', plan, paint)),
     ...planLines(record, STEPS_HEIGHT, paint),
   ]
 }
 
 /** The table of steps starts below the labels, because it needs the whole width. */
-function planLines({ steps = [] }: RunRecord, height: number, paint: Paint): readonly string[] {
-  return stepLines(steps, WIDTH - 4, height).map((text, i) => `    ${i === 0 ? paint('dim', text) : text}`)
+function planLines(record: RunRecord, height: number, paint: Paint): readonly string[] {
+  const summary = stepSummary(record)
+  if (summary === undefined) return []
+  const head = rows('plan', summary, paint)
+  const table = stepLines(record.steps ?? [], WIDTH - 4, height - head.length)
+  return [...head, ...table.map((text, i) => `    ${i === 0 ? paint('dim', text) : text}`)]
 }
 
-/** The short report has no room for two more paths, so it refers to the folder of the report. */
-function planFileLines(record: RunRecord, { planPath, verbose }: TextOptions, paint: Paint): readonly string[] {
+/** The short report has no room for two more paths, and gives up even this row before it shortens the cause of a violation. */
+function planFileRows(record: RunRecord, { planPath }: TextOptions): readonly Row[] {
   if (planPath === undefined || !hasFaults(record)) return []
-  const shrinks = isWorthShrinking(record)
-  if (verbose !== true) {
-    const use = shrinks ? 'ordeal shrink FOLDER reduces it' : 'edit it and run it with --nemesis'
-    return [row('as a plan', `plan.yaml in the run's folder; ${use}`, paint)]
-  }
-  const shrink = shrinkCommand(planPath.replace(/\/?[^/]*$/, ''))
-  return [row('as a plan', line(planPath, 400), paint), ...(shrinks ? [row('shrink', line(shrink, 400), paint)] : [])]
+  const use = isWorthShrinking(record) ? 'ordeal shrink FOLDER reduces it' : 'edit it and run it with --nemesis'
+  return [{ label: 'as a plan', text: `plan.yaml in the run's folder; ${use}`, isOptional: true }]
+}
+
+function planFileLines(record: RunRecord, { planPath }: TextOptions, paint: Paint): readonly string[] {
+  if (planPath === undefined || !hasFaults(record)) return []
+  const shrink = row('shrink', line(shrinkCommand(planPath.replace(/\/?[^/]*$/, '')), 400), paint)
+  return [row('as a plan', line(planPath, 400), paint), ...(isWorthShrinking(record) ? [shrink] : [])]
 }
 
 /** Paths and commands are never wrapped, so that they can be copied. */
@@ -132,7 +135,7 @@ function pathLines(record: RunRecord, options: TextOptions, paint: Paint): reado
   return [
     ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
     ...(bundlePath === undefined ? [] : [row('bundle', line(bundlePath, 400), paint)]),
-    ...planFileLines(record, options, paint),
+    ...(options.verbose === true ? planFileLines(record, options, paint) : []),
     row('run again', line(againCommand(record, folderOf(reportPath)), 1000), paint),
   ]
 }

@@ -13,7 +13,6 @@ import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { operationLabel, operationsOf } from '../operation-view.ts'
-import { stepSummary } from '../plan-steps.ts'
 import { guaranteesOf, outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
@@ -33,7 +32,6 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     { label: record.verdict === 'unknown' ? 'why' : 'note', text: reasons },
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
-    { label: 'plan', text: stepSummary(record) ?? '', isOptional: true },
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),

@@ -35,7 +35,7 @@ function tableOf(steps: readonly StepRecord[], width: number): readonly string[]
   const late = new Set(lateSteps(steps))
   const times = steps.map((step) => [
     step.did === 'trigger' ? '–' : seconds(step.plannedNs),
-    seconds(step.did === 'trigger' ? step.plannedNs : step.beganNs),
+    seconds(step.beganNs),
     late.has(step) ? duration(latenessNs(step)) : '–',
   ])
   const [head = '', ...starts] = tableLines([HEAD, ...times], () => true)

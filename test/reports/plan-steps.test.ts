@@ -18,11 +18,11 @@ describe('the report of a run with a plan', () => {
   it('lists each step on the terminal with its times and its line, and does not count a wait for a role as lateness', () => {
     const text = terminal(planRun()).replace(/\s+/g, ' ')
     expect(text).toContain('3 nodes · plan failover · seed 7')
-    expect(text).toContain('3 faults, 2 heals and 1 trigger; at most 40.0 ms late (failover.yaml:2)')
+    expect(text).toContain('3 faults, 2 heals and 1 trigger; began at most 40.0 ms late (failover.yaml:2)')
     expect(text).toContain(
       '8.000 s 9.240 s 40.0 ms failover.yaml:2 kill leader (not old) (n2); waited 1.2 s for a node',
     )
-    expect(text).toContain('– 13.800 s – failover.yaml:4 trigger: a new leader (n3)')
+    expect(text).toContain('– 13.800 s – failover.yaml:4 trigger: a new leader (n3); the event was at 13.500 s')
     expect(text).toContain('cut n1 -> n2; 25 flaps, 24 confirmed')
   })
 
@@ -54,7 +54,7 @@ describe('the report of a run with a plan', () => {
     const run = missedPlanRun(reason)
     for (const text of [terminal(run), terminal(run, { verbose: true }), words(page(run))]) {
       expect(text.split(reason)).toHaveLength(2)
-      expect(text).not.toMatch(/none were asked for|none planned|Faults none/i)
+      expect(text).not.toMatch(/none were asked for|none planned|Faults none Clients|guarantees held/i)
     }
     expect(junitReport(run.record)).toContain(`<error type="unknown" message="${reason}">`)
   })

@@ -38,7 +38,7 @@ const STEPS = [
   planStep(2, 'inject', 'kill leader (not old)', ['n2'], 8, 40, { fault: 1, waitedNs: 1200 * MS }),
   planStep(3, 'heal', 'heal partition', ['n1'], 12, 2, { fault: 0 }),
   planStep(3, 'heal', 'heal kill', ['n2'], 12, 11, { fault: 1 }),
-  planStep(4, 'trigger', 'a new leader', ['n3'], 13.8),
+  planStep(4, 'trigger', 'a new leader', ['n3'], 13.5, 300),
   planStep(4, 'inject', 'cut n1 -> n2', ['n1', 'n2'], 14, 0, { fault: 2, flaps: { count: 25, confirmed: 24 } }),
 ]
 
