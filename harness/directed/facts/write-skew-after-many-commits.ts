@@ -16,7 +16,10 @@ export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly
       [...history.operations()].find(({ invocation }) => invocation === notes.operations[name]) ?? {}
     return completion === undefined ? undefined : (history.op(completion) as ClientOp)
   })
-  if (long === undefined || short === undefined || others === undefined) return []
+  if (long === undefined || short === undefined || others === undefined) {
+    const sentence = 'the end of a transaction is not recorded'
+    return [{ name: 'commits-while-open', kind: 'reached', status: 'unknown', sentence, proofs: [] }]
+  }
   const isReached = missedTheOther(short) && others.type === 'ok' && long.index > (notes.operations['others'] as number)
   return [
     {

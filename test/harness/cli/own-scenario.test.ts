@@ -20,7 +20,23 @@ describe('a directed scenario from a user’s file', () => {
   it('also runs in worker threads', async () => {
     await ordeal(['new', 'scenario', 'many'], { cwd: folder })
     const args = ['guarantees', './many.ts', '--system', 'raft-kv', '--repeat', '200']
-    expect((await ordeal(args, { cwd: folder })).stdout).toContain('held 200/200')
+    expect((await ordeal(args, { cwd: folder })).stdout).toContain('(first try 200) · held 200/200')
+  })
+
+  it('catches a leader that acknowledges a write before it is replicated, as `ordeal new` writes it', async () => {
+    await ordeal(['new', 'scenario', 'early'], { cwd: folder })
+    const args = [
+      'guarantees',
+      './early.ts',
+      '--system',
+      'raft-kv',
+      '--set',
+      'bug=ack-on-leader-write',
+      '--repeat',
+      '5',
+    ]
+    const { exitCode, stdout } = await ordeal([...args, '--seed', '1'], { cwd: folder })
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('reached 5/5 (first try 5) · VIOLATED 5/5')])
   })
 
   it('is checked with the copy that the attempt stored, after the original file is deleted', async () => {

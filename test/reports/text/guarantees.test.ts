@@ -56,6 +56,20 @@ describe('the terminal report of a directed scenario', () => {
     expect(shown).toContain('reached 2/3 (first try 1) · held 2/3 · median 3.5 s')
   })
 
+  it('says why tries were repeated, and counts reasons that differ only in their numbers together', () => {
+    const refused = (node: string) => tries({ ...MISSED, stopped: `write at ${node} ended fail` }, HELD)
+    const early = { ...MISSED, stopped: undefined, facts: [{ ...fact('cut-first', 'refuted'), kind: 'reached' }] }
+    expect(text(refused('n1'), refused('n2'), tries(early, HELD))).toContain(
+      '  retried 2 times, for example: write at n1 ended fail\n  retried 1 time: cut-first: cut-first is refuted\n',
+    )
+  })
+
+  it('explains why more attempts are violated than reached', () => {
+    expect(text(tries(VIOLATED), tries({ ...MISSED, verdict: 'invalid' }))).toMatch(
+      /reached 1\/2 .* VIOLATED 2\/2 .*\n {2}In 1 attempt that did not reach the situation, a checker found a violation/,
+    )
+  })
+
   it('prints a proved fact on one line, with the location of its first proof', () => {
     expect(text(tries(HELD))).toContain('✓ held    kept: kept is proved  [n2 0.wal:4096: entry (3, 17), +1]')
   })

@@ -3,7 +3,9 @@
  * evidence refutes them, and incomplete evidence leaves them unknown.
  */
 import { describe, expect, it } from 'vitest'
+import { acknowledgedBefore } from '../../../../checkers/raft/facts/index.ts'
 import { acknowledgedRecordSurvives } from '../../../../harness/directed/acknowledged-record-survives.ts'
+import { forged } from '../../../support/raft-evidence.ts'
 import { RECORD_SURVIVES } from './forgeries.ts'
 import { FAILED, type Forgeries, judging, moment, obligations, op } from './obligations.ts'
 
@@ -13,6 +15,13 @@ const showing = (...records: readonly (readonly [number, number])[]) => ({
 })
 
 const judged = judging(acknowledgedRecordSurvives, 'packets', RECORD_SURVIVES)
+
+it('names the moment before which the write was acknowledged, since that need not be a kill', () => {
+  const { story, evidence } = forged(moment('cut', 500)(RECORD_SURVIVES))
+  expect(acknowledgedBefore(story, evidence.history, 'cut').sentence).toBe(
+    "the write was acknowledged before the moment 'cut'",
+  )
+})
 
 const REFUTED: Forgeries = [
   ['acknowledged-before-the-kill', 'the send fails', op('write', FAILED)],

@@ -80,6 +80,19 @@ async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scri
 }
 
 describe('an attempt in containers', () => {
+  it('executes the verbs of plans, and heals what they and the commands leave in force', async () => {
+    const { record, history, cluster } = await attempt(
+      scenario(function* ({ t }) {
+        yield* kill('n2')
+        yield* t.pause('n3', { for: '20ms', background: true })
+        yield* t.heal('n2')
+        yield* t.isolate('n1')
+      }),
+    )
+    const healed = [...history.ops()].filter(({ value }) => value?.phase === 'healed').map(({ f }) => f)
+    expect([record.outcome, healed.toSorted(), cluster.opened()]).toEqual(['held', ['kill', 'partition', 'pause'], 0])
+  })
+
   it('is judged from its files: the facts from notes and evidence, and the client history by the checker', async () => {
     const { record, directory, cluster } = await attempt(scenario(sampleScript))
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid', story: { roles: { L: 'n1' } } })

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ScriptConductor } from '../../../../harness/conductor/script-conductor.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
+import { verbs } from '../../../../harness/contracts/plan.ts'
 import type { Script } from '../../../../harness/contracts/script.ts'
 import {
   begin,
@@ -143,6 +144,43 @@ describe('the script runtime for containers', () => {
         })(),
       ),
     ).rejects.toThrow('not within 30 ms: a leader among n2 in a term above 0; n1: leader n1, term 1, applied 0')
+  })
+
+  it('gives the time of a message on the clock of the attempt', async () => {
+    const messages = { awaitMessages: async ([{ sinceNs }]) => [{ n: 1, timeNs: sinceNs + 5 }] }
+    const runtime = new ContainerRuntime(
+      { ...scriptCluster(3), messages },
+      () => 0,
+      new AbortController().signal,
+      9_000,
+    )
+    expect(await runtime.search([{ sinceNs: 20 }])?.(100)).toEqual([{ n: 1, timeNs: 25 }])
+  })
+
+  it('keeps one client for each process of a workload, and closes them all', async () => {
+    const cluster = scriptCluster(3)
+    const runtime = new ContainerRuntime(cluster, () => 0, new AbortController().signal)
+    const open: number[] = []
+    for (const [worker, process] of [
+      [0, 0],
+      [0, 0],
+      [1, 1],
+      [0, 2],
+    ]) {
+      await runtime.invoke({ node: 'n1', request: WRITE, deadlineMs: 1_000, session: { worker, process } }, () => {})()
+      open.push(cluster.opened())
+    }
+    await runtime.close()
+    expect([...open, cluster.opened()]).toEqual([1, 1, 2, 2, 0])
+  })
+
+  it('stops waiting for a step when the attempt is interrupted', async () => {
+    const interrupt = new AbortController()
+    const { driver } = setUp(never, { signal: interrupt.signal })
+    const running = driver.run(verbs.wait('1h'))
+    interrupt.abort(new Error('interrupted'))
+    await expect(running).rejects.toThrow('interrupted')
+    await driver.close()
   })
 
   it('searches the whole trace for messages, and returns a record for each pattern', async () => {

@@ -23,6 +23,25 @@ describe('the page of a directed scenario', () => {
     expect(page).not.toContain('no definite failure')
   })
 
+  it.each([
+    ['invalid', 'A checker found a violation', '✗ invalid'],
+    ['unknown', 'Undecided', '? undecided'],
+  ])(
+    'does not say that the guarantee held if its facts are proved but a checker says %s',
+    (verdict, headline, title) => {
+      const { record, history } = heldScript()
+      const anomalies = verdict === 'invalid' ? [{ name: 'stale-read', sentence: 'a read was stale', ops: [] }] : []
+      const page = scriptReport(
+        { ...record, verdict, results: [{ checker: 'linearizability', verdict, anomalies, stats: {} }] },
+        history,
+      )
+      expect(page).toContain(`<h1 id="verdict">${headline}</h1>`)
+      expect(page).toContain(`<title>${title}`)
+      expect(page).not.toContain('guarantee held')
+      expect(page.split('What was proved')[0].includes('a read was stale')).toBe(verdict === 'invalid')
+    },
+  )
+
   it('shows the escaped reason why a script stopped early, and marks no fact as proved', () => {
     const page = pageOf(stoppedScript())
     expect(page).toContain('<h1 id="verdict">Not reached</h1>')
