@@ -1,6 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
+import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
+import { keepCase } from '../../../harness/execute/campaign/stored-case.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { argsOf, FAMILY, familiesOf, LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
 
@@ -100,19 +103,10 @@ describe('ordeal run FOLDER', () => {
 
   it('names the command for the folder of a case, of an attempt and of a suite', async () => {
     const path = withFiles({ 'suite.yaml': 'time: 1s\nrate: 20\nnemesis: none' })
-    await ordealHere([
-      'explore',
-      '--set',
-      'bug=ack-on-leader-write',
-      '--first-seed',
-      '1',
-      '--seeds',
-      '20',
-      '--out',
-      path('case'),
-    ])
+    const drawn = drawCase(1, subjectOf('raft-kv'), {})
+    keepCase(drawn, partsOf(drawn), path('case'), 'case')
     expect(await refusal(path('case/latest'))).toContain(`ordeal replay ${path('case/latest')}`)
-    await ordealHere(['guarantees', 'leader-crash-after-commit', '--system', 'raft-kv', '--out', path('attempt')])
+    await ordealHere(['guarantees', 'leader-crash-after-commit:small', '--system', 'raft-kv', '--out', path('attempt')])
     expect(await refusal(path('attempt/latest'))).toContain('ordeal guarantees leader-crash-after-commit')
     await ordealHere(['suite', path('suite.yaml'), '--out', path('suite')])
     expect(await refusal(path('suite'))).toMatch(/ordeal suite \S*suite\.yaml/)

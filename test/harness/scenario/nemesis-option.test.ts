@@ -4,7 +4,8 @@ import type { System } from '../../../harness/contracts/system.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
 import { allFamilies } from '../../../harness/scenario/all-families.ts'
-import { nemesisFilesIn } from '../../../harness/scenario/nemesis-option.ts'
+import { filesOfItems } from '../../../harness/scenario/load-faults.ts'
+import { itemsOf } from '../../../harness/scenario/nemesis-items.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { kill } from '../../../nemesis/kill.ts'
@@ -102,6 +103,7 @@ describe('--nemesis all', () => {
   })
 
   it('extracts the files to load from the option', () => {
+    const nemesisFilesIn = (text: string) => filesOfItems(itemsOf(text))
     expect(nemesisFilesIn('kill,./a.ts:leader, ../b.mjs,all,sub/c.js')).toEqual(['./a.ts', '../b.mjs', 'sub/c.js'])
     expect(nemesisFilesIn('kill:leader,none')).toEqual([])
   })
