@@ -83,6 +83,8 @@ export type ScriptRecord = {
    */
   readonly confirmation?: Confirmation
   readonly logs: readonly LogMoment[]
+  /** This is set if the attempt's folder has no Raft logs of the members. */
+  readonly hasNoLogs?: true
   /** The relevant messages of the trace, in order, without heartbeats and repetitions. */
   readonly messages: readonly TraceRecord[]
   readonly messagesLeftOut: number

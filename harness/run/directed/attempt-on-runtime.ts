@@ -153,7 +153,7 @@ function contextOf(
 /** Gives the report a sequence of events for a script that has not described its own. */
 function tellSteps(steps: readonly StepRecord[], tell: NoteRecorder): void {
   for (const [i, { text, nodes, beganNs }] of steps.slice(0, STEPS_TOLD).entries()) {
-    const where = nodes.length === 0 ? '' : ` (${nodes.join(', ')})`
+    const where = text.endsWith(nodes.join(', ')) ? '' : ` (${nodes.join(', ')})`
     const more = i === STEPS_TOLD - 1 && steps.length > STEPS_TOLD ? `; ${steps.length - STEPS_TOLD} more followed` : ''
     tell.moment(text, beganNs, `At ${(beganNs / 1e9).toFixed(3)} s: ${text}${where}${more}.`)
   }

@@ -46,7 +46,9 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
   const { outcome, verdict, facts, results } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
-  const { messages, leftOut: messagesLeftOut } = messageExcerpt(notes, evidence.raft.trace, facts)
+  // A workload's appends would crowd out the elections, unless the script has named the entry that matters.
+  const numbers = plan.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
+  const { messages, leftOut: messagesLeftOut } = messageExcerpt({ ...notes, numbers }, evidence.raft.trace, facts)
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan,
@@ -63,6 +65,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
       confirmation: { twin: recheckResults(evidence.history, checksOf(scenario, plan).facts, results) },
     }),
     logs: logMoments(notes, evidence.raft),
+    ...(evidence.raft.members.length === 0 && { hasNoLogs: true }),
     messages,
     messagesLeftOut,
     versions,

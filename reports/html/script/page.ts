@@ -88,7 +88,8 @@ function files(record: ScriptRecord): Markup {
   const linked = (folder: string) =>
     nodes.map((node, i) => [i > 0 && ', ', html`<a href="${folder}/${node}/">${node}</a>`])
   const facts = FILES.map(([name, what]): [Content, Content] => [html`<a href="${name}">${name}</a>`, what])
-  facts.push([isSimulated ? "The members' logs" : "Copies of the members' logs", linked('evidence')])
+  if (record.hasNoLogs !== true)
+    facts.push([isSimulated ? "The members' logs" : "Copies of the members' logs", linked('evidence')])
   if (!isSimulated) facts.push(['What their servers wrote', linked('nodes')])
   return card('files', 'Files of this attempt', ownLines(factList(facts)))
 }

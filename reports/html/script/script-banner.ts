@@ -49,7 +49,10 @@ function headlineOf({ outcome, verdict, facts }: ScriptRecord): readonly [headli
 
 export function scriptBanner(record: ScriptRecord): Markup {
   const { plan, verdict, upstream, stopped } = record
-  const settings = chosenSettings(plan).map((setting) => [' ', tag('setting', clipped(setting, 60))])
+  const settings = chosenSettings({ ...plan, ...plan.load }).map((setting) => [
+    ' ',
+    tag('setting', clipped(setting, 60)),
+  ])
   const subtitle = [scriptTitle(record), settings]
   const [headline, meaning] = headlineOf(record)
   const missed = whyNotReached(record)
@@ -95,6 +98,7 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
   const proved = facts.filter(({ status }) => status === 'proved').length
   const time = (name: string, ms: number) => keyFigure(name, `${(ms / 1000).toFixed(1)} s`)
   const all = [keyFigure('Facts proved', `${proved} of ${facts.length}`), keyFigure('Attempt', plan.attempt)]
+  if (plan.load !== undefined) all.push(keyFigure('Workload', plan.load.workload))
   if (plan.seed !== undefined) all.push(keyFigure('Seed', plan.seed), time('Simulated time', timings.scriptMs))
   else {
     const { startMs, scriptMs, evidenceMs } = timings
@@ -105,7 +109,7 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
 
 /** Returns the replay command without the settings that are at their defaults. */
 function shortReplay({ replay, plan }: ScriptRecord): string {
-  const chosen = chosenSettings(plan)
+  const chosen = chosenSettings({ ...plan, ...plan.load })
   return replay.replaceAll(/ --set ([\w-]+=\S+)/g, (option, setting) => (chosen.includes(setting) ? option : ''))
 }
 

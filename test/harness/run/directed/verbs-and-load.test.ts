@@ -224,6 +224,7 @@ describe('a workload in the background', () => {
       'stats valid',
     ])
     expect(record.outcome).toBe('held')
+    expect(record.messages.map(({ message }) => message.type)).toContain('vote')
     expect(finalReads.map(({ key }) => key)).toEqual(expect.arrayContaining(['k0', 'own']))
     expect(attempt(failover, { load: 'register' }).ops).toEqual(ops)
   })
