@@ -3,6 +3,7 @@ import type { SimCluster } from '../contracts/cluster.ts'
 import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Answer, Ask, Host, Task } from './ask.ts'
 
+export const LEADER_POLL_NS = 5_000_000
 const READY_POLL_NS = 50_000_000
 /** A healed cluster gets this much simulated time to become ready again. */
 const READY_DEADLINE_NS = 60_000_000_000
@@ -18,7 +19,7 @@ export type RecordFault = (family: string, value: FaultPhaseValue) => void
 
 export class SimHost implements Host {
   readonly nodes: readonly string[]
-  readonly leaderPollNs: number = 5_000_000
+  readonly leaderPollNs: number = LEADER_POLL_NS
   readonly watch: Host['watch']
   readonly #cluster: HostedCluster
   readonly #record: RecordFault

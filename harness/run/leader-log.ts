@@ -17,6 +17,14 @@ export class LeaderLog {
     if (this.#changes.length < CHANGES_KEPT) this.#changes.push({ timeNs, leader })
   }
 
+  /** Returns a log that also has the leaders which something else saw. */
+  with(others: readonly { readonly timeNs: number; readonly node: string }[]): LeaderLog {
+    const merged = new LeaderLog()
+    const all = [...this.#changes, ...others.map(({ timeNs, node }) => ({ timeNs, leader: node }))]
+    for (const { timeNs, leader } of all.sort((a, b) => a.timeNs - b.timeNs)) merged.note(timeNs, leader)
+    return merged
+  }
+
   /** The first leader and each later change of leader, in order of time. */
   get leaders(): readonly { readonly timeNs: number; readonly leader: string }[] {
     return this.#changes

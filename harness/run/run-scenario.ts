@@ -131,6 +131,7 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   })
   const { notRecovered, liveness } = driven.nemesis
   const { failures = [], plans } = driven
+  const leaders = driven.leaders.with(plans?.leaders ?? [])
   storeFailures(store, failures)
   const results = [...failureRows(failures), ...checked, ...(plans === undefined ? [] : [plans.log.result()])]
   const record = judge(scenario, history, results, {
@@ -140,7 +141,7 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
     replay: parts.replay,
     ...(parts.runtime.hasLeader
-      ? { leaderChanges: driven.leaders.changes, leaders: driven.leaders.leaders.slice(0, LEADERS_KEPT) }
+      ? { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }
       : {}),
     ...(driven.zeroNs === undefined ? {} : { zeroAt: wallClock(parts.startedAt, driven.zeroNs - beganNs) }),
     ...(liveness === undefined ? {} : { liveness }),

@@ -33,8 +33,8 @@ export type Stage = {
   readonly random: Random
   readonly faults: PlanFaults
   readonly bell: Bell
-  /** Returns the family, or undefined if this run does not have it. */
-  family(type: string): FaultFamily | undefined
+  /** Returns the family, or undefined if this run does not have it. With `isNeeded`, it may throw a better Mistake instead. */
+  family(type: string, isNeeded?: boolean): FaultFamily | undefined
   isOver(): boolean
 }
 
@@ -90,7 +90,7 @@ export function* choose(stage: Stage, choices: readonly NodeChoice[], { step, sc
 export function* inject(stage: Stage, action: FaultAction, due: Due): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type = action.do === 'cut' ? 'cut' : action.family
-  const family = stage.family(type)
+  const family = stage.family(type, true)
   if (family === undefined)
     throw new Mistake(
       `this run has no fault family '${type}'`,
@@ -122,7 +122,7 @@ export function* inject(stage: Stage, action: FaultAction, due: Due): Task<Activ
   const origin = due.scope.originOf(due.step)
   return yield* faults.inject({
     origin,
-    text: actionText(action),
+    text: action.do === 'cut' ? cutText(action, sides) : actionText(action),
     family,
     label,
     applied,
@@ -130,6 +130,12 @@ export function* inject(stage: Stage, action: FaultAction, due: Due): Task<Activ
     waitedNs,
     flapNs: action.flapNs,
   })
+}
+
+/** The nodes of a step's record do not say who was on which side, so the text of a one-way cut does. */
+function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: Chosen['sides']): string {
+  const [asked, resolved] = [actionText(action), `${from.join(', ')} -> ${to.join(', ')}`]
+  return action.isOneWay && !asked.endsWith(resolved) ? `${asked}, that is ${resolved}` : asked
 }
 
 function faultOfAction(

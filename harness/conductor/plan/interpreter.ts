@@ -202,7 +202,7 @@ export class Interpreter {
     if (needsLeader(words, scope))
       throw new Mistake('a trigger cannot follow a leader or a follower', 'Name the node first with `choose` and `as`.')
     const nodes = words?.flatMap((word) => candidatesOf(word, contextOf(this.#stage, scope)))
-    const wanted = { trigger, used: scope.used, sinceNs: step.atNs ?? 0, nodes }
+    const wanted = { trigger, used: scope.used, sinceNs: step.atNs ?? scope.sinceNs, nodes }
     let event: Fired | undefined
     const hasCome = (): boolean => {
       if (!isOver()) event ??= this.#events.next(wanted)

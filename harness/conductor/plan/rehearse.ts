@@ -7,7 +7,8 @@ import type { Rehearsal } from '../../contracts/rehearsal.ts'
 import { HarnessError, UsageError } from '../../core/errors.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { nodesWithRole, type Roles } from '../../core/roles.ts'
-import { type HostedCluster, SimHost } from '../sim-host.ts'
+import { type HostedCluster, LEADER_POLL_NS, SimHost } from '../sim-host.ts'
+import { Mistake } from './mistake.ts'
 import { PlanRunner } from './runner.ts'
 import { doubtText } from './step-log.ts'
 import type { EventSource } from './triggers.ts'
@@ -31,7 +32,6 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
   const host = new SimHost(cluster, (family, { phase, nodes }) => {
     families.add(family)
     if (phase === 'applied' && DEPOSING.test(family)) cluster.depose(nodes)
-    cluster.isAskedAgain = false
   })
   const triggers = new Map<string, Trigger>()
   const rehearsed: EventSource = {
@@ -39,7 +39,12 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
     next: ({ nodes }) => ({ node: nodes?.[0] ?? cluster.leading, timeNs: cluster.nowNs() }),
   }
   const { timeNs = Number.POSITIVE_INFINITY } = setting
-  const runner = new PlanRunner(host, { ...setting, family: (type) => familyOrNone(setting, type), timeNs, rehearsed })
+  const runner = new PlanRunner(host, {
+    ...setting,
+    family: (type, isNeeded) => familyOrNone(setting, type, isNeeded),
+    timeNs,
+    rehearsed,
+  })
   runner.start(plans, [])
   while (runner.log.doubts.length === 0 && cluster.advance());
   const [doubt] = runner.log.doubts
@@ -63,12 +68,13 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
 /** The imaginary leader loses its place to these faults, so that the timeline reads like a real one. */
 const DEPOSING = /^(kill|pause|power|partition)$/
 
-function familyOrNone({ family }: RehearsalSetting, type: string): FaultFamily | undefined {
+function familyOrNone({ family }: RehearsalSetting, type: string, isNeeded = false): FaultFamily | undefined {
   try {
     return family(type)
   } catch (error) {
-    if (error instanceof HarnessError && error.code === 'UNKNOWN_NEMESIS') return undefined
-    throw error
+    if (!(error instanceof HarnessError && error.code === 'UNKNOWN_NEMESIS')) throw error
+    if (isNeeded) throw new Mistake(error.message, error.hint)
+    return undefined
   }
 }
 
@@ -80,11 +86,10 @@ class ImaginaryCluster implements HostedCluster {
     measure: () => ({ holds: true, detail: null }),
   }
   leading: string
-  /** A step that asks again without having acted did not like the answer, and gets another leader. */
-  isAskedAgain = false
   readonly #voters: readonly string[]
   readonly #wakes: { readonly timeNs: number; readonly wake: () => void }[] = []
   #nowNs = 0
+  #askedNs = Number.NEGATIVE_INFINITY
 
   constructor(nodes: readonly string[], roles: Roles | undefined) {
     this.nodes = nodes
@@ -101,8 +106,9 @@ class ImaginaryCluster implements HostedCluster {
   }
 
   readonly leader = (): string => {
-    if (this.isAskedAgain) this.depose([this.leading])
-    this.isAskedAgain = true
+    // A step that asks again after one pause did not like the answer, and gets another leader.
+    if (this.#nowNs === this.#askedNs + LEADER_POLL_NS) this.depose([this.leading])
+    this.#askedNs = this.#nowNs
     return this.leading
   }
 

@@ -1,5 +1,4 @@
 /** Runs the plans of one run beside its clients, and knows when they have ended. */
-import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { Op } from '../../core/history/op.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts'
@@ -14,14 +13,14 @@ import { Mistake } from './mistake.ts'
 import { trueTarget } from './node-choice.ts'
 import { Scope } from './scope.ts'
 import { StepLog } from './step-log.ts'
-import { type EventSource, Triggers } from './triggers.ts'
+import { type EventSource, type Fired, Triggers } from './triggers.ts'
 import { Bell } from './waiting.ts'
 
 export type PlanSetting = {
   readonly roles?: Roles | undefined
   readonly hasLeader: boolean
   readonly seed: number
-  family(type: string): FaultFamily | undefined
+  readonly family: Stage['family']
   /** No step begins at this time or later. With `untilPlansEnd`, it is only the least length of the run. */
   readonly timeNs: number
   readonly untilPlansEnd?: boolean | undefined
@@ -71,6 +70,11 @@ export class PlanRunner implements PlansBeside {
   /** The time at which the last plan ended, apart from steps that repeat forever. */
   get endedNs(): number | undefined {
     return this.#endedNs
+  }
+
+  /** The leaders that a trigger has seen. It asks far more often than the run does. */
+  get leaders(): readonly Fired[] {
+    return this.#triggers.leaders
   }
 
   /** The end of the main phase, in whole milliseconds. It is infinite while the run waits for a plan to end. */

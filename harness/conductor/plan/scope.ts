@@ -20,6 +20,8 @@ export class Scope implements Names {
   readonly isEndless: boolean
   /** For each trigger, this counts the events that the steps of this sequence have used or passed over. */
   readonly used: Map<string, number>
+  /** Triggers ignore events before the `at` of the steps around them. */
+  readonly sinceNs: number
   readonly #parent: Scope | undefined
   readonly #toleranceNs: number | undefined
   readonly #names = new Map<string, Named>()
@@ -28,6 +30,7 @@ export class Scope implements Names {
     this.plan = plan
     this.#parent = parent
     this.isEndless = parent?.isEndless === true || step?.times === 'forever'
+    this.sinceNs = step?.atNs ?? parent?.sinceNs ?? 0
     this.used = new Map(parent?.used)
     this.#toleranceNs = step?.toleranceNs ?? (parent === undefined ? undefined : parent.#toleranceNs)
   }

@@ -34,7 +34,9 @@ export class StepLog {
   }
 
   get steps(): readonly StepRecord[] {
-    return this.#steps.toSorted((a, b) => a.beganNs - b.beganNs)
+    // A trigger that shares its time with an action was fired by that action.
+    const rank = ({ did }: StepRecord): number => Number(did === 'trigger')
+    return this.#steps.toSorted((a, b) => a.beganNs - b.beganNs || rank(a) - rank(b))
   }
 
   get doubts(): readonly Doubt[] {

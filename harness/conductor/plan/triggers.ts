@@ -39,6 +39,7 @@ const LEADERLESS_NS = 500_000_000
 type Queue = { readonly trigger: Trigger; readonly events: Fired[]; dropped: number; matches: number }
 
 export class Triggers implements EventSource {
+  readonly leaders: Fired[] = []
   readonly #host: Host
   readonly #bell: Bell
   readonly #roles: Roles | undefined
@@ -89,12 +90,15 @@ export class Triggers implements EventSource {
     const isLeader = trigger.on === 'new-leader'
     // Only the latest leader can still lead. While nobody does, its event stays unused.
     if (isLeader && this.#leader === undefined) return undefined
-    const first = Math.max((used.get(key) ?? 0) - dropped, isLeader ? events.length - 1 : 0, 0)
+    const isWanted = ({ node, timeNs }: Fired): boolean => timeNs >= sinceNs && nodes?.includes(node) !== false
+    // Operations and messages come in streams. A step that waits for one means to act right after it, so it takes the latest.
+    const isStream = trigger.on === 'message' || (trigger.on === 'operation' && trigger.nth === undefined)
+    const latest = isLeader ? events.length - 1 : isStream ? events.findLastIndex(isWanted) : 0
+    const first = Math.max((used.get(key) ?? 0) - dropped, latest, 0)
     for (let i = first; i < events.length; i++) {
       const event = events[i] as Fired
       used.set(key, dropped + i + 1)
-      const isWanted = event.timeNs >= sinceNs && nodes?.includes(event.node) !== false
-      if (isWanted && !(isLeader && this.#isOldLeader(event, dropped + i === 0))) return event
+      if (isWanted(event) && !(isLeader && this.#isOldLeader(event, dropped + i === 0))) return event
     }
     return undefined
   }
@@ -129,6 +133,7 @@ export class Triggers implements EventSource {
       this.#leader = leader
       if (leader === undefined) leaderlessSinceNs ??= timeNs
       else {
+        if (leader !== this.leaders.at(-1)?.node) this.leaders.push({ node: leader, timeNs })
         const gapNs = timeNs - (leaderlessSinceNs ?? timeNs)
         if (leader !== queue.events.at(-1)?.node || gapNs >= LEADERLESS_NS) this.#add(queue, { node: leader, timeNs })
         else if (leaderlessSinceNs !== undefined) this.#bell.ring()

@@ -26,6 +26,16 @@ describe('a rehearsal', () => {
     expect(found.triggers).toMatchObject([{ on: 'log', pattern: 'snapshot' }])
   })
 
+  it('keeps its leader from one choice to the next, and finds another for a step that excludes it', () => {
+    const steps = [
+      { choose: 'leader', as: 'a' },
+      { choose: 'follower', as: 'b' },
+      { cut: ['a', 'b'] },
+      { cpu: { role: 'leader', not: 'a' } },
+    ]
+    expect(rehearsed(steps).steps.at(-1).nodes).toEqual(['n2'])
+  })
+
   it('ends although a step repeats forever', () => {
     expect(rehearsed([{ kill: 'one', for: '1s', times: 'forever' }])).toMatchObject({ lengthNs: 0, isEndless: true })
   })

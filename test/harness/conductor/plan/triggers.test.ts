@@ -41,6 +41,7 @@ describe('a trigger', () => {
 
   it('ignores events before its `at` and at other nodes', async () => {
     expect(pauses(await staged([{ ...step, at: '3s' }], { events }))).toEqual(['6000 pause n3'])
+    expect(pauses(await staged([{ at: '3s', steps: [step] }], { events }))).toEqual(['6000 pause n3'])
     const named = [
       { choose: 'n3', as: 'x' },
       { ...step, when: { log: 'snapshot', node: 'x' } },
@@ -70,6 +71,12 @@ describe('a trigger', () => {
     }
     const run = await staged([{ when: { operation: { f: 'write', type: 'ok', nth: 2 } }, pause: 'it' }], { ops })
     expect(pauses(run)).toEqual(['4 pause n3'])
+  })
+
+  it('takes the latest of the operations that matched during another step', async () => {
+    const ops = { 1: { f: 'write', node: 'n1', type: 'ok' }, 999: { f: 'write', node: 'n2', type: 'ok' } }
+    const run = await staged([{ wait: '1s' }, { when: { operation: { type: 'ok' } }, pause: 'it' }], { ops })
+    expect(pauses(run)).toEqual(['1000 pause n2'])
   })
 
   it('makes the run unknown if it fires too seldom', async () => {
