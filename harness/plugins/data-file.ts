@@ -60,7 +60,7 @@ export function parseData(text: string, path: string, schema: 'core' | 'failsafe
   const [error] = document.errors
   if (error !== undefined) {
     const line = lineAt(error.pos[0])
-    const [message, hint] = explained(error, !isJson && /^ *\t/.test(text.slice(lineCounter.lineStarts[line - 1])))
+    const [message, hint] = explained(error, source.split('\n')[line - 1] ?? '', isJson)
     throw refuse(message, line, hint)
   }
   checkNames(document, (message, offset, hint) => refuse(message, lineAt(offset), hint))
@@ -68,8 +68,15 @@ export function parseData(text: string, path: string, schema: 'core' | 'failsafe
 }
 
 /** The parser's own messages speak of its grammar, so the common mistakes get plain words and a remedy. */
-function explained({ code, message }: YAMLError, hasTab: boolean): readonly [message: string, hint: string] {
-  if (hasTab) return ['the line is indented with a tab', 'YAML allows only spaces for that.']
+function explained(
+  { code, message }: YAMLError,
+  line: string,
+  isJson: boolean,
+): readonly [message: string, hint: string] {
+  if (line.includes('\u00A0'))
+    return ['the line has a no-break space', 'Replace it with an ordinary space. Text from a web page often has them.']
+  if (line.startsWith('```')) return ['the line is a fence of Markdown', 'Remove the lines with the backticks.']
+  if (!isJson && /^ *\t/.test(line)) return ['the line is indented with a tab', 'YAML allows only spaces for that.']
   if (code === 'MULTIPLE_DOCS')
     return ['the file has several YAML documents', 'Remove the line ---, or give each document a file.']
   const hint =

@@ -2,7 +2,8 @@
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { PluginError } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { parametersOf, shortName, unitOf } from '../../harness/core/plan/parameters.ts'
+import { parametersOf } from '../../harness/core/plan/parameters.ts'
+import { shortName, unitOf } from '../../harness/core/plan/quantity.ts'
 import { Random } from '../../harness/core/random.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
 

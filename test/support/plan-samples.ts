@@ -13,6 +13,7 @@ export const VALID_STEPS = [
   ],
   ['{ kill: { role: leader, not: old } }', { action: fault('kill', { role: 'leader', not: 'old' }) }],
   ['{ kill: { not: [n1], count: 2 } }', { action: fault('kill', { role: 'one', not: ['n1'], count: 2 }) }],
+  ['{ heal: [skew, n1] }', { action: { do: 'heal', what: ['wall-jump', 'n1'] } }],
   ['{ at: 0, heal: all }', { atNs: 0, action: { do: 'heal', what: 'all' } }],
   [
     '{ when: new-leader, times: 5, after: 200ms, pause: it, for: 3s }',
@@ -105,8 +106,9 @@ export const WRONG_STEPS = [
   ['{ kill: n1, for: 3sec }', 'The units are'],
   ['{ kill: n1, at: -1s }', 'a time that is not negative'],
   ['{ kill: n1, times: 0 }', 'at least 1, or forever'],
+  ['{ kill: n1, times: "2" }', 'Remove the quotes.'],
   ['{ kill: n1, background: yes }', 'true or false'],
-  ['{ kill: n1, as: leader }', 'already chooses nodes'],
+  ['{ kill: n1, as: leader }', 'cannot be a name'],
   ['{ kill: n1, flap: 1s }', "'flap' needs 'for'"],
   ['{ kill: n1, by: 1s }', "'by' cannot go with 'kill'"],
   ['{ kill: n1, when: exit, every: 1s }', "'every' cannot go with 'when'"],

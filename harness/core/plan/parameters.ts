@@ -6,7 +6,7 @@ import type { Fault, Target } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import { Random } from '../random.ts'
 import { LASTING_KEYS, TIMING_KEYS } from './grammar.ts'
-import { NANOSECONDS, parseQuantity, type Units } from './quantity.ts'
+import { parseQuantity, shortName, type Unit, unitOf } from './quantity.ts'
 import type { Place } from './step.ts'
 import { Written } from './written.ts'
 
@@ -32,27 +32,6 @@ export function vocabularyOf(families: readonly Planner[]): Vocabulary {
     families: [...new Set(families.map(({ type }) => type))],
     find: (name) => families.find(({ type }) => type === name),
   }
-}
-
-type Unit = { readonly suffix: RegExp; readonly units: Units; readonly per: number; readonly example: string }
-
-const UNITS: readonly Unit[] = [
-  { suffix: /(?<=.)Ns$/, units: NANOSECONDS, per: 1, example: '50ms' },
-  { suffix: /(?<=.)Us$/, units: NANOSECONDS, per: 1e3, example: '50ms' },
-  { suffix: /(?<=.)Ms$/, units: NANOSECONDS, per: 1e6, example: '50ms' },
-  { suffix: /(?<=.)Ppm$/, units: { '%': 10_000 }, per: 1, example: '20%' },
-  // These two keep their whole names, so their patterns match no letters.
-  { suffix: /(?<=^percent|Percent)$/, units: { '%': 1 }, per: 1, example: '20%' },
-  { suffix: /(?<=^bitsPerSecond)$/, units: { kbit: 1e3, Mbit: 1e6, mbit: 1e6 }, per: 1, example: '1Mbit' },
-]
-
-export function unitOf(name: string): Unit | undefined {
-  return UNITS.find(({ suffix }) => suffix.test(name))
-}
-
-/** Returns the name without its unit, such as 'delay' for 'delayUs'. */
-export function shortName(name: string): string {
-  return name.replace(unitOf(name)?.suffix ?? '', '')
 }
 
 /** A parameter that one draw in twenty has is missed with a chance of about one in 500 000. */

@@ -1,6 +1,8 @@
 /** Parses and formats the numbers with units in plans. The arithmetic is on whole numbers, so that a written time is read back exactly. */
 
-/** Each unit, as a multiple of the smallest. */
+import type { Json } from '../json.ts'
+
+/** Each unit,, as a multiple of the smallest. */
 export type Units = { readonly [unit: string]: number }
 
 export const NANOSECONDS: Units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3_600e9, d: 86_400e9 }
@@ -32,4 +34,36 @@ export function durationText(ns: number): string {
     .padStart(digits + 1, '0')
   const fraction = text.slice(-digits).replace(/0+$/, '')
   return `${ns < 0 ? '-' : ''}${text.slice(0, -digits)}${fraction && `.${fraction}`}${unit}`
+}
+
+/** The end of a parameter's name gives its unit. One of the parameter is `per` of the smallest of `units`. */
+export type Unit = { readonly suffix: RegExp; readonly units: Units; readonly per: number; readonly example: string }
+
+const UNITS: readonly Unit[] = [
+  { suffix: /(?<=.)Ns$/, units: NANOSECONDS, per: 1, example: '50ms' },
+  { suffix: /(?<=.)Us$/, units: NANOSECONDS, per: 1e3, example: '50ms' },
+  { suffix: /(?<=.)Ms$/, units: NANOSECONDS, per: 1e6, example: '50ms' },
+  { suffix: /(?<=.)Ppm$/, units: { '%': 10_000 }, per: 1, example: '20%' },
+  // These two keep their whole names, so their patterns match no letters.
+  { suffix: /(?<=^percent|Percent)$/, units: { '%': 1 }, per: 1, example: '20%' },
+  { suffix: /(?<=^bitsPerSecond)$/, units: { kbit: 1e3, Mbit: 1e6, mbit: 1e6 }, per: 1, example: '1Mbit' },
+]
+
+export function unitOf(name: string): Unit | undefined {
+  return UNITS.find(({ suffix }) => suffix.test(name))
+}
+
+/** Returns the name without its unit, such as 'delay' for 'delayUs'. */
+export function shortName(name: string): string {
+  return name.replace(unitOf(name)?.suffix ?? '', '')
+}
+
+/** Returns a parameter as a plan would give it, such as 'delay 20ms' for delayUs. */
+export function parameterText(name: string, value: Json): string {
+  const unit = unitOf(name)
+  if (typeof value !== 'number' || unit === undefined)
+    return `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`
+  const percent = unit.units['%']
+  if (percent !== undefined) return `${shortName(name)} ${value / percent}%`
+  return `${shortName(name)} ${unit.units === NANOSECONDS ? durationText(value * unit.per) : value}`
 }

@@ -2,13 +2,18 @@
 import { ACTION_KEYS, LASTING_KEYS, STEP_KEYS, TIMING_KEYS } from './grammar.ts'
 import { parameterKeys, readParameters, type Vocabulary } from './parameters.ts'
 import { readNodes, readWord } from './read-nodes.ts'
-import type { Action } from './step.ts'
+import type { Action, NodeChoice } from './step.ts'
 import type { Written } from './written.ts'
 
 const TIMING = Object.keys(TIMING_KEYS)
 const LASTING = Object.keys(LASTING_KEYS)
 const ACTIONS = Object.keys(ACTION_KEYS)
-const FAMILY_OF: { readonly [verb: string]: string } = { isolate: 'partition', skew: 'wall-jump' }
+
+/** The verbs that are short for a fault of a family. */
+export const SHORTHANDS: ReadonlyMap<string, string> = new Map([
+  ['isolate', 'partition'],
+  ['skew', 'wall-jump'],
+])
 
 /** The advice for a key that is valid, but not beside this verb. */
 const MISPLACED: { readonly [key: string]: string } = {
@@ -71,8 +76,14 @@ export function readAction(step: Written, verb: string, vocabulary: Vocabulary):
   if (verb === 'cut') return readCut(step)
   if (verb !== 'heal' && verb !== 'choose' && verb !== 'wait') return readFault(step, verb, vocabulary)
   allowBeside(step, verb)
-  if (verb === 'heal') return { do: 'heal', what: readNodes(step.at(verb)) }
+  if (verb === 'heal') return { do: 'heal', what: withFamilies(readNodes(step.at(verb))) }
   return verb === 'wait' ? { do: 'wait', ns: step.at(verb).time() } : { do: 'choose', nodes: readNodes(step.at(verb)) }
+}
+
+/** `heal: skew` means the faults that `skew` injects. */
+function withFamilies(what: NodeChoice): NodeChoice {
+  if (typeof what === 'string') return SHORTHANDS.get(what) ?? what
+  return 'role' in what ? what : what.map(withFamilies)
 }
 
 function readCut(step: Written): Action {
@@ -94,14 +105,9 @@ function readFault(step: Written, verb: string, vocabulary: Vocabulary): Action 
     throw step
       .at('direction')
       .mistake("'isolate' cuts both directions", 'For one direction, use `partition` with `direction`.')
-  if (Object.hasOwn(FAMILY_OF, verb)) allowBeside(step, verb, [...own, ...LASTING, 'was'])
+  if (SHORTHANDS.has(verb)) allowBeside(step, verb, [...own, ...LASTING, 'was'])
   else refuseMisplaced(step, verb, [...own, ...LASTING, 'was'])
-  const family =
-    verb === 'fault'
-      ? readFamily(step.at(verb), vocabulary)
-      : Object.hasOwn(FAMILY_OF, verb)
-        ? (FAMILY_OF[verb] as string)
-        : verb
+  const family = verb === 'fault' ? readFamily(step.at(verb), vocabulary) : (SHORTHANDS.get(verb) ?? verb)
   const nodes = step.at(verb === 'fault' ? 'nodes' : verb)
   const wasSkipped = step.has('was') && nodes.isList && nodes.items().length === 0
   return {

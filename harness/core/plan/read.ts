@@ -4,7 +4,7 @@
  */
 import { NAME, PLAN_KEYS, STEP_KEYS } from './grammar.ts'
 import type { Vocabulary } from './parameters.ts'
-import { allowBeside, readAction, verbOf } from './read-action.ts'
+import { allowBeside, readAction, SHORTHANDS, verbOf } from './read-action.ts'
 import { readTrigger } from './read-trigger.ts'
 import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, type PlanStep } from './step.ts'
 import { type PlaceOf, Written } from './written.ts'
@@ -111,9 +111,9 @@ function readTiming(step: Written): Omit<PlanStep, 'action'> {
 function readName(written: Written): string {
   const name = written.text('a name')
   if (!NAME.test(name)) throw written.expected('a name of letters, digits and dashes that begins with a letter')
-  if ([...NODE_WORDS, IT].includes(name))
+  if ([...NODE_WORDS, IT, ...SHORTHANDS.keys()].includes(name))
     throw written.mistake(
-      `'${name}' already chooses nodes, so it cannot be a name`,
+      `'${name}' already has a meaning in plans, so it cannot be a name`,
       'Take another name, such as `old`.',
     )
   return name

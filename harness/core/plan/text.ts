@@ -1,5 +1,5 @@
 /** Describes the parts of a plan in a few words, for timelines, reports and errors. */
-import { durationText } from './quantity.ts'
+import { durationText, parameterText } from './quantity.ts'
 import type { Action, NodeChoice, Place, PlanStep, Trigger } from './step.ts'
 
 /** Returns a text such as 'x.yaml:3'. */
@@ -22,10 +22,8 @@ function listed(words: readonly string[], last: string): string {
 /** Returns a text such as 'kill leader'. */
 export function actionText(action: Action): string {
   switch (action.do) {
-    case 'fault': {
-      const isIsolation = action.family === 'partition' && action.parameters['direction'] === 'both'
-      return `${isIsolation ? 'isolate' : action.family} ${nodesText(action.nodes)}`
-    }
+    case 'fault':
+      return faultText(action)
     case 'cut':
       return `cut ${nodesText(action.from)} ${action.isOneWay ? '->' : '<->'} ${nodesText(action.to)}`
     case 'heal':
@@ -37,6 +35,19 @@ export function actionText(action: Action): string {
     case 'steps':
       return action.bodies.length === 1 ? 'run steps' : 'run steps side by side'
   }
+}
+
+function faultText({ family, nodes, parameters }: Action & { readonly do: 'fault' }): string {
+  const hit = nodesText(nodes)
+  if (family === 'partition' && parameters['direction'] === 'both') return `isolate ${hit}`
+  // A plan that a run wrote has every parameter, also those that change nothing and the seed of an order.
+  const given = Object.entries(parameters)
+    .filter(([name, value]) => Boolean(value) && value !== 'both' && name !== 'order')
+    .map(([name, value]) => parameterText(name, value))
+  const [, offset] = /^offset \+?(\S+)$/.exec(given.join(' ')) ?? []
+  if (family === 'wall-jump' && offset !== undefined)
+    return `skew ${hit} by ${offset.startsWith('-') ? '' : '+'}${offset}`
+  return `${family} ${hit}${given.length === 0 ? '' : ` with ${listed(given, 'and')}`}`
 }
 
 /** Returns a text such as 'a new leader'. */
@@ -51,16 +62,36 @@ export function triggerText(trigger: Trigger): string {
     case 'start':
     case 'exit':
       return `the ${trigger.on}${where('of', trigger.nodes ?? ['a node'])}`
-    case 'operation': {
-      const { nth, f, type, key, value, nodes } = trigger
-      const fields = Object.entries({ f, type, key, value }).filter(([, given]) => given !== undefined)
-      const such = fields.map(([name, given]) => `${name} ${typeof given === 'string' ? given : JSON.stringify(given)}`)
-      const which = nth === undefined ? 'an operation' : `operation number ${nth}`
-      return `${which}${such.length === 0 ? '' : ` with ${listed(such, 'and')}`}${where('at', nodes)}`
-    }
+    case 'operation':
+      return `${operationText(trigger)}${where('at', trigger.nodes)}`
     case 'message':
-      return `a message of the type ${trigger.pattern.type}${where('from', trigger.pattern.from)}${where('to', trigger.pattern.to)}`
+      return `${withArticle(trigger.pattern.type)} message${where('from', trigger.pattern.from)}${where('to', trigger.pattern.to)}`
   }
+}
+
+/** Returns a text such as 'the 100th write of k1 that completes with ok'. */
+function operationText({
+  nth,
+  f = 'operation',
+  type = 'invoke',
+  key,
+  value,
+}: Trigger & { readonly on: 'operation' }): string {
+  return [
+    nth === undefined ? withArticle(f) : `the ${ordinal(nth)} ${f}`,
+    key === undefined ? '' : ` of ${key}`,
+    value === undefined ? '' : ` with the value ${JSON.stringify(value)}`,
+    type === 'invoke' ? '' : ` that completes with ${type}`,
+  ].join('')
+}
+
+function withArticle(word: string): string {
+  return `${/^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`
+}
+
+function ordinal(n: number): string {
+  const isTeen = Math.floor(n / 10) % 10 === 1
+  return `${n}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][n % 10]) ?? 'th'}`
 }
 
 /** Returns a text such as 'pause it for 3s, 200ms after a new leader, 5 times'. */

@@ -77,7 +77,8 @@ export class Written {
   }
 
   integer(min: number, wanted = `a whole number of at least ${min}`): number {
-    if (!Number.isSafeInteger(this.value) || (this.value as number) < min) throw this.expected(wanted)
+    const hint = typeof this.value === 'string' && /^\d+$/.test(this.value) ? 'Remove the quotes.' : undefined
+    if (!Number.isSafeInteger(this.value) || (this.value as number) < min) throw this.expected(wanted, hint)
     return this.value as number
   }
 

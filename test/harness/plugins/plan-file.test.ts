@@ -57,6 +57,8 @@ describe('a file with a plan', () => {
       "x.yaml:2: unknown key or parameter of kill: 'wehn'",
     ],
     ['a tab', '- kill: n1\n\tfor: 3s', 'x.yaml:2: the line is indented with a tab'],
+    ['a no-break space', 'time:\u00A03s\nsteps: []', 'x.yaml:1: the line has a no-break space'],
+    ['a fence of Markdown', '```yaml\n- kill: n1\n```', 'x.yaml:1: the line is a fence'],
     ['two documents', '- kill: n1\n---\n- kill: n2', 'x.yaml:2: the file has several YAML documents'],
     ['a key twice', '- kill: n1\n  for: 1s\n  kill: n2', "x.yaml:3: the key 'kill' is given twice"],
     ['a missing comma', '\n- { kill: n1 for: 1s }', 'x.yaml:2: a comma is missing'],

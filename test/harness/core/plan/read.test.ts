@@ -111,9 +111,9 @@ describe('the description of a step', () => {
       '{ cut: { from: n1, to: n2 }, when: { log: x, nodes: [n1, n2] } }',
       'cut n1 -> n2, on a log line of n1 or n2 that matches /x/',
     ],
-    [
-      '{ heal: all, when: { operation: { f: write, type: ok } } }',
-      'heal all, on an operation with f write and type ok',
-    ],
+    ['{ heal: all, when: { operation: { f: write, type: ok } } }', 'heal all, on a write that completes with ok'],
+    ['{ skew: n1, by: 30s, when: { operation: 112 } }', 'skew n1 by +30s, on the 112th operation'],
+    ['{ skew: n1, by: -5ms, when: { message: append } }', 'skew n1 by -5ms, on an append message'],
+    ['{ packet: all, loss: 0.5%, delay: 20ms, clogged: false }', 'packet all with loss 0.5% and delay 20ms'],
   ])('of %s is %j', (yaml, text) => expect(stepText(read(yaml))).toBe(text))
 })
