@@ -1,6 +1,6 @@
 # Each leader freezes just after its election, as in a long garbage collection. When it resumes, it believes that it still leads,
-# and finds the reads that arrived meanwhile. A leader that answers them without asking a majority returns stale values.
-#   npx ordeal run --system raft-kv --nemesis pause-new-leaders --set bug=leader-local-read
+# and finds the requests that arrived meanwhile. It must answer none of them before it has heard from a majority.
+#   npx ordeal run --system raft-kv --nemesis pause-new-leaders --nodes 5
 summary: pauses five leaders in a row, each 200 ms after its election
 steps:
   # `it` is the node at which the trigger fired. The trigger stays armed, so it sees the election that happens during a pause.

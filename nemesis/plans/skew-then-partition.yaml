@@ -8,5 +8,5 @@ steps:
   - { wait: 1s }
   # The nodes of a list stay connected to each other.
   - { partition: [ahead, behind], for: 5s }
-  # `heal` takes `all`, a name, nodes or a family. The family of `skew` is `wall-jump`.
-  - { after: 1s, heal: wall-jump }
+  # `heal` takes `all`, a name, nodes or a verb.
+  - { after: 1s, heal: skew }

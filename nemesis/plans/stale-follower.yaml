@@ -1,6 +1,6 @@
 # A follower that has missed committed entries returns at the moment when the leader dies. It has been asking for votes all
 # along, but must not win, or it would overwrite those entries (the election restriction, Raft paper, section 5.4.1).
-#   npx ordeal run --system raft-kv --nemesis stale-follower --set bug=vote-without-log-check
+#   npx ordeal run --system raft-kv --nemesis stale-follower --set bug=vote-without-log-check --set pre-vote=off
 summary: lets a follower fall behind, and reconnects it when the leader dies, three times
 steps:
   # A group of steps repeats as a whole, and each round chooses its nodes anew.
