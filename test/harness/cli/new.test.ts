@@ -1,17 +1,13 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { type Ended, ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { type Snippet, typeErrors } from '../../support/snippets.ts'
 import { ROOT } from '../../support/source-files.ts'
-import { installFromHere, typeLine } from '../../support/typed-lines.ts'
+import { installFromHere, installVitestFromHere, typeLine } from '../../support/typed-lines.ts'
 
 const KINDS = ['system', 'workload', 'checker', 'model', 'nemesis', 'scenario']
-
-/** Node itself imports ordeal, as it does an installed package. Vite would transform a thousand files for each test. */
-const VITEST_CONFIG = `const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'default'] }
-export default { resolve, ssr: { resolve }, test: { server: { deps: { external: [/\\/harness\\//] } } } }`
 
 /** Runs `ordeal new` in this folder. The command loads no plugin, so it needs no process of its own. */
 async function newIn(folder: string, ...args: readonly string[]): Promise<Ended> {
@@ -29,8 +25,7 @@ function testsIn(folder: string) {
   const test = join(folder, 'mine.test.ts')
   const code = readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'")
   writeFileSync(test, code.replace('time: ', 'rate: 200, time: '))
-  symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
-  writeFileSync(join(folder, 'vitest.config.mjs'), VITEST_CONFIG)
+  installVitestFromHere(folder)
   const args = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
   const env = { ...process.env, NODE_OPTIONS: '--conditions=ordeal-source' }
   return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env })
@@ -63,6 +58,7 @@ describe('ordeal new', () => {
     ['checker', 'agrees with the invalid sample of added-twice'],
     ['model', 'answers as mine does'],
     ['nemesis', 'is in force after it was applied'],
+    ['plan', 'mine catches a leader that acknowledges too early'],
     ['scenario', 'a write survives its leader'],
   ])('generates a %s with a test that passes', async (kind, test) => {
     const folder = temporaryFolder()
@@ -88,15 +84,18 @@ describe('ordeal new', () => {
     expect(status, stdout + stderr).toBe(0)
   })
 
-  it('generates a scenario whose test, once the scenario is broken, fails and names the fact that does not hold', async () => {
+  it('generates a scenario whose test, with the defect ack-on-leader-write, fails and names the refuted fact', async () => {
     const folder = temporaryFolder()
     installFromHere(folder)
     await newIn(folder, 'scenario', 'mine')
-    const file = join(folder, 'mine.ts')
-    writeFileSync(file, readFileSync(file, 'utf8').replace("['read'], VALUE", "['read'], VALUE + 1"))
+    const file = join(folder, 'mine.test.ts')
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace("'raft-kv'", "'raft-kv', set: { bug: 'ack-on-leader-write' }"),
+    )
     const { status, stdout, stderr } = testsIn(folder)
     expect(status).toBe(1)
-    expect(stdout + stderr).toContain('✗ held    read-from-the-next-leader')
+    expect(stdout + stderr).toContain('✗ refuted history-is-valid')
   })
 
   it('generates a model that a run checks its history against, so that a wrong model makes the run invalid', async () => {
@@ -127,6 +126,19 @@ describe('ordeal new', () => {
     const { exitCode, stdout, stderr } = await ordeal(args, { cwd: folder })
     expect(exitCode, stdout + stderr).toBe(0)
     expect(stdout).toContain('the model my-model')
+  })
+
+  it('generates a plan whose first line leads an editor to the schema of the installed package', async () => {
+    const folder = temporaryFolder()
+    installFromHere(folder)
+    mkdirSync(join(folder, 'faults'))
+    const { stdout } = await newIn(join(folder, 'faults'), 'plan', 'my-plan')
+    expect(stdout).toBe('my-plan.yaml\nmy-plan.test.ts\n')
+    const text = readFileSync(join(folder, 'faults/my-plan.yaml'), 'utf8')
+    const [, path = ''] = /^# yaml-language-server: \$schema=(\S+)\n/.exec(text) ?? []
+    expect(path).toMatch(/^\.\.\/node_modules\/ordeal\//)
+    expect(JSON.parse(readFileSync(join(folder, 'faults', path), 'utf8'))).toHaveProperty('$schema')
+    expect(text).toContain('--nemesis ./my-plan.yaml')
   })
 
   it('generates a checker that detects a duplicate element', async () => {
