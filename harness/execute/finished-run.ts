@@ -1,8 +1,12 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { recheckResults } from '../../checkers/recheck.ts'
 import type { History } from '../core/history/history.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { runFacts } from '../run/run-facts.ts'
+import { PLAN_FILE } from '../run/store.ts'
 import { workloadNamed } from '../workloads/index.ts'
+import { displayPath } from './display-path.ts'
 
 /** A run that has reached its verdict. */
 export type FinishedRun = {
@@ -22,4 +26,10 @@ export function withRecheck(record: RunRecord, history: History): RunRecord {
   const { scenario, results } = record
   const facts = runFacts(scenario, workloadNamed(scenario.workload))
   return { ...record, confirmation: { twin: recheckResults(history, facts, results) } }
+}
+
+/** Returns the path to show for the plan that a run wrote, or an empty object if the folder has none. */
+export function planPathIn(directory: string): { readonly planPath?: string } {
+  const path = join(directory, PLAN_FILE)
+  return existsSync(path) ? { planPath: displayPath(path) } : {}
 }

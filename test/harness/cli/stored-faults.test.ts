@@ -103,7 +103,7 @@ describe('ordeal run FOLDER', () => {
 
   it('names the command for the folder of a case, of an attempt and of a suite', async () => {
     const path = withFiles({ 'suite.yaml': 'time: 1s\nrate: 20\nnemesis: none' })
-    const drawn = drawCase(1, subjectOf('raft-kv'), {})
+    const drawn = drawCase(1, subjectOf('raft-kv'), { settings: {} })
     keepCase(drawn, partsOf(drawn), path('case'), 'case')
     expect(await refusal(path('case/latest'))).toContain(`ordeal replay ${path('case/latest')}`)
     await ordealHere(['guarantees', 'leader-crash-after-commit:small', '--system', 'raft-kv', '--out', path('attempt')])
