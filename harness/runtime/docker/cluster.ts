@@ -246,7 +246,7 @@ async function clusterOf(
   const processes = processPort(nodes)
   const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
   const { onProgress } = options
-  const watch = containerWatch({ docker: engine.docker, nodes, containerOf, proxy, stopped, onProgress })
+  const watch = containerWatch({ ...engine, nodes, containerOf, proxy, stopped, onProgress })
   return {
     nodes: plan.nodes.map(({ name }) => name),
     ports: await clusterPorts(nodes, { source: way.source, port: system.clientPort }, processes, proxy, wallClocks),

@@ -9,6 +9,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { stripVTControlCharacters } from 'node:util'
 import type Docker from 'dockerode'
+import { traitsOf } from './engine/engine.ts'
 import { logFrames } from './log-frames.ts'
 
 /**
@@ -71,7 +72,9 @@ const SEARCHED_LINES_MAX = 10_000
 /** Streams a server's output from this time on the engine's clock, until the server exits or the signal aborts. */
 export function followLogSince(container: Docker.Container, sinceMs: number, signal: AbortSignal): Promise<Readable> {
   const since = (sinceMs / 1_000).toFixed(3)
-  return openLog(container, { timestamps: true, follow: true, tail: SEARCHED_LINES_MAX, since }, signal)
+  // In a tail, Podman 4 joins the pieces of a line in the wrong order, and to the wrong line.
+  const tail = traitsOf(container)?.isPodman === true ? {} : { tail: SEARCHED_LINES_MAX }
+  return openLog(container, { timestamps: true, follow: true, since, ...tail }, signal)
 }
 
 async function* payloads(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

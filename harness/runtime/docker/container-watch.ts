@@ -9,6 +9,7 @@ import type Docker from 'dockerode'
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import type { WatchCluster, Watched, WatchedEvent } from '../../contracts/watch.ts'
 import { messageOf } from '../../core/errors.ts'
+import type { EngineTraits } from './engine/engine-traits.ts'
 import { LogFollower } from './log-follower.ts'
 import { matchesLine } from './log-lines.ts'
 import type { DockerNode } from './node.ts'
@@ -17,6 +18,7 @@ type Server = Pick<DockerNode, 'name' | 'server'>
 
 export type WatchedContainers = {
   readonly docker: Docker
+  readonly traits: Pick<EngineTraits, 'clockAheadMs'>
   readonly nodes: readonly Server[]
   /** Returns the name or id that identifies a node's server for the whole run. A server that is replaced keeps its name. */
   readonly containerOf: (node: Server) => string
@@ -25,6 +27,7 @@ export type WatchedContainers = {
   readonly onProgress?: ((text: string) => void) | undefined
 }
 
+/** `sinceMs` is on the engine's clock, like all times in this file. */
 type Watcher = { readonly watched: Watched; readonly notify: (event: WatchedEvent) => void; readonly sinceMs: number }
 
 type EngineEvent = {
@@ -40,7 +43,7 @@ const OVERLAP_MS = 1_000
 export function containerWatch(containers: WatchedContainers): WatchCluster {
   const watch = new ContainerWatch(containers)
   return (watched, notify) => {
-    if (watched.on !== 'message') watch.add({ watched, notify, sinceMs: Date.now() })
+    if (watched.on !== 'message') watch.add({ watched, notify, sinceMs: engineNowMs(containers) })
     else if (containers.proxy?.watch === undefined) return false
     else containers.proxy.watch(watched.pattern, notify)
     return true
@@ -54,8 +57,6 @@ class ContainerWatch {
   readonly #followers = new Map<string, LogFollower>()
   /** The time of the latest event, by container id and action. */
   readonly #latest = new Map<string, number>()
-  /** The engine's clock is this far ahead of this machine's. It is undefined until the engine has answered. */
-  #aheadMs: number | undefined
 
   constructor(containers: WatchedContainers) {
     this.#containers = containers
@@ -67,22 +68,19 @@ class ContainerWatch {
   add(watcher: Watcher): void {
     this.#watchers.push(watcher)
     if (this.#watchers.length === 1) void this.#listen(watcher.sinceMs)
-    else this.#followNewLogs()
+    for (const { name, server } of this.#containers.nodes)
+      if (!this.#followers.has(server.id)) this.#follow(name, server)
   }
 
   /** Both streams are opened with a start time, so nothing is lost while they are being opened. */
   async #listen(beganMs: number): Promise<void> {
     const { docker, nodes, containerOf, stopped } = this.#containers
-    const filters: Docker.GetEventsOptions['filters'] = {
-      type: ['container'],
-      event: ['start', 'die'],
-      container: nodes.map(containerOf),
-    }
+    // Podman 4.3 matches an exit only by its own name for it.
+    const event = ['start', 'die', 'died']
+    const filters = { type: ['container' as const], event, container: nodes.map(containerOf) }
     while (!stopped.aborted) {
       try {
-        this.#aheadMs ??= await engineAheadMs(docker)
-        this.#followNewLogs()
-        const sinceMs = Math.max(beganMs + this.#aheadMs, Math.max(...this.#latest.values()) - OVERLAP_MS)
+        const sinceMs = Math.max(beganMs, Math.max(...this.#latest.values()) - OVERLAP_MS)
         await this.#read(
           (await docker.getEvents({ since: sinceMs / 1_000, filters, abortSignal: stopped })) as Readable,
         )
@@ -109,21 +107,17 @@ class ContainerWatch {
     if (node === undefined || atMs <= (this.#latest.get(key) ?? 0)) return
     this.#latest.set(key, atMs)
     if (Action === 'start') this.#follow(node.name, docker.getContainer(Actor.ID))
+    else this.#followers.get(Actor.ID)?.noteExit(atMs)
     this.#report({ node: node.name }, atMs, ({ on }) => on === (Action === 'start' ? 'start' : 'exit'))
-  }
-
-  #followNewLogs(): void {
-    for (const { name, server } of this.#containers.nodes)
-      if (!this.#followers.has(server.id)) this.#follow(name, server)
   }
 
   #follow(node: string, container: Docker.Container): void {
     const { stopped, onProgress } = this.#containers
     const first = this.#watchers.find(({ watched }) => watched.on === 'log')
-    if (first === undefined || this.#aheadMs === undefined || stopped.aborted) return
+    if (first === undefined || stopped.aborted) return
     const follower =
       this.#followers.get(container.id) ??
-      new LogFollower(container, first.sinceMs + this.#aheadMs, {
+      new LogFollower(container, first.sinceMs, {
         line: (text, atMs) =>
           this.#report({ node, text }, atMs, (watched) => watched.on === 'log' && matchesLine(watched.pattern, text)),
         refused: (error) => onProgress?.(`no trigger can see the log of ${node}: ${messageOf(error)}`),
@@ -134,21 +128,14 @@ class ContainerWatch {
 
   #report(event: WatchedEvent, engineMs: number | undefined, isWanted: (watched: Watched) => boolean): void {
     if (this.#containers.stopped.aborted) return
-    const nowMs = Date.now()
-    const atMs = engineMs === undefined ? nowMs : engineMs - (this.#aheadMs ?? 0)
+    const nowMs = engineNowMs(this.#containers)
+    const atMs = engineMs ?? nowMs
     const ago = engineMs === undefined ? {} : { agoNs: Math.max(0, Math.round((nowMs - atMs) * 1e6)) }
     for (const { watched, notify, sinceMs } of this.#watchers)
       if (atMs >= sinceMs && isWanted(watched)) notify({ ...event, ...ago })
   }
 }
 
-/**
- * Returns how far the engine's clock is ahead. The engine reads its clock at some time during the request, so a reading
- * within the request means that the clocks agree, and any other is compared with the middle of the request.
- */
-async function engineAheadMs(docker: Docker): Promise<number> {
-  const askedMs = Date.now()
-  const { SystemTime = '' } = (await docker.info()) as { readonly SystemTime?: string }
-  const [engineMs, answeredMs] = [Date.parse(SystemTime), Date.now()]
-  return engineMs < askedMs || engineMs > answeredMs ? Math.round(engineMs - (askedMs + answeredMs) / 2) : 0
+function engineNowMs({ traits }: WatchedContainers): number {
+  return Date.now() + traits.clockAheadMs
 }

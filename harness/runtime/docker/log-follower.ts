@@ -52,6 +52,7 @@ export class LogFollower {
   readonly #channels = { stdout: new Channel(), stderr: new Channel() }
   #reading = new AbortController()
   #isExact = true
+  #exitedAtMs = Number.NEGATIVE_INFINITY
 
   /** `sinceMs` is the time on the engine's clock before which no line is wanted. */
   constructor(container: Docker.Container, sinceMs: number, listener: LogListener) {
@@ -65,6 +66,11 @@ export class LogFollower {
     this.stop()
     this.#reading = new AbortController()
     void this.#readWhileRunning(this.#reading.signal)
+  }
+
+  /** A line that is unfinished at this time does not go on in the server's next life. */
+  noteExit(atMs: number): void {
+    this.#exitedAtMs = atMs
   }
 
   stop(): void {
@@ -106,19 +112,21 @@ export class LogFollower {
       this.#add(channel, entry)
       entry = Buffer.alloc(0)
     }
-    if (!signal.aborted) for (const channel of channels) this.#report(channel.lines.end(), channel)
+    if (!signal.aborted) for (const channel of channels) this.#report(channel.lines.end(), channel.atMs)
   }
 
   /** An entry of the log is a timestamp and a line, or a piece of a long line. */
   #add(name: LogFrame['channel'], entry: Buffer): void {
     const channel = this.#channels[name]
     const [stamp = '', fraction] = STAMP.exec(entry.toString('latin1', 0, STAMP_BYTES_MAX)) ?? []
-    if (stamp === '' || !channel.isNew(Date.parse(stamp.trimEnd()))) return
+    const [beforeMs, atMs] = [channel.atMs, Date.parse(stamp.trimEnd())]
+    if (stamp === '' || !channel.isNew(atMs)) return
     this.#isExact = fraction !== undefined
-    this.#report(channel.lines.add(entry.subarray(stamp.length)), channel)
+    if (beforeMs <= this.#exitedAtMs && this.#exitedAtMs < atMs) this.#report(channel.lines.end(), beforeMs)
+    this.#report(channel.lines.add(entry.subarray(stamp.length)), atMs)
   }
 
-  #report(lines: readonly string[], { atMs }: Channel): void {
+  #report(lines: readonly string[], atMs: number): void {
     for (const line of lines) this.#listener.line(line, this.#isExact ? atMs : undefined)
   }
 }

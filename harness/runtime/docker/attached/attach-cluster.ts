@@ -121,12 +121,12 @@ function amongOthers(system: AttachedSystem): AttachedSystem {
 async function clusterOf(
   system: AttachedSystem,
   { run, settings, onProgress }: AttachOptions,
-  { docker, facts }: Engine,
+  { docker, facts, traits }: Engine,
   { nodes, ports, lost, way }: Started,
   parts: AttachedParts,
 ): Promise<AsyncCluster> {
   const { stopped } = parts
-  const watch = containerWatch({ docker, nodes, containerOf: ({ server }) => server.id, stopped, onProgress })
+  const watch = containerWatch({ docker, traits, nodes, containerOf: ({ server }) => server.id, stopped, onProgress })
   const called = () => nodes.filter(({ clients }) => clients !== false).map(addressOf)
   return {
     nodes: nodes.map(({ name }) => name),

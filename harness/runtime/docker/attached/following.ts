@@ -57,8 +57,9 @@ export class Following {
 
   async #open(docker: Docker): Promise<void> {
     const container = this.#nodes.map(({ server }) => server.id)
+    // Podman 4.3 matches an exit only by its own name for it.
     const events = (await docker.getEvents({
-      filters: { type: ['container'], event: ['start', 'die'], container },
+      filters: { type: ['container'], event: ['start', 'die', 'died'], container },
     })) as Readable
     this.#events = events
     if (this.#isOver) events.destroy()

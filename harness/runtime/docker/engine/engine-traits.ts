@@ -7,11 +7,14 @@ import { statusOf } from './engine-errors.ts'
 export type EngineTraits = {
   /** The product, its version and how it runs, such as `Podman 4.3.1 (rootless)`. */
   readonly name: string
+  readonly isPodman: boolean
   readonly isRootless: boolean
   /** The engine is reached over TCP or ssh. */
   readonly isRemote: boolean
   /** The engine has a local socket, but runs on another kernel, as in Docker Desktop, Colima and podman machine. */
   readonly isVirtual: boolean
+  /** The engine's clock, which stamps logs and events, is this far ahead of this machine's. */
+  readonly clockAheadMs: number
   /** The engine can pause a container with the freezer of its control group. */
   readonly canFreeze: boolean
   readonly canLimitCpu: boolean
@@ -23,6 +26,7 @@ export type EngineTraits = {
 
 type Info = {
   readonly Name?: string
+  readonly SystemTime?: string
   readonly OperatingSystem?: string
   readonly SecurityOptions?: readonly string[] | null
   readonly Rootless?: boolean
@@ -42,7 +46,9 @@ type Abilities = Pick<EngineTraits, Extract<keyof EngineTraits, `can${string}`>>
 
 /** Asks the engine at `host` for its traits. What the engine does not report is taken to be as on Docker with root. */
 export async function askTraits(docker: Docker, host: string, version: Docker.DockerVersion): Promise<EngineTraits> {
+  const askedMs = Date.now()
   const info = await ask<Info>(docker, '/info')
+  const clockAheadMs = aheadMs(Date.parse(info.SystemTime ?? ''), askedMs, Date.now())
   const isPodman = version.Components?.some(({ Name }) => Name === 'Podman Engine') === true
   const isRootless = info.Rootless === true || (info.SecurityOptions ?? []).includes('name=rootless')
   const isRemote = !/^(unix|npipe):/.test(host)
@@ -54,11 +60,21 @@ export async function askTraits(docker: Docker, host: string, version: Docker.Do
   )
   return {
     name: `${isPodman ? 'Podman' : 'Docker'} ${version.Version}${how.length === 0 ? '' : ` (${how.join(', ')})`}`,
+    isPodman,
     isRootless,
     isRemote,
     isVirtual,
+    clockAheadMs,
     ...(isPodman ? await podmanAbilities(docker, isRootless) : dockerAbilities(info)),
   }
+}
+
+/**
+ * The engine reads its clock at some time during the request. So a reading within the request means that the clocks
+ * agree, and any other is compared with the middle of the request.
+ */
+function aheadMs(engineMs: number, askedMs: number, answeredMs: number): number {
+  return engineMs < askedMs || engineMs > answeredMs ? Math.round(engineMs - (askedMs + answeredMs) / 2) : 0
 }
 
 /** Colima names its virtual machine `colima`, or `colima-PROFILE`. */

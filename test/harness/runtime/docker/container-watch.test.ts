@@ -50,7 +50,6 @@ class Engine {
   answer({ url }, response) {
     const { pathname, searchParams } = new URL(url, 'http://engine')
     const [, first, topic = first, what] = pathname.split('/')
-    if (first === 'info') return response.end(JSON.stringify({ SystemTime: new Date(Date.now() + this.aheadMs) }))
     if (what === 'json') return response.end(JSON.stringify({ State: { Running: this.running.has(topic) } }))
     if (what === 'logs' && !this.keepsLogs) return response.writeHead(501).end('{"message":"no reading"}')
     response.flushHeaders()
@@ -75,6 +74,7 @@ async function start(traits = {}) {
   const notes = []
   const watchCluster = containerWatch({
     docker,
+    traits: { clockAheadMs: engine.aheadMs },
     nodes: [{ name: 'n1', server: docker.getContainer('first') }],
     containerOf: () => 'server',
     stopped: stopping.signal,
@@ -107,11 +107,11 @@ describe('a watch of containers', () => {
   })
 
   it.each([HOUR_MS, -HOUR_MS])('allows for an engine whose clock is %i ms ahead', async (aheadMs) => {
-    const { engine, watch, opened } = await start({ aheadMs })
+    const { engine, watch } = await start({ aheadMs })
     engine.print('first', 'old\n', { agoMs: 60_000 })
     const events = watch()
-    await opened(2)
-    await expect.poll(() => engine.print('first', 'new\n') ?? events[0]?.text, WAIT).toBe('new')
+    engine.print('first', 'new\n')
+    await expectTexts(events, ['new'])
     expect(events[0].agoNs).toBeLessThan(60e9)
   })
 
@@ -162,6 +162,15 @@ describe('a watch of containers', () => {
     engine.change('start', 'first')
     engine.print('first', 'starting\n')
     await expectTexts(events, ['panic', 'starting'])
+    // Here the server is back before its log has ended.
+    engine.print('first', 'panic again')
+    engine.end = () => {}
+    engine.change('die', 'first')
+    const starts = watch({ on: 'start' })
+    engine.change('start', 'first')
+    await expect.poll(() => starts, WAIT).toHaveLength(1)
+    engine.print('first', 'starting\n', { agoMs: -5 })
+    await expectTexts(events, ['panic', 'starting', 'panic again', 'starting'])
   })
 
   it('keeps only the beginning of an endless line', async () => {

@@ -52,6 +52,13 @@ afterEach(async () => {
 })
 
 describe.runIf(process.platform === 'linux')('an engine', () => {
+  it('has a clock that is ahead if it says so, and is taken to agree if it does not say', async () => {
+    await useEngine({ '/info': { SystemTime: new Date(Date.now() + 3_600_000).toISOString() } })
+    expect(Math.round((await connectEngine()).traits.clockAheadMs / 600_000)).toBe(6)
+    await useEngine({})
+    expect((await connectEngine()).traits.clockAheadMs).toBe(0)
+  })
+
   it.each([
     ['Docker 9', {}, { canFreeze: true, canLimitCpu: true, isVirtual: false }],
     ['Docker 9 (rootless)', ROOTLESS, { canFreeze: false, canLimitCpu: false }],
