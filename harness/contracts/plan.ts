@@ -71,6 +71,10 @@ export function plan(
   }
 }
 
+/**
+ * Returns true for a result of `plan()`.
+ * @example isPlan(plan([{ kill: 'leader' }])) // true
+ */
 export function isPlan(value: unknown): value is Plan {
   return typeof value === 'object' && value !== null && MARK in value
 }
@@ -82,7 +86,10 @@ function isFamily(value: unknown): value is FaultFamily {
 /** The keys of a verb's step, and the options that the user added to them. */
 type Parts = readonly [keys: object, options?: unknown]
 
-/** Returns the verbs. `fault` adds the families that it is given to `families`. */
+/**
+ * Returns the verbs. `fault` adds the families that it is given to `families`.
+ * @example yield* verbsFor([]).kill('leader', { for: '3s' })
+ */
 export function verbsFor(families: FaultFamily[]): Verbs {
   /** `parts` gets the verb's arguments, and a function that turns one of them into steps for the reader. */
   const verb = (parts: (given: readonly unknown[], body: (steps: unknown) => unknown) => Parts) =>

@@ -18,7 +18,8 @@ export function parametersSection(): string {
       rows.set(cells.join(), { cells, families })
     }
   return [
-    '\n## Parameters in plans\n\nA step of a [plan](../reference/plans.md#parameters) may give these. Where two names are listed, the first takes a value with a\n',
+    '\n## Parameters in plans\n\n',
+    'A step of a [plan](../reference/plans.md#parameters) may give these. Where two names are listed, the first takes a value with a\n',
     'unit, and the second also takes a number in the unit that it ends with. A family that is not listed has no parameters.\n\n',
     markdownTable(
       ['families', 'parameter', 'values', 'meaning'],

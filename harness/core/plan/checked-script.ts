@@ -42,7 +42,7 @@ export function* checkedScript<Command, Result, Answer>(
     throw planMistake(
       place,
       'a function in a plan returned no steps',
-      'Write it as `function* () { yield* ... }`, without `async`.',
+      'Write it as `function* () { yield* ... }`. It cannot be asynchronous.',
     )
   }
   let next = collecting(pending, () => script.next())

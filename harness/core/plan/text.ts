@@ -8,7 +8,7 @@ export function placeText({ file, line }: Place): string {
 }
 
 /** Returns a text such as 'n1 and n2' or 'leader (not old)'. */
-export function nodesText(choice: NodeChoice): string {
+function nodesText(choice: NodeChoice): string {
   if (typeof choice === 'string') return choice
   if (!('role' in choice)) return listed(choice.map(nodesText), 'and') || 'no node'
   const count = choice.count === undefined ? '' : `${choice.count} of `
