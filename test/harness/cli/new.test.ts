@@ -91,7 +91,7 @@ describe('ordeal new', () => {
     const file = join(folder, 'mine.test.ts')
     writeFileSync(
       file,
-      readFileSync(file, 'utf8').replace("'raft-kv'", "'raft-kv', set: { bug: 'ack-on-leader-write' }"),
+      readFileSync(file, 'utf8').replace("'raft-kv'", "'raft-kv', settings: { bug: 'ack-on-leader-write' }"),
     )
     const { status, stdout, stderr } = testsIn(folder)
     expect(status).toBe(1)
