@@ -90,6 +90,9 @@ function problems({ sent, seen, arrivals, wanted, inForce }: ProbedLink): readon
   flagIf(duplicates < least(duplicatePpm, received), `duplicated only ${duplicates} of ${received}`)
   flagIf(overtaken < least(reorderPpm, 0), `kept the order of ${received}`)
   flagIf(medianUs < delayUs - jitterUs / 2, `takes only ${medianUs} us`)
+  // A busy machine can delay most probes by milliseconds, but only the daemon delays every one.
+  const leastUs = delayUs - Math.max(jitterUs, inForce?.jitterUs ?? 0)
+  flagIf(medianUs >= delayUs - jitterUs / 2 && minUs < leastUs, `takes only ${minUs} us at best`)
   flagIf(maxUs - minUs < jitterUs, `varies by only ${maxUs - minUs} us`)
   return found
 }

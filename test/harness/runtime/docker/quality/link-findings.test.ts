@@ -49,6 +49,7 @@ describe('a fault that degrades links', () => {
 
   it.each<[string, Partial<LinkQuality>, Partial<Arrivals>, string]>([
     ['delay', { delayUs: 2_000 }, {}, 'takes only 20 us'],
+    ['delay on a busy machine', { delayUs: 2_000 }, { medianUs: 3_000, maxUs: 9_000 }, 'takes only 9 us at best'],
     ['jitter', { delayUs: 10, jitterUs: 10_000 }, {}, 'varies by only 291 us'],
     ['loss', { lossPpm: 10_000 }, {}, 'lost only 0 of 500'],
     ['duplicates', { duplicatePpm: 500_000 }, { duplicates: 100 }, 'duplicated only 100 of 500'],
@@ -69,11 +70,11 @@ describe('a fault that degrades links', () => {
     const late = { minUs: 90_000, medianUs: 90_010, maxUs: 91_000 }
     expect(wrongOf(bad(slow, late))).toEqual(['n2 -> n1 takes 90000 us at least, of which 22000 are explained'])
     expect(wrongOf(bad(slow, late, { ...slow, delayUs: 90_000 }))).toEqual([])
-    expect(wrongOf(bad(slow, { medianUs: 2_100, received: 400 }))).toHaveLength(1)
+    expect(wrongOf(bad(slow, { minUs: 2_000, medianUs: 2_100, maxUs: 2_300, received: 400 }))).toHaveLength(1)
   })
 
   it('is not confirmed if a link that no fault affects is degraded', () => {
-    const slow = bad({ ...GOOD, delayUs: 15 }, {})
+    const slow = bad({ ...GOOD, delayUs: 5 }, {})
     expect(wrongOf(slow, other({ minUs: 30_000 }))).toEqual([
       'n1 -> n2 takes 30000 us at least, of which 20000 are explained',
     ])
