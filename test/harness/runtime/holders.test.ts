@@ -91,3 +91,15 @@ it('a lock that is granted without a TTL ends the run with an error that quotes 
   await sleep(0)
   await expect(ask('leads')).rejects.toThrow(`'campaign' returned {"token":7}`)
 })
+
+it('names the holder of the highest token as the leader, and passes the watch of its cluster on', async () => {
+  const open = (node) => ({
+    invoke: async () => ({ type: 'ok', value: { ...LOCK, token: node === 'n1' ? 7 : 8 } }),
+    close: async () => {},
+  })
+  const watch = () => true
+  cluster = withHolders({ open, watch, ports: {}, stop: async () => {} } as unknown as AsyncCluster, ['n1', 'n2'])
+  await expect.poll(async () => (await ask('leads')).value.token, WAIT).toBe(7)
+  await untilLeader('n2')
+  expect(cluster.watch).toBe(watch)
+})
