@@ -5,6 +5,8 @@ import { checkerNamed } from '../../checkers/index.ts'
 import type { CheckOptions } from '../../harness/cli/commands/check-options.ts'
 import { createProgram } from '../../harness/cli/program/program.ts'
 import { isPluginPath } from '../../harness/plugins/import-plugin.ts'
+import { loadFaults } from '../../harness/scenario/load-faults.ts'
+import { isInline, itemsOf } from '../../harness/scenario/nemesis-items.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 
 /** Returns the `ordeal ...` commands in a text, one per line, without the prompt, `npx`, `npm run` and comments. */
@@ -50,14 +52,22 @@ function commandsIn(command: Command): readonly Command[] {
  * Throws if `ordeal run` or `ordeal check` would reject the values of these options. `given` is what commander passes
  * to an action: the arguments, the options, and the command itself.
  */
-function checkValues(command: string, given: readonly unknown[]): void {
+async function checkValues(command: string, given: readonly unknown[]): Promise<void> {
   const options = given.at(-2) as ScenarioOptions & CheckOptions
   if (
     command === 'run' &&
     (given[0] as readonly string[]).length === 0 &&
     ![options.system, options.workload].some((word) => isPluginPath(word ?? ''))
-  )
-    scenarioFromOptions(options, 1)
+  ) {
+    // A reader's own files do not exist here, so a line that names one is checked without it and its tolerance.
+    const items = itemsOf(options.nemesis ?? '')
+    const { own, plans } = await loadFaults(
+      items.filter((item) => isInline(item) || !item.includes('.')),
+      { trustPlugins: false },
+    )
+    const { tolerance: _, ...withoutTolerance } = options
+    scenarioFromOptions(items.some((item) => item.includes('.')) ? withoutTolerance : options, 1, own, undefined, plans)
+  }
   if (command !== 'check') return
   options.checker?.forEach(checkerNamed)
   assertNames(options)
