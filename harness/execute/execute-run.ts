@@ -53,8 +53,7 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
   const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
   const faults = await faultsOf({ ...plan, scenario }, system)
   const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
-  const startedAt = new Date()
-  const store = RunStore.create(out, scenario, startedAt)
+  const store = RunStore.create(out, scenario, new Date())
   const { directory } = store
   const familyFiles = keepFiles(store, plan)
   onBegun?.(directory)
@@ -75,7 +74,8 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     check: (recorded, facts) => compute(() => compose(checkersOf(workload, facts), recorded, facts)),
     ...raftLogOf(system),
     ...(watch && { watch }),
-    startedAt,
+    // The record relates this time to the monotonic clock, so the two are read together.
+    startedAt: new Date(),
     versions: ownVersions(),
     replay: repeatCommand(scenario, displayPath(directory)),
     ...monotonicClock(),
