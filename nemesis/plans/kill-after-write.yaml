@@ -5,8 +5,7 @@ summary: kills the leader right after an acknowledged write, three times
 steps:
   # Slow links widen the gap between the leader and its followers. With `background`, the next step does not wait for the heal.
   - { at: 1s, packet: all, delay: 20ms, for: 15s, background: true }
-  - at: 2s
-    times: 3
-    steps:
-      - { when: { operation: { f: write, type: ok } }, kill: leader, for: 3s }
-      - { wait: 2s }
+  # A trigger remembers events from before its step was reached. `at` drops them, so each kill follows its write at once.
+  - { at: 2s, when: { operation: { f: write, type: ok } }, kill: leader, for: 3s }
+  - { at: 7s, when: { operation: { f: write, type: ok } }, kill: leader, for: 3s }
+  - { at: 12s, when: { operation: { f: write, type: ok } }, kill: leader, for: 3s }
