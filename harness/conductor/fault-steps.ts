@@ -1,11 +1,14 @@
 /** Injects, measures and heals one fault, and records that in the history. Random schedules and plans share these steps. */
 import type { AppliedFault, FaultFamily, FaultStep } from '../contracts/nemesis.ts'
-import type { Measurement } from '../contracts/ports.ts'
+import type { Measurement, PortStep } from '../contracts/ports.ts'
 import type { FaultPhase } from '../core/faults/fault.ts'
 import type { Json } from '../core/json.ts'
 import type { Ask, Task } from './ask.ts'
 
 export type Measured = readonly (Measurement | undefined)[]
+
+/** A fault in force whose heal has not begun. */
+export type Holder = { readonly family: FaultFamily; readonly applied: AppliedFault }
 
 /** The fields that all ops of one fault share. */
 export type FaultLabel = { readonly family: string; readonly fault: number; readonly target: string }
@@ -19,16 +22,28 @@ export function recordOf(
   return { ask: 'record', family, value: { fault, phase, target, nodes, detail } }
 }
 
-/** Performs the steps that put a fault in force, and returns the measurements among them. */
-export function* performAll(steps: readonly FaultStep[]): Task<Measured> {
+/**
+ * Performs the steps that apply or heal a fault, and returns the measurements among them. A process keeps no count of the faults on
+ * it, so a step does not start or resume a node that one of the `others` in force still holds.
+ */
+export function* performAll(steps: readonly FaultStep[], others: () => readonly Holder[] = () => []): Task<Measured> {
   const measured: (Measurement | undefined)[] = []
   for (const step of steps) {
-    if ('port' in step) yield { ask: 'perform', step }
+    if ('port' in step) for (const free of withoutHeld(step, others)) yield { ask: 'perform', step: free }
     else if (step.do === 'wait') yield { ask: 'wait', ms: step.ms }
     else if (step.do === 'measure') measured.push((yield { ask: 'measure', check: step.check }).measurement)
     else measured.push(yield* awaitReady(step.withinMs))
   }
   return measured
+}
+
+function withoutHeld(step: PortStep, others: () => readonly Holder[]): readonly PortStep[] {
+  if (step.port !== 'process' || (step.do !== 'start' && step.do !== 'resume')) return [step]
+  const heals = others().flatMap(({ family, applied }) => family.heal(applied))
+  const held = heals.flatMap((heal) => (heal.port === 'process' && heal.do === step.do ? heal.nodes : []))
+  if (held.length === 0) return [step]
+  const nodes = step.nodes.filter((node) => !held.includes(node))
+  return nodes.length === 0 ? [] : [{ ...step, nodes }]
 }
 
 /** A wait for the nodes to answer that times out is noted, but does not make the fault unconfirmed. */

@@ -5,7 +5,15 @@ import { InternalError } from '../core/errors.ts'
 import { type Fault, isRole, type PlannedFault } from '../core/faults/fault.ts'
 import type { Liveness } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
-import { appliedDetail, type FaultLabel, measureAll, performAll, recordMeasured, recordOf } from './fault-steps.ts'
+import {
+  appliedDetail,
+  type FaultLabel,
+  type Holder,
+  measureAll,
+  performAll,
+  recordMeasured,
+  recordOf,
+} from './fault-steps.ts'
 import type { NemesisAction } from './protocol.ts'
 import { type Recovered, recoverySteps } from './recovery-script.ts'
 
@@ -25,7 +33,8 @@ export interface PlansBeside {
   /** Returns the target that the history gives for nodes that a written plan has fixed. */
   targetOf(planned: PlannedFault, leader: string | undefined): string
   inForce(): readonly InForce[]
-  /** Stops the plans, and returns a task that heals it for each of their faults in force. */
+  holders(): readonly Holder[]
+  /** Stops the plans. Returns the tasks that heal their remaining faults, by the numbers of those faults. */
   stop(): Task<ReadonlyMap<number, Task>>
 }
 
@@ -35,7 +44,7 @@ export type NemesisOptions = {
   readonly isCase?: true
 }
 
-type Active = InForce & { readonly label: FaultLabel; readonly touched: readonly string[] }
+type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched: readonly string[]; isHealing?: true }
 
 export class Nemesis {
   readonly #schedule: ReadonlyMap<number, PlannedFault>
@@ -77,6 +86,10 @@ export class Nemesis {
    */
   get liveness(): Liveness | undefined {
     return this.#recovered.liveness
+  }
+
+  holders(): readonly Holder[] {
+    return [...this.#inForce.values()].filter(({ isHealing }) => isHealing !== true)
   }
 
   *run(action: NemesisAction): Task {
@@ -121,9 +134,9 @@ export class Nemesis {
     const steps = family.apply(applied)
     const touched = isCase === true ? hit : nodesHit(steps, hit, this.#nodes, family.type)
     // Register the fault as active before injecting it, so that healing undoes it even if the injection fails halfway.
-    this.#inForce.set(id, { planned, family, hit, label, touched })
+    this.#inForce.set(id, { planned, family, hit, applied, label, touched })
     const { nowNs = 0 } = yield { ask: 'now' }
-    const measured = yield* performAll(steps)
+    const measured = yield* performAll(steps, () => plans?.holders() ?? [])
     yield recordOf(label, 'applied', touched, isCase === true ? null : appliedDetail(steps, nowNs, hit, touched))
     yield recordMeasured(label, touched, [...measured, ...(yield* measureAll(family, applied))])
   }
@@ -131,8 +144,9 @@ export class Nemesis {
   *#heal(id: number): Task {
     const active = this.#inForce.get(id)
     if (active === undefined) return
-    const { planned, family, hit, label, touched } = active
-    yield* performAll(family.heal({ id: label.fault, fault: planned.fault, hit, nodes: this.#nodes }))
+    const { family, applied, label, touched } = active
+    active.isHealing = true
+    yield* performAll(family.heal(applied), () => this.#options.plans?.holders() ?? [])
     this.#inForce.delete(id)
     yield recordOf(label, 'healed', touched)
   }

@@ -57,6 +57,7 @@ export function createActors(
   const host = new LaterHost(nodes)
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families), { plans })
+  if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(() => plans?.endNs ?? scenario.timeMs * 1e6, nemesis)
   const conductor = new Conductor(
     runProgram(scenario, workload, schedule, nodesWithClients(nodes, scenario.roles), plans),

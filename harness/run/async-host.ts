@@ -35,7 +35,7 @@ export class AsyncHost implements Host {
     this.#hosting = hosting
   }
 
-  /** Abandons every task, so that none touches the cluster again or keeps the process alive. */
+  /** Abandons every task, so that none touches the cluster again. */
   close(): void {
     this.#isClosed = true
     for (const timer of this.#timers) clearTimeout(timer)
@@ -90,7 +90,7 @@ export class AsyncHost implements Host {
         record(ask.family, ask.value)
         return {}
       case 'wait':
-        await sleep(ask.ms)
+        await new Promise<void>((resume) => this.wakeAt(this.nowNs() + ask.ms * 1e6, resume))
         return {}
       case 'park':
         await new Promise<void>((resume) => ask.park(resume))

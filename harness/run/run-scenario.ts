@@ -212,7 +212,9 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
     parts.onStatus?.(actors.progress.status)
     if (step.done === true) {
       const failures = cluster.failures?.() ?? []
-      return { ...actors, leaders: step.value, versions: cluster.versions, leftOut: [], failures }
+      // A cluster that never became ready has no ops, and its plans never began.
+      const plans = actors.conductor.finished ? actors.plans : undefined
+      return { ...actors, plans, leaders: step.value, versions: cluster.versions, leftOut: [], failures }
     }
     await new Promise((resolve) => setImmediate(resolve))
     parts.signal?.throwIfAborted()

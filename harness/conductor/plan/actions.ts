@@ -20,9 +20,11 @@ import {
   PLAN_TARGET,
   trueTarget,
 } from './node-choice.ts'
-import type { Scope } from './scope.ts'
+import { ACTIVE_MAX, type Scope } from './scope.ts'
 import { seconds } from './step-log.ts'
 import { type Bell, Group } from './waiting.ts'
+
+const FLAP_MIN_NS = 1_000_000
 
 export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
 
@@ -36,6 +38,9 @@ export type Stage = {
   /** Returns the family, or undefined if this run does not have it. With `isNeeded`, it may throw a better Mistake instead. */
   family(type: string, isNeeded?: boolean): FaultFamily | undefined
   isOver(): boolean
+  /** Returns true until the time at which the main phase is planned to end. */
+  isEarly(): boolean
+  readonly isRehearsal: boolean
 }
 
 /** A step at the moment when its action is due. */
@@ -48,13 +53,21 @@ type Chosen = {
 }
 
 export function contextOf({ host, roles, faults, random }: Stage, names: Scope, leader?: string): ChoiceContext {
-  return { nodes: host.nodes, roles, names, leader, faulty: faults.active.flatMap(({ hit }) => hit), random }
+  const faulty = [
+    ...faults.active.flatMap(({ hit }) => hit),
+    ...faults.scheduled().flatMap(({ applied }) => applied.hit),
+  ]
+  return { nodes: host.nodes, roles, names, leader, faulty, random }
 }
 
 function* leaderFor(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
   if (!needsLeader(choice, scope)) return undefined
   if (!stage.hasLeader) throw noLeaders()
   return (yield { ask: 'leader' }).leader
+}
+
+function runEnded({ action }: PlanStep): RunEnded {
+  return new RunEnded(`the run ended before '${actionText(action)}'`, 'Give a longer `--time`, or none.')
 }
 
 /** Waits until each choice can be met, and returns with the turn to act. */
@@ -64,18 +77,20 @@ export function* choose(stage: Stage, choices: readonly NodeChoice[], { step, sc
   let firstNs: number | undefined
   for (;;) {
     if (!isOver()) yield { ask: 'turn' }
-    if (isOver())
-      throw new RunEnded(`the run ended before '${actionText(step.action)}'`, 'Give a longer `--time`, or none.')
+    if (isOver()) throw runEnded(step)
     const askedNs = host.nowNs()
     firstNs ??= askedNs
     const leader = yield* leaderFor(stage, choices, scope)
     const sides = chooseEach(choices, contextOf(stage, scope, leader))
-    // The two sides of a cut need two nodes between them.
-    if (sides !== undefined && (sides.length === 1 || new Set(sides.flat()).size > 1))
+    // The two sides of a cut need two nodes between them. A rehearsal cannot know which nodes a name will stand for.
+    const isUnknowable =
+      stage.isRehearsal && choices.some((choice) => typeof choice === 'string' && scope.get(choice) !== undefined)
+    if (sides !== undefined && (sides.length === 1 || new Set(sides.flat()).size > 1 || isUnknowable))
       return { sides, leader, waitedNs: askedNs - firstNs }
-    if (!needsLeader(choices, scope))
-      throw new Mistake(`'${actionText(step.action)}' needs more nodes than it can choose from`)
-    if (host.nowNs() >= firstNs + withinNs) {
+    const isTimeUp = host.nowNs() >= firstNs + withinNs
+    if (!needsLeader(choices, scope) || (stage.isRehearsal && isTimeUp))
+      throw new Missed(`'${actionText(step.action)}' needs more nodes than it can choose from`)
+    if (isTimeUp) {
       const seen = leader === undefined ? 'no leader was known' : `${leader} led`
       throw new Missed(
         `'${actionText(step.action)}' found no such node within ${seconds(withinNs)}, when ${seen}`,
@@ -90,6 +105,9 @@ export function* choose(stage: Stage, choices: readonly NodeChoice[], { step, sc
 export function* inject(stage: Stage, action: FaultAction, due: Due): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type = action.do === 'cut' ? 'cut' : action.family
+  if (faults.active.length >= ACTIVE_MAX)
+    throw new Mistake(`${ACTIVE_MAX} faults are in force at once`, 'Add `for` or `heal`.')
+  if ((action.flapNs ?? FLAP_MIN_NS) < FLAP_MIN_NS) throw new Mistake('a flap needs at least 1 ms')
   const family = stage.family(type, true)
   if (family === undefined)
     throw new Mistake(
@@ -163,20 +181,29 @@ function tryFamily(ask: () => unknown): void {
 }
 
 /** Keeps the fault in force, or flaps it, until its time is over, and then heals it. */
-export function* last({ faults, bell, isOver }: Stage, fault: ActiveFault, forNs: number): Task {
+export function* last({ faults, bell, isOver, isRehearsal }: Stage, fault: ActiveFault, forNs: number): Task {
   const endNs = fault.beganNs + forNs
-  if (fault.flapNs !== undefined) yield* faults.flap(fault, fault.flapNs, endNs, isOver)
+  if (fault.flapNs !== undefined && !isRehearsal) yield* faults.flap(fault, fault.flapNs, endNs, isOver)
   yield* bell.until(() => isOver() || isEnding(fault), endNs)
   if (!isOver()) yield* faults.heal(fault, { origin: fault.origin, plannedNs: endNs, isOver })
 }
 
 /** Heals the faults side by side, so that a slow restart does not hold up the end of a partition. Returns their nodes. */
-export function* heal(stage: Stage, what: NodeChoice, { step, scope, dueNs }: Due): Task<readonly string[]> {
+export function* heal(stage: Stage, what: NodeChoice, due: Due): Task<readonly string[]> {
+  const { step, scope } = due
   const { host, faults, isOver } = stage
-  if (isOver()) return []
-  const context = contextOf(stage, scope, yield* leaderFor(stage, what, scope))
+  if (isOver()) throw runEnded(step)
+  const isByRole = needsLeader(what, scope)
+  const { leader, waitedNs = 0 } = isByRole ? yield* choose(stage, ['leader'], due) : {}
+  const dueNs = due.dueNs + waitedNs
+  const context = contextOf(stage, scope, leader)
   const own = faults.active.filter(({ origin }) => origin.plan === scope.plan.name)
   const meant = new Set(faultsMeant(stage, what, own, { ...context, names: scope }))
+  if (isByRole && meant.size === 0 && !(stage.isRehearsal && what !== 'leader'))
+    throw new Missed(
+      `'${actionText(step.action)}' found no fault on such a node`,
+      'A fault may take away its role. Name the fault with `as`, and heal that name.',
+    )
   const healing = new Group(host)
   for (const fault of own)
     if (meant.has(fault)) healing.spawn(faults.heal(fault, { origin: scope.originOf(step), plannedNs: dueNs, isOver }))

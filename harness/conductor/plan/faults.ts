@@ -2,14 +2,14 @@
  * Keeps the faults that plans have put in force. It injects, flaps and heals them, and measures them in the background, so that a
  * measurement delays only the heal of its own fault.
  */
-import type { AppliedFault, FaultFamily } from '../../contracts/nemesis.ts'
+import type { AppliedFault, FaultFamily, FaultStep } from '../../contracts/nemesis.ts'
 import { nodesHit } from '../../contracts/nodes-hit.ts'
-import type { PortStep } from '../../contracts/ports.ts'
 import type { Json } from '../../core/json.ts'
 import type { Host, Task } from '../ask.ts'
 import {
   appliedDetail,
   type FaultLabel,
+  type Holder,
   isConfirmed,
   type Measured,
   measureAll,
@@ -43,6 +43,8 @@ export type ActiveFault = Omit<Injection, 'applied'> & {
   /** `acting` means that one of its steps is under way. */
   state: 'acting' | 'measuring' | 'steady' | 'healing' | 'healed'
   isConfirmed: boolean
+  /** A step is waiting to heal the fault, so a flap must not begin another turn. */
+  isHealDue?: true
   countFlaps?: ReturnType<StepLog['add']>
 }
 
@@ -52,6 +54,8 @@ type Flaps = { count: number; confirmed: number; lastMeasured?: Json }
 const MEASUREMENTS_MAX = 4
 
 export class PlanFaults {
+  /** This function returns the faults in force of a random schedule that runs beside the plans. */
+  scheduled: () => readonly Holder[] = () => []
   readonly #host: Host
   readonly #log: StepLog
   readonly #bell: Bell
@@ -72,6 +76,10 @@ export class PlanFaults {
   /** The faults in force, in the order in which they began. */
   get active(): readonly ActiveFault[] {
     return [...this.#active]
+  }
+
+  get holders(): readonly ActiveFault[] {
+    return this.active.filter((fault) => !isEnding(fault))
   }
 
   nextFault(): number {
@@ -105,24 +113,29 @@ export class PlanFaults {
       state: 'acting',
       isConfirmed: false,
     }
+    const order = this.#log.nextOrder()
     this.#active.add(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
-    const measured = yield* this.act(performAll(steps))
+    const measured = yield* this.#perform(fault, steps)
     const doneNs = this.#host.nowNs()
     const detail = appliedDetail(steps, beganNs, applied.hit, hit)
     if (detail?.['beganNs'] !== undefined) fault.earliestEndNs = doneNs
     yield recordOf(label, 'applied', hit, flapNs === undefined ? detail : { ...detail, flapNs })
     const waited = waitedNs > 0 && { waitedNs }
-    fault.countFlaps = this.#log.add(origin, {
-      did: 'inject',
-      text,
-      nodes: hit,
-      fault: label.fault,
-      plannedNs,
-      ...waited,
-      beganNs,
-      doneNs,
-    })
+    fault.countFlaps = this.#log.add(
+      origin,
+      {
+        did: 'inject',
+        text,
+        nodes: hit,
+        fault: label.fault,
+        plannedNs,
+        ...waited,
+        beganNs,
+        doneNs,
+      },
+      order,
+    )
     fault.state = 'measuring'
     this.#measurements.spawn(this.#confirm(fault, measured))
     return fault
@@ -134,7 +147,7 @@ export class PlanFaults {
    */
   *flap(fault: ActiveFault, flapNs: number, endNs: number, isOver: () => boolean): Task {
     const { family, applied, origin, text } = fault
-    const hasEnded = (): boolean => isOver() || isEnding(fault) || this.#host.nowNs() >= endNs
+    const hasEnded = (): boolean => isOver() || fault.isHealDue === true || this.#host.nowNs() >= endNs
     const flaps: Flaps = { count: 1, confirmed: 0 }
     const measuring = new Group(this.#host)
     let isOnTime = true
@@ -148,17 +161,21 @@ export class PlanFaults {
       if (isOnTime) isOnTime = this.#log.checkTime(origin, `a flap of '${text}'`, this.#host.nowNs(), dueNs)
       const isOn = turn % 2 === 0
       fault.state = 'acting'
-      yield* this.act(performAll(isOn ? family.apply(applied) : this.#healSteps(fault)))
+      yield* this.#perform(fault, isOn ? family.apply(applied) : family.heal(applied))
       this.#set(fault, 'steady')
       flaps.count += Number(isOn)
       if (isOn && measuring.isIdle) measuring.spawn(this.#countFlap(fault, flaps))
     }
+    const planned = Math.ceil((endNs - fault.beganNs) / (2 * flapNs))
+    if (isOnTime && 2 * flaps.count <= planned && !isOver() && fault.isHealDue !== true)
+      this.#log.doubt(origin, `'${text}' flapped only ${flaps.count} of ${planned} times`, 'Give `flap` a longer time.')
     this.#measurements.spawn(this.#endFlaps(fault, measuring, flaps))
   }
 
   /** Heals the fault unless another step has. `step` is absent for the heal at the end of the run. */
   *heal(fault: ActiveFault, step?: { readonly origin: Origin; readonly plannedNs: number; isOver(): boolean }): Task {
     const isBusy = (): boolean => fault.state === 'acting' || fault.state === 'measuring'
+    fault.isHealDue = true
     do {
       yield* this.#bell.until(() => !isBusy())
       if (step !== undefined && !isEnding(fault)) yield { ask: 'turn' }
@@ -168,15 +185,19 @@ export class PlanFaults {
       yield* this.#bell.until(() => fault.state === 'healed')
       return
     }
-    const beganNs = this.#host.nowNs()
+    const [beganNs, order] = [this.#host.nowNs(), this.#log.nextOrder()]
     this.#set(fault, 'healing')
-    yield* this.act(performAll(this.#healSteps(fault)))
+    yield* this.#perform(fault, fault.family.heal(fault.applied))
     const { label, hit: nodes, earliestEndNs } = fault
     this.#active.delete(fault)
     yield recordOf(label, 'healed', nodes)
     if (step !== undefined) {
       const times = { plannedNs: Math.max(step.plannedNs, earliestEndNs), beganNs, doneNs: this.#host.nowNs() }
-      this.#log.add(step.origin, { did: 'heal', text: `heal ${label.family}`, nodes, fault: label.fault, ...times })
+      this.#log.add(
+        step.origin,
+        { did: 'heal', text: `heal ${label.family}`, nodes, fault: label.fault, ...times },
+        order,
+      )
     }
     this.#set(fault, 'healed')
   }
@@ -208,6 +229,7 @@ export class PlanFaults {
     const nowNs = this.#host.nowNs()
     fault.hit = fault.hit.filter((node) => !nodes.includes(node))
     fault.applied = { ...applied, hit: fault.hit }
+    if (fault.hit.length === 0) fault.isHealDue = true
     yield recordOf(label, 'healed', nodes)
     this.#log.add(origin, {
       did: 'heal',
@@ -228,17 +250,8 @@ export class PlanFaults {
     this.#bell.ring()
   }
 
-  /** A process has no count of the faults on it, so a node stays dead or paused until the last such fault ends. */
-  #healSteps(fault: ActiveFault): readonly PortStep[] {
-    const others = this.active.filter(
-      (other) => other !== fault && other.family.type === fault.family.type && !isEnding(other),
-    )
-    const held = others.flatMap(({ hit }) => hit)
-    return fault.family.heal(fault.applied).flatMap((step): readonly PortStep[] => {
-      if (step.port !== 'process') return [step]
-      const nodes = step.nodes.filter((node) => !held.includes(node))
-      return nodes.length === 0 ? [] : [{ ...step, nodes }]
-    })
+  #perform(fault: ActiveFault, steps: readonly FaultStep[]): Task<Measured> {
+    return this.act(performAll(steps, () => [...this.holders.filter((other) => other !== fault), ...this.scheduled()]))
   }
 
   /** Every action on the cluster must go through here, so that a measurement can tell that it was disturbed. */

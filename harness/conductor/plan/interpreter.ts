@@ -45,17 +45,15 @@ export class Interpreter {
   readonly #stage: Stage
   readonly #events: EventSource
   readonly #log: StepLog
-  readonly #isRehearsal: boolean
-  /** The steps within endless loops that have been executed at least once. */
+  /** The steps that have been executed at least once. */
   readonly #executed = new Set<string>()
   #stepCount = 0
   #eventCount = 0
 
-  constructor(stage: Stage, events: EventSource, log: StepLog, isRehearsal: boolean) {
+  constructor(stage: Stage, events: EventSource, log: StepLog) {
     this.#stage = stage
     this.#events = events
     this.#log = log
-    this.#isRehearsal = isRehearsal
     this.background = new Group(stage.host)
     this.endless = new Group(stage.host)
   }
@@ -107,8 +105,10 @@ export class Interpreter {
       return yield* task
     } catch (error) {
       if (!(error instanceof Missed)) throw error
-      const isRepeatCutShort = error instanceof RunEnded && this.#executed.has(keyOf(step))
-      if (!isRepeatCutShort) this.#log.doubt(scope.originOf(step), error.message, error.hint, error instanceof Mistake)
+      const isRepeatCutShort = error instanceof RunEnded && scope.isEndless && this.#executed.has(keyOf(step))
+      // More time would not help a run that something ended early, such as a violation.
+      const hint = error instanceof RunEnded && this.#stage.isEarly() ? undefined : error.hint
+      if (!isRepeatCutShort) this.#log.doubt(scope.originOf(step), error.message, hint, error instanceof Mistake)
       return undefined
     }
   }
@@ -119,7 +119,7 @@ export class Interpreter {
     const reachedNs = host.nowNs()
     if (
       atNs !== undefined &&
-      this.#isRehearsal &&
+      this.#stage.isRehearsal &&
       reachedNs > atNs + REHEARSAL_SLACK_NS &&
       step.toleranceNs === undefined
     )
@@ -127,7 +127,7 @@ export class Interpreter {
         `the step is due at ${seconds(atNs)}, but the steps before it last until ${seconds(reachedNs)}`,
         '`at` counts from the start of the run. Use `after` for a delay, or `background: true` on the step before.',
       )
-    if (when !== undefined) return yield* this.#reacting(step, when, scope)
+    if (when !== undefined) return yield* this.#reacting(step, when, scope, lasting)
     const dueNs = (atNs ?? reachedNs) + afterNs
     const isOnce = step.times === undefined && step.duringNs === undefined
     return yield* isOnce ? this.#round({ step, scope, dueNs }, lasting) : this.#repeating(step, scope, dueNs)
@@ -143,10 +143,10 @@ export class Interpreter {
       outcome = yield* this.#round({ step, scope, dueNs })
       if (outcome === undefined || (scope.isEndless && isOver())) return outcome
       const isInstant = everyNs === undefined && events === this.#eventCount && host.nowNs() - dueNs < ROUND_MIN_NS
-      if (this.#isRehearsal && isInstant && typeof times !== 'number')
+      if (this.#stage.isRehearsal && isInstant && typeof times !== 'number')
         throw new Mistake('the step repeats without a pause', 'Add `for` or `every`.')
       // In a rehearsal, triggers fire at once, so a loop that only waits for them would never use up its time.
-      if (this.#isRehearsal && events < this.#eventCount && typeof times !== 'number') {
+      if (this.#stage.isRehearsal && events < this.#eventCount && typeof times !== 'number') {
         if (lastNs < NEVER) yield* bell.until(isOver, lastNs)
         return outcome
       }
@@ -159,13 +159,13 @@ export class Interpreter {
   #roundsOf({ times, duringNs, when }: PlanStep): number {
     if (typeof times === 'number') return times
     if (times === undefined && duringNs === undefined) return 1
-    if (!this.#isRehearsal) return NEVER
+    if (!this.#stage.isRehearsal) return NEVER
     if (when !== undefined) return 1
     return times === 'forever' ? ROUNDS_REHEARSED : NEVER
   }
 
   /** Each event begins a round at once, so that an election during a pause of the last leader is answered on time. */
-  *#reacting(step: PlanStep, trigger: Trigger, scope: Scope): Done {
+  *#reacting(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: Group): Done {
     const { host, bell, isOver, hasLeader } = this.#stage
     const { atNs = 0, afterNs = 0, times, duringNs } = step
     if (trigger.on === 'new-leader' && !hasLeader) throw noLeaders()
@@ -175,7 +175,7 @@ export class Interpreter {
     const lastNs = reachedNs + (duringNs ?? NEVER)
     // A step that goes on for a time or forever has done its job if it fired once.
     const needed = typeof times === 'number' && duringNs === undefined ? times : 1
-    const withinNs = step.withinNs ?? duringNs ?? (times === 'forever' ? NEVER : WITHIN_NS)
+    const withinNs = step.withinNs ?? duringNs ?? (scope.isEndless ? NEVER : WITHIN_NS)
     const rounds = new Branches(this.#stage, scope)
     for (let count = 0; count < this.#roundsOf(step) && !rounds.hasFailed; count++) {
       const untilNs = count < needed ? Math.min(lastNs, host.nowNs() + withinNs) : lastNs
@@ -184,16 +184,22 @@ export class Interpreter {
       if (event === undefined) {
         // The rounds that have begun must end first, or their faults would outlive the plan.
         yield* rounds.join()
-        throw neverFired(trigger, count, needed, host.nowNs() < untilNs ? undefined : withinNs)
+        throw neverFired(trigger, this.#howOften(step, count, needed), host.nowNs() < untilNs ? undefined : withinNs)
       }
       scope.setIt(event.node)
       const branch = scope.branch(step)
       branch.setIt(event.node)
       const dueNs = Math.max(event.timeNs + afterNs, reachedNs)
-      rounds.spawn(branch, this.#noting(step, branch, this.#round({ step, scope: branch, dueNs })))
+      rounds.spawn(branch, this.#noting(step, branch, this.#round({ step, scope: branch, dueNs }, lasting)))
     }
-    if (this.#isRehearsal && duringNs !== undefined && typeof times !== 'number') yield* bell.until(isOver, lastNs)
+    if (this.#stage.isRehearsal && duringNs !== undefined && typeof times !== 'number')
+      yield* bell.until(isOver, lastNs)
     return yield* rounds.join()
+  }
+
+  #howOften(step: PlanStep, count: number, needed: number): string {
+    if (count > 0) return `fired only ${count} of ${needed} times`
+    return this.#executed.has(keyOf(step)) ? 'did not fire again' : 'never fired'
   }
 
   *#nextEvent(step: PlanStep, trigger: Trigger, scope: Scope, untilNs: number): Task<Fired | undefined> {
@@ -224,7 +230,7 @@ export class Interpreter {
     if (this.#stepCount > STEPS_MAX)
       throw new Mistake(
         `the plan has more than ${STEPS_MAX} steps`,
-        'Put a pause into its loop. To repeat until the run ends, use `times: forever`.',
+        'Let its loop end, or make its rounds longer. `times: forever` repeats until the run ends.',
       )
     yield* stage.bell.until(stage.isOver, dueNs + (action.do === 'wait' ? action.ns : 0))
     switch (action.do) {
@@ -236,18 +242,13 @@ export class Interpreter {
         return this.#named(due, (yield* choose(stage, [action.nodes], due)).sides.flat())
       case 'heal':
         return this.#named(due, yield* heal(stage, action.what, due))
-      case 'steps': {
-        const branches = new Branches(stage, scope)
-        for (const body of action.bodies) {
-          const branch = scope.branch(step)
-          branches.spawn(branch, this.body(body, branch))
-        }
-        const outcome = yield* branches.join()
-        return outcome && this.#named(due, outcome.nodes)
-      }
+      case 'steps':
+        return yield* this.#group(action.bodies, due)
       default: {
         const fault = yield* inject(stage, action, due)
-        const outcome = this.#named(due, fault?.applied.hit ?? [], fault?.label.fault)
+        const [nodes, faults] = fault === undefined ? [[], []] : [fault.applied.hit, [fault.label.fault]]
+        scope.noteInjected({ nodes, faults })
+        const outcome = this.#named(due, nodes, faults)
         if (fault === undefined || action.forNs === undefined) return outcome
         if (lasting === undefined) yield* last(stage, fault, action.forNs)
         else lasting.spawn(last(stage, fault, action.forNs))
@@ -256,14 +257,34 @@ export class Interpreter {
     }
   }
 
+  /** The name of a group stands for all faults within it. */
+  *#group(bodies: readonly Body[], due: Due): Done {
+    const { step, scope } = due
+    const branches = new Branches(this.#stage, scope)
+    const injected: NonNullable<Scope['injected']> = []
+    for (const body of bodies) {
+      const branch = scope.branch(step)
+      if (step.as !== undefined) branch.injected = injected
+      branches.spawn(branch, this.body(body, branch))
+    }
+    const outcome = yield* branches.join()
+    if (outcome === undefined) return undefined
+    const nodes = new Set([outcome, ...injected].flatMap((each) => each.nodes))
+    return this.#named(
+      due,
+      [...nodes],
+      injected.flatMap(({ faults }) => faults),
+    )
+  }
+
   /** Notes that the step has been executed, and gives its nodes their name. */
-  #named({ step, scope }: Due, nodes: readonly string[], fault?: number): StepOutcome {
+  #named({ step, scope }: Due, nodes: readonly string[], faults: readonly number[] = []): StepOutcome {
     const { as: name } = step
-    if (scope.isEndless) this.#executed.add(keyOf(step))
+    this.#executed.add(keyOf(step))
     if (name === undefined) return this.#outcome(nodes)
     if ([...this.#stage.host.nodes, ...NODE_WORDS, IT].includes(name))
       throw new Mistake(`'${name}' already names nodes`, 'Give `as` another name.')
-    scope.name(name, nodes, fault)
+    scope.name(name, nodes, faults)
     return this.#outcome(nodes)
   }
 
@@ -314,8 +335,8 @@ export function* ignoring(task: Task<unknown>): Task {
 }
 
 /** `withinNs` is absent if the run ended first. */
-function neverFired(trigger: Trigger, count: number, needed: number, withinNs: number | undefined): Missed {
-  const what = `the trigger '${triggerText(trigger)}' ${count === 0 ? 'never fired' : `fired only ${count} of ${needed} times`}`
+function neverFired(trigger: Trigger, howOften: string, withinNs: number | undefined): Missed {
+  const what = `the trigger '${triggerText(trigger)}' ${howOften}`
   return withinNs === undefined
     ? new RunEnded(`${what} before the run ended`, 'Give a longer `--time`, or add a step that causes the event.')
     : new Missed(`${what} in a wait of ${seconds(withinNs)}`, 'Raise `within`, or add a step that causes the event.')

@@ -11,7 +11,7 @@ export class Missed extends Error {
   }
 }
 
-/** The step can never work on this cluster. A rehearsal finds that before the cluster starts. */
+/** The step is wrong, whatever the cluster does. A rehearsal finds that before the cluster starts, if it reaches the step. */
 export class Mistake extends Missed {}
 
 /** The main phase ended before the step could begin. That is bound to happen to some round of a step that repeats forever. */

@@ -30,7 +30,6 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
   const cluster = new ImaginaryCluster(setting.nodes, setting.roles)
   const families = new Set(plans.flatMap(({ uses = [] }) => uses))
   const host = new SimHost(cluster, (family, { phase, nodes }) => {
-    families.add(family)
     if (phase === 'applied' && DEPOSING.test(family)) cluster.depose(nodes)
   })
   const triggers = new Map<string, Trigger>()
@@ -41,7 +40,11 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
   const { timeNs = Number.POSITIVE_INFINITY } = setting
   const runner = new PlanRunner(host, {
     ...setting,
-    family: (type, isNeeded) => familyOrNone(setting, type, isNeeded),
+    family(type, isNeeded) {
+      const family = familyOrNone(setting, type, isNeeded)
+      if (family !== undefined) families.add(type)
+      return family
+    },
     timeNs,
     rehearsed,
   })

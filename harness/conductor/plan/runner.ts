@@ -5,6 +5,7 @@ import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts
 import { Random } from '../../core/random.ts'
 import type { Roles } from '../../core/roles.ts'
 import type { Host, Task } from '../ask.ts'
+import type { Holder } from '../fault-steps.ts'
 import type { InForce, PlansBeside } from '../nemesis-script.ts'
 import type { Stage } from './actions.ts'
 import { PlanFaults } from './faults.ts'
@@ -63,8 +64,10 @@ export class PlanRunner implements PlansBeside {
       bell,
       family,
       isOver,
+      isRehearsal: rehearsed !== undefined,
+      isEarly: () => host.nowNs() < this.endNs,
     }
-    this.interpreter = new Interpreter(stage, rehearsed ?? this.#triggers, this.log, rehearsed !== undefined)
+    this.interpreter = new Interpreter(stage, rehearsed ?? this.#triggers, this.log)
   }
 
   /** The time at which the last plan ended, apart from steps that repeat forever. */
@@ -114,6 +117,10 @@ export class PlanRunner implements PlansBeside {
 
   targetOf(planned: PlannedFault, leader: string | undefined): string {
     return trueTarget(planned, leader, { nodes: this.#host.nodes, roles: this.#setting.roles })
+  }
+
+  holders(): readonly Holder[] {
+    return this.faults.holders
   }
 
   inForce(): readonly InForce[] {

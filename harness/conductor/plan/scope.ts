@@ -12,6 +12,9 @@ export type Origin = {
   readonly toleranceNs: number | undefined
 }
 
+/** At most this many faults of plans are in force at once. More are a loop that forgets to heal. */
+export const ACTIVE_MAX = 1_000
+
 export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs'>
 
 export class Scope implements Names {
@@ -22,6 +25,8 @@ export class Scope implements Names {
   readonly used: Map<string, number>
   /** Triggers ignore events before the `at` of the steps around them. */
   readonly sinceNs: number
+  /** If it is set, it collects the faults of this scope and its branches, for a group of steps that has a name. */
+  injected: Named[] | undefined
   readonly #parent: Scope | undefined
   readonly #toleranceNs: number | undefined
   readonly #names = new Map<string, Named>()
@@ -50,10 +55,15 @@ export class Scope implements Names {
   }
 
   /** Later steps outside this branch see the name too. Rounds that overlap each keep their own meaning of it. */
-  name(name: string, nodes: readonly string[], fault?: number): void {
-    const faults = this.#names.get(name)?.faults ?? []
-    this.#names.set(name, { nodes, faults: fault === undefined ? [] : [...faults, fault] })
-    this.#parent?.name(name, nodes, fault)
+  name(name: string, nodes: readonly string[], faults: readonly number[]): void {
+    const earlier = faults.length === 0 ? [] : (this.#names.get(name)?.faults ?? [])
+    this.#names.set(name, { nodes, faults: [...earlier.slice(-ACTIVE_MAX), ...faults] })
+    this.#parent?.name(name, nodes, faults)
+  }
+
+  noteInjected(fault: Named): void {
+    this.injected?.push(fault)
+    this.#parent?.noteInjected(fault)
   }
 
   /** Unlike a name, `it` is not passed outwards, because a trigger in the background would change it under other steps. */

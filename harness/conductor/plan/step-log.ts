@@ -24,7 +24,8 @@ export function doubtText({ origin: { plan, place }, sentence }: Doubt): string 
 }
 
 export class StepLog {
-  readonly #steps: StepRecord[] = []
+  readonly #steps = new Map<number, StepRecord>()
+  #order = 0
   readonly #doubts: Doubt[] = []
   readonly #toleranceNs: number | undefined
 
@@ -34,24 +35,31 @@ export class StepLog {
   }
 
   get steps(): readonly StepRecord[] {
-    // A trigger that shares its time with an action was fired by that action.
-    const rank = ({ did }: StepRecord): number => Number(did === 'trigger')
-    return this.#steps.toSorted((a, b) => a.beganNs - b.beganNs || rank(a) - rank(b))
+    return [...this.#steps].sort(([a], [b]) => a - b).map(([, step]) => step)
   }
 
   get doubts(): readonly Doubt[] {
     return this.#doubts
   }
 
+  /** An action is recorded when it is done, but listed where it began, before the triggers that it fired. */
+  nextOrder(): number {
+    return this.#order++
+  }
+
   /** Returns a function that adds the counts of a flap, which are known only when it has ended. */
-  add(origin: Origin, step: Omit<StepRecord, 'plan' | 'place'>): (flaps: NonNullable<StepRecord['flaps']>) => void {
+  add(
+    origin: Origin,
+    step: Omit<StepRecord, 'plan' | 'place'>,
+    order: number = this.nextOrder(),
+  ): (flaps: NonNullable<StepRecord['flaps']>) => void {
     const { plan, place } = origin
     const record: StepRecord = { plan, ...(place && { place }), ...step }
-    const index = this.#steps.push(record) - 1
+    this.#steps.set(order, record)
     if (step.did !== 'trigger')
       this.checkTime(origin, `'${step.text}'`, step.beganNs - (step.waitedNs ?? 0), step.plannedNs)
     return (flaps) => {
-      this.#steps[index] = { ...record, flaps }
+      this.#steps.set(order, { ...record, flaps })
     }
   }
 
@@ -74,7 +82,7 @@ export class StepLog {
 
   /** A plan finds no anomaly, so its result is valid if every step happened on time, and unknown otherwise. */
   result(): CheckResult {
-    const common = { checker: 'plan', anomalies: [], stats: { steps: this.#steps.length } }
+    const common = { checker: 'plan', anomalies: [], stats: { steps: this.#steps.size } }
     const [first] = this.#doubts
     if (first === undefined) return { ...common, verdict: 'valid' }
     const more = this.#doubts.length - DOUBTS_SHOWN

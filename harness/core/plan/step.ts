@@ -133,5 +133,5 @@ export const TOLERANCE_NS = 2_000_000_000
 export const WITHIN_NS = 30_000_000_000
 /** If nothing fixes the length of the run, the clients go on for this long after the last plan has ended. */
 export const SETTLE_NS = 5_000_000_000
-/** A run executes at most this many steps, so that a loop without a pause ends. */
-export const STEPS_MAX = 10_000
+/** A run executes at most this many steps, so that a loop that never stops ends. */
+export const STEPS_MAX = 100_000

@@ -20,6 +20,9 @@ export type StepRecord = {
   readonly beganNs: number
   /** The time at which the cluster had carried out the action. The measurement comes after it. */
   readonly doneNs: number
-  /** For a flap, this counts how often the fault was put in force, and how many of these times a measurement confirmed it. `lastMeasured` is the last of those after the first, and has the packet counters of a cut. */
+  /**
+   * For a flap, this counts how often the fault was put in force, and how many of these times a measurement confirmed it.
+   * `lastMeasured` is the last such measurement after the first. For a cut, it has the packet counters.
+   */
   readonly flaps?: { readonly count: number; readonly confirmed: number; readonly lastMeasured?: Json }
 }

@@ -73,7 +73,12 @@ export function simulate(scenario: Scenario) {
   const families = nemeses.map(({ family }) => faultFamily(family))
   const cluster = tryToStart(system, { nodes, settings, seed, keepTrace: false })
   const builder = new HistoryBuilder()
-  const parts = { scenario, workload, families, runtime: { hasLeader: system.leader !== undefined } }
+  const parts = {
+    scenario,
+    workload,
+    families,
+    runtime: { kind: 'sim' as const, hasLeader: system.leader !== undefined },
+  }
   Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
   const history = builder.finish()
   const checked = compose(workload.checkers, history, runFacts(scenario, workload))

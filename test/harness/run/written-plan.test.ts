@@ -7,6 +7,21 @@ import { ORIGINS, runAndRepeat } from '../../support/written-plans.ts'
 
 const SHORT = { seed: 1, time: '12s', rate: 200 }
 
+describe('a plan beside a random schedule', () => {
+  it('keeps its nodes dead although the schedule heals its own kills', async () => {
+    const { record, history } = await run({
+      ...SHORT,
+      nemesis: 'kill:one,[{ at: 1s, kill: all, for: 10s }]',
+      out: temporaryFolder(),
+    })
+    expect(record.faults.filter(({ phases }) => phases.healed < 10e9).length).toBeGreaterThan(0)
+    const answered = [...history.ops()].filter(({ time, type }) => time > 1.1e9 && time < 11e9 && type !== 'invoke')
+    expect(new Set(answered.flatMap(({ error, process }) => (process === 'nemesis' ? [] : [error?.code])))).toEqual(
+      new Set(['refused']),
+    )
+  })
+})
+
 describe('the plan that a simulated run writes', () => {
   it.each(Object.entries(ORIGINS))('repeats the history of %s byte for byte', async (_, options) => {
     const { history, repeated, record, again } = await runAndRepeat({ ...SHORT, ...options }, temporaryFolder())

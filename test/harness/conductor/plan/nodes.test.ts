@@ -63,6 +63,28 @@ describe('a heal', () => {
     expect(done).toContain('1000 restore')
   })
 
+  it('of a named group ends every fault in it', async () => {
+    const { done } = await staged([
+      { steps: [{ pause: 'n1' }, { pause: 'n2' }], as: 'both' },
+      { pause: 'n3' },
+      { heal: 'both' },
+    ])
+    expect(done.slice(3)).toEqual(['0 resume n1', '0 resume n2'])
+  })
+
+  it('by role waits for a leader, and makes the run unknown if it finds no fault', async () => {
+    const steps = [{ pause: 'n2' }, { heal: 'followers' }]
+    expect((await staged(steps, { leaders: { 1000: 'n1' } })).done.at(-1)).toBe('1000 resume n2')
+    expect((await staged(steps, { leaders: { 0: 'n2' } })).reason).toContain('found no fault on such a node')
+  })
+
+  it('leaves a node dead while a fault of another family holds it', async () => {
+    expect(await staged([{ kill: 'n1' }, { power: 'n1', for: '1s' }])).toMatchObject({
+      done: ['0 kill n1', '0 power n1'],
+      atEnd: ['start n1'],
+    })
+  })
+
   it('leaves a node dead while another kill is in force on it', async () => {
     const { done } = await staged([
       { kill: ['n1', 'n2'], for: '2s' },

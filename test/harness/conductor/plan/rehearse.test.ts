@@ -36,6 +36,20 @@ describe('a rehearsal', () => {
     expect(rehearsed(steps).steps.at(-1).nodes).toEqual(['n2'])
   })
 
+  it.each([
+    ['a cut between `it` and a named node', [{ when: { operation: 10 }, cut: ['it', 'n1'], for: '1s' }]],
+    [
+      'a timed step during the fault of a trigger',
+      [
+        { when: 'new-leader', pause: 'it', for: '3s' },
+        { at: '2s', cpu: 'n2' },
+      ],
+    ],
+    ['an hour of short faults', [{ during: '1h', every: '300ms', pause: 'one', for: '100ms' }]],
+  ])('accepts %s', (_, steps) => {
+    expect(mistakeOf(steps)).toBe('no mistake')
+  })
+
   it('ends although a step repeats forever', () => {
     expect(rehearsed([{ kill: 'one', for: '1s', times: 'forever' }])).toMatchObject({ lengthNs: 0, isEndless: true })
   })
@@ -55,6 +69,13 @@ describe('a rehearsal', () => {
     ['a cut between a node and itself', [{ cut: ['n1', 'n1'] }], {}, 'needs more nodes'],
     ['nodes that a family cannot hit', [{ transfer: 'all' }], {}, "'transfer' cannot hit 3 of 3 nodes"],
     ['a parameter out of range', [{ cpu: 'n1', percent: 500 }], {}, "'percent'"],
+    [
+      'a heal of the leader that was just killed',
+      [{ kill: 'leader' }, { heal: 'leader' }],
+      {},
+      'Name the fault with `as`',
+    ],
+    ['more followers than there are', [{ kill: { role: 'follower', count: 3 } }], {}, 'needs more nodes'],
     ['a time that has passed', [{ wait: '5s' }, { at: '4s', kill: 'n1' }], {}, 'the steps before it last until 5 s'],
     ['a step after the end of the run', [{ at: '9s', kill: 'n1' }], { timeNs: 5e9 }, "the run ended before 'kill n1'"],
     ['a loop without a pause', [{ kill: 'n1', times: 'forever' }], {}, 'repeats without a pause'],
@@ -74,7 +95,7 @@ describe('a rehearsal', () => {
     const endless = function* (t) {
       for (;;) yield* t.wait('1s')
     }
-    expect(mistakeOf(endless)).toContain('more than 10000 steps')
+    expect(mistakeOf(endless)).toContain('more than 100000 steps')
   })
 
   it('blames a plan whose own code throws', () => {

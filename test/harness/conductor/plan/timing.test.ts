@@ -99,6 +99,21 @@ describe('a flap', () => {
     expect(done.slice(-2)).toEqual(['200 drop n1>n2,n2>n1', '250 restore'])
   })
 
+  it('yields to a heal although it is behind', async () => {
+    const { done } = await staged(
+      [
+        { ...flap, for: '4s' },
+        { at: '1s', heal: 'all' },
+      ],
+      { takesMs: { drop: 130, restore: 130 } },
+    )
+    expect(Number.parseInt(done.at(-1), 10)).toBeLessThan(1_200)
+  })
+
+  it('makes the run unknown if its first measurement uses up its time', async () => {
+    expect((await staged([flap], { takesMs: { measure: 1_100 } })).reason).toContain('flapped only 1 of 5 times')
+  })
+
   it('makes the run unknown if it falls behind', async () => {
     const { reason } = await staged([{ ...flap, for: '10s' }], { takesMs: { drop: 1_000 } })
     expect(reason).toMatch(/a flap of 'cut .*' was due at .* late/)
@@ -120,9 +135,13 @@ describe('the verdict on a plan', () => {
     expect((await staged(late({ tolerance: '3s' }), { takesMs: { kill: 3_001 } })).verdict).toBe('valid')
   })
 
-  it('is unknown if the end of the run cuts off a fault, but not if it cuts off a heal', async () => {
+  it('is unknown if the end of the run cuts off a step, but not if it shortens a fault', async () => {
     const ending = (step) => staged([{ kill: 'n1' }, { after: '9s', ...step }], { timeMs: 5_000 })
     expect((await ending({ pause: 'n2' })).reason).toContain("the run ended before 'pause n2'")
-    expect(await ending({ heal: 'all' })).toMatchObject({ verdict: 'valid', atEnd: ['start n1'] })
+    expect((await ending({ heal: 'all' })).reason).toContain("the run ended before 'heal all'")
+    expect(await staged([{ kill: 'n1', for: '9s' }], { timeMs: 5_000 })).toMatchObject({
+      verdict: 'valid',
+      atEnd: ['start n1'],
+    })
   })
 })
