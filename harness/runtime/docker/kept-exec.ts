@@ -28,8 +28,6 @@ const ANSWER_SECONDS = 20
 /** The helper of an attached container is down for about a second while it moves to a new network namespace. */
 const RESTART_MS = 10_000
 const RETRY_MS = 50
-/** A restart can end a program twice: once with the old container, and once if it was started as that one stopped. */
-const SENDS_MAX = 3
 const CLOSE_MS = 2_000
 
 type Waiting = { readonly request: Request; readonly lines: string[]; end(lines: string[] | Error): void }
@@ -69,14 +67,15 @@ export class KeptExec {
   }
 
   async #ask(request: Request): Promise<readonly string[]> {
-    for (let sends = 1; ; sends++) {
+    // While a container restarts, Docker may accept any number of execs that end at once, so time is the limit.
+    for (const endMs = performance.now() + RESTART_MS; ; await later(RETRY_MS)) {
       this.#session ??= this.#start()
       const session = await this.#session
       this.#latest = session
       this.#requireOpen()
       const answer = await session.send(request)
       if (!(answer instanceof Error)) return answer
-      if (session.isHung || sends === SENDS_MAX) throw answer
+      if (session.isHung || performance.now() > endMs) throw answer
     }
   }
 

@@ -150,6 +150,6 @@ async function whyNotDirect(docker: Docker, traits: Engine['traits']): Promise<s
   if (traits.isVirtual) return 'the engine runs in a virtual machine'
   if (traits.isRootless) return 'the engine is rootless'
   // Podman has no bridge until a container needs one. Docker always has one, unless ordeal itself runs in a container.
-  const isHere = traits.name.startsWith('Podman') || (await interfaceNames()).includes('docker0')
+  const isHere = traits.isPodman || (await interfaceNames()).includes('docker0')
   return isHere ? undefined : 'the engine’s networks are not on this machine'
 }

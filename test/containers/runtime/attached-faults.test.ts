@@ -2,6 +2,7 @@
  * Tests each kind of fault on containers that the user started. It also tests them after a kill and restart, which
  * gives a container a new network namespace.
  */
+import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
@@ -104,6 +105,27 @@ describeWithEngine('faults in containers that the user started', () => {
     await cluster.ports.perform({ port: 'links', do: 'restore', fault: 5 })
   })
 
+  it('cut links while a container is dead or starting, and may kill it again at once', async () => {
+    const { ports } = cluster
+    const grudge = { [first]: [second] }
+    const change = (what: 'kill' | 'start') => ports.perform({ port: 'process', do: what, nodes: [first] })
+    await change('kill')
+    let isStarting = true
+    const restarts = Promise.all([change('start'), change('kill'), change('start')]).finally(() => {
+      isStarting = false
+    })
+    while (isStarting) {
+      await ports.perform({ port: 'links', do: 'restore', fault: 8 })
+      await ports.perform({ port: 'links', do: 'drop', fault: 8, grudge })
+      await measure({ port: 'links', grudge })
+    }
+    await restarts
+    expect(await measure({ port: 'links', grudge })).toMatchObject(HOLDS)
+    expect(await openLinks(users)).toEqual(['1>2'])
+    await ports.perform({ port: 'links', do: 'restore', fault: 8 })
+    expect(cluster.lost?.aborted).toBe(false)
+  })
+
   it('leave no packet rule or helper container behind', async () => {
     const links = { [first]: [second] }
     const quality = { lossPpm: 500_000, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
@@ -113,7 +135,18 @@ describeWithEngine('faults in containers that the user started', () => {
       { rules: expect.stringContaining('table ip raw') },
       { rules: expect.stringContaining('qdisc htb') },
     ])
+    // A flap that is still under way must not put a rule back after the restore.
+    let isStopped = false
+    const flap = async () => {
+      for (; !isStopped; await later(1)) {
+        await cluster.ports.perform({ port: 'links', do: 'drop', fault: 9, grudge: links })
+        await cluster.ports.perform({ port: 'links', do: 'restore', fault: 9 })
+      }
+    }
+    const refused = expect(flap()).rejects.toThrow('the cluster has stopped')
     await cluster.stop()
+    isStopped = true
+    await refused
     expect(await stateOf(users)).toEqual(before)
   })
 })

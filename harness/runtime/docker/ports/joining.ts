@@ -21,7 +21,7 @@ export function unjoined<Result>(node: Joined, action: () => Promise<Result>): P
 }
 
 function turnsOf(node: Joined): InTurn | undefined {
-  if (traitsOf(node.server)?.name.startsWith('Podman') !== true) return undefined
+  if (traitsOf(node.server)?.isPodman !== true) return undefined
   if (!turnsByNode.has(node)) turnsByNode.set(node, new InTurn())
   return turnsByNode.get(node)
 }

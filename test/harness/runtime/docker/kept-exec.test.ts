@@ -51,14 +51,16 @@ describe('a program that is kept running in a container', () => {
   })
 
   it('is started again and gets the open requests again, in order, if it ends before it answers', async () => {
-    const container = containerThat((line, stream, starts) => (starts === 1 ? stream.push(null) : echo(line, stream)))
+    const container = containerThat((line, stream, starts) => (starts <= 4 ? stream.push(null) : echo(line, stream)))
     const exec = new KeptExec(container, ['cat'])
     expect(await Promise.all([exec.ask(request('a')), exec.ask(request('b'))])).toEqual([['a'], ['b']])
-    expect(container.streams.map(({ destroyed }) => destroyed)).toEqual([true, false])
+    expect(container.streams.map(({ destroyed }) => destroyed)).toEqual([true, true, true, true, false])
   })
 
-  it('is given up with its last words if it keeps ending', async () => {
+  it('is given up with its last words if it keeps ending for 10 s', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] })
     const helper = containerThat((_, stream) => {
+      vi.advanceTimersByTime(4_000)
       stream.push(frame('no such table\n', 2))
       stream.push(null)
     })
