@@ -120,7 +120,11 @@ export function* runAttemptOnRuntime({
   if (isHealed) {
     onStep?.('the closing reads')
     if (load !== undefined) yield* load.finalReads()
-    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], { nodes: verbs.commands.members, tell })
+    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], {
+      nodes: verbs.commands.members,
+      form: plan.form,
+      tell,
+    })
     yield* runPhase('the closing reads', conductor.run(closing), reasons)
   }
   return { notes, reasons, conductor }
@@ -226,7 +230,7 @@ function* whyNotReady(): Task<string | undefined> {
   return (yield { ask: 'ready' }).failure?.split('\n', 1)[0]
 }
 
-type Closing = Pick<ScriptContext, 'nodes' | 'tell'>
+type Closing = Omit<ScriptContext, 't'>
 
 /** `keys` are those that the script has used. The checkers need them all read, whereas facts ask for the reads that they need. */
 function* closingOf(

@@ -215,6 +215,16 @@ describe('a scenario without facts', () => {
   })
 })
 
+it('tells the closing script of an object which form ran', () => {
+  const forms: string[] = []
+  const closing = ({ form }) => {
+    forms.push(form)
+    return steps.sleep(1)
+  }
+  attempt(write, { object: { checkers: [], ready: { f: 'read', key: 'ready', value: null }, closing } })
+  expect(forms).toEqual(['only'])
+})
+
 describe('a workload in the background', () => {
   it('runs beside the script, makes its final reads, and is judged by its own checkers', () => {
     const { record, ops, finalReads } = attempt(failover, { load: 'register' })
