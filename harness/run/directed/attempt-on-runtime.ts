@@ -68,14 +68,8 @@ export type AttemptTrace = {
   readonly conductor: ScriptConductor
 }
 
-export function* runAttemptOnRuntime({
-  scenario,
-  plan,
-  seed,
-  runtime,
-  record,
-  onStep,
-}: AttemptParts): Steps<AttemptTrace> {
+export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
+  const { scenario, plan, seed, runtime, record, onStep } = parts
   const { object } = scenario
   const { nodes, messages } = runtime.cluster
   const { schema } = checksOf(scenario, plan).facts
