@@ -12,12 +12,22 @@ import type { History } from '../../core/history/history.ts'
 import { isClientOp, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
 import type { CheckResult } from '../../core/verdict.ts'
 
+/** `stated` is undefined for a scenario without `facts`. An empty list may mean that evidence was missing, so it never holds. */
 export function withDefaultFacts(
-  own: readonly Fact[],
+  stated: readonly Fact[] | undefined,
   form: ScenarioForm | undefined,
   history: History,
   results: readonly CheckResult[],
 ): readonly Fact[] {
+  if (stated?.length === 0)
+    return [
+      fact(
+        'reached',
+        'facts-stated',
+        unknown("the scenario's `facts` returned none; leave it out to let the checkers alone decide"),
+      ),
+    ]
+  const own = stated ?? []
   const lacks = (kind: FactKind) => own.every((each) => each.kind !== kind)
   const situation = () => [
     // A form that works by client operations alone needs no fault.

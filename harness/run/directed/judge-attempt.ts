@@ -35,7 +35,7 @@ export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAtte
   const form = scenario.forms.find(({ name }) => name === plan.form)
   const facts =
     stopped === undefined
-      ? withDefaultFacts(scenario.facts?.(notes, evidence, plan.form) ?? [], form, evidence.history, results)
+      ? withDefaultFacts(scenario.facts?.(notes, evidence, plan.form), form, evidence.history, results)
       : []
   const outcome = concludeFacts(facts)
   return { outcome, verdict: verdictOf(outcome, results), facts, results }

@@ -177,11 +177,12 @@ describe('a scenario without facts', () => {
     expect(top).toMatch(/isolate n\d.*kill n\d.*although process 1 wrote 2/s)
   })
 
-  it('is judged in the same way if its facts are an empty list', () => {
+  it('does not hold if its facts are an empty list, which may mean that evidence was missing, and says so', () => {
     const script = function* (context) {
       yield* context.t.kill(yield* write(context))
     }
-    expect(attempt(script, { facts: () => [] }).record.outcome).toBe('held')
+    const { outcome, facts } = attempt(script, { facts: () => [] }).record
+    expect([outcome, facts[0].sentence]).toEqual(['not reached', expect.stringContaining('leave it out')])
   })
 
   it.each([
@@ -204,7 +205,9 @@ describe('a scenario without facts', () => {
   })
 
   it('does not hold if nobody read what it wrote', () => {
-    const { record } = attempt(failover, { facts: () => [] })
+    const { record } = attempt(failover, {
+      facts: () => [{ kind: 'held', name: 'own', status: 'proved', sentence: 'it held' }],
+    })
     expect(record.facts).toContainEqual(
       expect.objectContaining({ status: 'refuted', sentence: expect.stringContaining("'own'") }),
     )
