@@ -222,7 +222,7 @@ describe('an attempt in containers', () => {
       },
     }
     expect(judgeStoredAttempt(directory, curious, NOTATION_READER).record.facts.map(({ name }) => name)).toContain(
-      'history-is-valid',
+      'facts-stated',
     )
     expect(seen).toEqual([{ node: 'n1', events: [], problem: 'the disk was full' }])
   })

@@ -206,7 +206,7 @@ describe('a scenario without facts', () => {
 
   it('does not hold if nobody read what it wrote', () => {
     const { record } = attempt(failover, {
-      facts: () => [{ kind: 'held', name: 'own', status: 'proved', sentence: 'it held' }],
+      facts: () => [{ kind: 'held', name: 'own', status: 'proved', sentence: 'it held', proofs: [] }],
     })
     expect(record.facts).toContainEqual(
       expect.objectContaining({ status: 'refuted', sentence: expect.stringContaining("'own'") }),
