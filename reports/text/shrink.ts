@@ -29,7 +29,8 @@ export function shrinkText(
 
 /** Describes the size of a plan, such as '2 faults in 4.2 s'. */
 export function planSizeText({ faults, timeNs }: PlanSize): string {
-  return `${faults === 0 ? 'no fault' : counted(faults, 'fault')} in ${(timeNs / 1e9).toFixed(1)} s`
+  const time = `${(timeNs / 1e9).toFixed(1)} s`
+  return faults === 0 ? `${time} without faults` : `${counted(faults, 'fault')} in ${time}`
 }
 
 /** Says how often the plan showed the anomaly. */

@@ -18,6 +18,6 @@ it('an invalid run of txn-kv can be checked again and shrunk', async () => {
   expect(await ordealHere(['check', `${out}/latest`])).toMatchObject({ exitCode: 1 })
   expect(await ordealHere(['shrink', `${out}/latest`, '--out', out])).toMatchObject({
     exitCode: 0,
-    stdout: expect.stringMatching(/^Shrunk from no fault in 2\.0 s to no fault in 0\.\d s\n\n.*\n +steps: \[\]/),
+    stdout: expect.stringMatching(/^Shrunk from 2\.0 s without faults to 0\.\d s without faults\n\n.*\n +steps: \[\]/),
   })
 })
