@@ -26,6 +26,8 @@ describe('ordeal bundle', () => {
       'README.txt',
       'history.jsonl',
       'junit.xml',
+      'plan.sha256',
+      'plan.yaml',
       'record.json',
       'report.html',
       'scenario.json',
