@@ -5,7 +5,7 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import type { Scenario } from '../core/scenario.ts'
 import type { RunStore } from '../run/store.ts'
@@ -44,7 +44,7 @@ export function signatureOf(directory: string): string | undefined {
   const signature = createHmac('sha256', key)
   for (const file of files) {
     const digest = createHash('sha256').update(readFileSync(file)).digest('hex')
-    signature.update(`${file.slice(directory.length)}\0${digest}\n`)
+    signature.update(`${sep}${relative(directory, file)}\0${digest}\n`)
   }
   return signature.digest('hex')
 }
@@ -62,14 +62,16 @@ export function requireTrust(directory: string): void {
 export function requireTrustedCode(directory: string, file: string): void {
   requireTrust(directory)
   if (existsSync(file) && codeIn(directory).some((code) => realpathSync(code) === realpathSync(file))) return
-  throw new UsageError(
-    'PLUGINS_NOT_TRUSTED',
-    `a plan in ${directory} needs ${file}, which is not code that the run kept`,
-    {
-      hint: 'Read that file. To execute it, add --trust-plugins.',
-      facts: { path: directory, file },
-    },
-  )
+  throw new UsageError('PLUGINS_NOT_TRUSTED', `${directory} needs ${file}, which is not code that the run kept`, {
+    hint: 'Read that file. To execute it, add --trust-plugins.',
+    facts: { path: directory, file },
+  })
+}
+
+/** Calls `requireTrustedCode` if the file lies in the folder, and so may have come with it. */
+export function requireTrustedInside(directory: string, file: string): void {
+  if (existsSync(file) && realpathSync(file).startsWith(`${realpathSync(directory)}${sep}`))
+    requireTrustedCode(directory, file)
 }
 
 function notTrusted(path: string): UsageError {

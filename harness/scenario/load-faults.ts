@@ -15,8 +15,8 @@ import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts
 import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
 import { isPlanFile, type ParsedPlan, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
-import { requireTrustedCode } from '../plugins/trust.ts'
-import { HISTORY_FILE, isRun } from '../run/store.ts'
+import { requireTrustedCode, requireTrustedInside } from '../plugins/trust.ts'
+import { isRun } from '../run/store.ts'
 import { freeName, INLINE, isInline, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
@@ -35,6 +35,8 @@ export type LoadedFaults = {
 export type LoadOptions = {
   /** The folder of a stored run, whose copies are loaded in place of the files that the items name. */
   readonly folder?: string | undefined
+  /** The folder of a scenario.json that is run by itself. Its plans may execute files in it only if a run kept them. */
+  readonly around?: string | undefined
   /** The files that the stored run's random families come from. */
   readonly randomFiles?: readonly string[]
   /** The files whose families the stored run's plans may use. */
@@ -110,8 +112,11 @@ class Loader {
 
   /** Executes these files. If a plan in the folder of a run asks for them, they must be code that this machine kept there. */
   async loadCode(paths: readonly string[], folder = this.#options.folder): Promise<void> {
-    if (folder !== undefined && !this.#options.trustPlugins)
-      for (const path of paths) requireTrustedCode(folder, this.files.fileOf(path))
+    const { around, trustPlugins } = this.#options
+    for (const file of trustPlugins ? [] : paths.map((path) => this.files.fileOf(path))) {
+      if (folder !== undefined) requireTrustedCode(folder, file)
+      if (around !== undefined) requireTrustedInside(around, file)
+    }
     await this.files.load(paths)
   }
 
@@ -142,7 +147,9 @@ class Loader {
     const path = shipped ?? this.#keptPlans.get(from) ?? from
     const text = readPlanText(path)
     const parsed = parsePlanText(text, shipped === undefined ? from : `${from}.yaml`)
-    await this.loadCode(familyPaths(parsed, from), this.#options.folder ?? runAround(path))
+    // The families of a stored copy are loaded already, under the paths that its run noted.
+    if (!this.#keptPlans.has(from))
+      await this.loadCode(familyPaths(parsed, from), this.#options.folder ?? runAround(path))
     return { plan: parsed.read(this.files.families), from, file: { from, files: [{ path: resolve(path), text }] } }
   }
 }
@@ -187,5 +194,6 @@ function withoutLatest(path: string): string {
 /** Returns the folder of the run in which the plan lies. Such a plan may have come from anybody, in a bundle. */
 function runAround(file: string): string | undefined {
   const folder = dirname(file)
-  return isRun(folder) && existsSync(join(folder, HISTORY_FILE)) ? folder : undefined
+  // The copies of plans lie in plans/ and in its numbered folders.
+  return [folder, folder.replace(/(^|\/)plans(\/\d+)?$/, '$1.')].find(isRun)
 }

@@ -9,7 +9,7 @@ import { registerAttached } from '../plugins/attached-system.ts'
 import { usersFamilies } from '../plugins/load-nemeses.ts'
 import { loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
-import { requireTrust, requireTrustedFile } from '../plugins/trust.ts'
+import { requireTrust, requireTrustedFile, requireTrustedInside } from '../plugins/trust.ts'
 import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE } from '../run/store.ts'
 import { inFile, readScenario } from '../run/store-reader.ts'
 import { lengthOfPlans } from './check-plans.ts'
@@ -20,6 +20,7 @@ import { type RunPlan, runPlanOf } from './run-plan.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
 const DIGEST_FILE = 'plan.sha256'
+const SHRUNK_FILE = 'shrunk.yaml'
 
 /** Notes the digest of the plan that the run wrote, so that an edit of it is noticed later. */
 export function keepPlanDigest(store: Pick<RunStore, 'directory' | 'writeText'>): void {
@@ -40,12 +41,13 @@ export function isPlanEdited(directory: string): boolean {
 
 /**
  * Unless `trustPlugins` is set, it refuses to execute code that came from another machine. `onMessage` is told if the
- * faults come from a file that differs from the scenario.
+ * faults come from a file that differs from the scenario. A caller that brings its own faults turns `obeysEdits` off.
  */
 export async function planStoredRun(
   path: string,
   trustPlugins: boolean,
   onMessage: (line: string) => void = () => {},
+  obeysEdits = true,
 ): Promise<RunPlan> {
   refuseOtherKinds(path)
   const folder = isRun(path) ? path : undefined
@@ -56,13 +58,16 @@ export async function planStoredRun(
   if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
   if (folder === undefined && basename(file) === SCENARIO_FILE && existsSync(join(dirname(file), SCHEDULE_FILE)))
     onMessage(`the seed draws the faults anew; to execute the stored ones: ordeal run ${quoted(dirname(file))}`)
+  if (folder !== undefined && !trustPlugins) refuseUnkeptCode(folder, stored)
+  if (folder !== undefined && existsSync(join(folder, SHRUNK_FILE)))
+    onMessage(`${SHRUNK_FILE} is not read; to run an edit of it, give it to --nemesis in the replay command`)
   // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
   const plugins = await loadPlugins(
     stored.plugins ?? [],
     folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
   )
   if (stored.attached !== undefined) registerAttached(stored.attached, stored.workload)
-  if (folder !== undefined && (hasValue || isPlanEdited(folder))) {
+  if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
     const plan = await fromWrittenPlan(folder, stored, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'
     onMessage(`${join(folder, PLAN_FILE)} ${why}, so it runs in place of the scenario's faults and of ${SCHEDULE_FILE}`)
@@ -72,17 +77,27 @@ export async function planStoredRun(
   const randomFiles = nemeses.flatMap(({ from }) => from ?? [])
   const verbFiles = plans.flatMap(({ families = [] }) => families)
   const items = plans.flatMap(({ from }) => from ?? [])
-  const faults = await loadFaults(items, { folder, randomFiles, verbFiles, trustPlugins })
+  const around = folder === undefined && basename(file) === SCENARIO_FILE ? dirname(file) : undefined
+  const faults = await loadFaults(items, { folder, around, randomFiles, verbFiles, trustPlugins })
   const own = usersFamilies(faults.own)
   const faultPlans = [...faults.plans.values()].map(({ plan }) => plan)
   const lost = items.find((item) => !faults.plans.has(item))
   if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
   const scenario = inFile(file, () => checkScenario(stored, own, faultPlans))
-  const schedule = folder === undefined ? undefined : differingSchedule(folder, scenario, own)
+  const schedule = folder === undefined || !obeysEdits ? undefined : differingSchedule(folder, scenario, own)
   if (folder === undefined || schedule === undefined) return runPlanOf(scenario, faults, plugins)
   onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
   const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), own, faultPlans))
   return { ...runPlanOf(obeyed, faults, plugins), schedule }
+}
+
+/** A scenario could otherwise have a file executed that lies in its folder, but outside the signed code. */
+function refuseUnkeptCode(folder: string, { plugins = [], nemeses }: Scenario): void {
+  const named = { plugins, nemeses: nemeses.flatMap(({ from }) => from ?? []) }
+  for (const kind of ['plugins', 'nemeses'] as const) {
+    const kept = codeKeptIn(folder, kind)
+    for (const path of named[kind]) requireTrustedInside(folder, kept.get(path) ?? path)
+  }
 }
 
 /** The written plan holds all faults of its run, the random ones too, and the run's length. */

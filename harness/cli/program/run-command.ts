@@ -1,6 +1,7 @@
 /** Declares the options and help of `ordeal run`, which ../commands/run.ts implements. */
 import { type Command, Help } from 'commander'
 import { DEFAULTS, LIMITS_HELP } from '../../scenario/defaults.ts'
+import { printMessage } from '../terminal/output.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
@@ -56,12 +57,20 @@ function addRunningCluster(command: Command): void {
     .option('--before <command>', 'command to run first, for example to empty the store')
 }
 
+/** A repeated option replaces the earlier one, which is easy to miss with a plan in one and a family in the other. */
+function lastNemesis(value: string, earlier: string | undefined): string {
+  if (earlier !== undefined)
+    printMessage(`warning: only the last --nemesis counts; to have both, write --nemesis ${earlier},${value}`)
+  return value
+}
+
 export function addFaults(command: Command): void {
   command
     .optionsGroup('Faults:')
     .option(
       '--nemesis <faults>',
       `such as kill,partition:leader or ./plan.yaml; all; none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
+      lastNemesis,
     )
     .option(
       '--intensity <name>',

@@ -46,7 +46,7 @@ export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly
 /** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid, and whatever `ordeal run FOLDER` would throw. */
 export async function readFailedRun(folder: string, options: FailedRunOptions): Promise<FailedRun> {
   const run = readRun(folder)
-  const stored = await planStoredRun(folder, options.trustPlugins === true)
+  const stored = await planStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { history } = readHistoryFile(run.historyPath)
   const record = recordOfRun(run, history)
   const all = record.results.flatMap(({ anomalies }) => anomalies)

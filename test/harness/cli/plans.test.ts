@@ -81,6 +81,11 @@ describe('a plan as --nemesis', () => {
     expect(await ordealHere(['run', ...args])).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) })
   })
 
+  it('is reported if a second --nemesis replaces it', async () => {
+    const { stderr } = await ordealHere(['run', '--nemesis', 'failover', '--nemesis', 'kill', '--dry-run'])
+    expect(stderr).toContain('write --nemesis failover,kill')
+  })
+
   it('may have commas, brackets and apostrophes inside', () => {
     const items = [
       'kill',

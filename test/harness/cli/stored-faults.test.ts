@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
 import { keepCase } from '../../../harness/execute/campaign/stored-case.ts'
-import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { argsOf, FAMILY, familiesOf, LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
 
 const RANDOM = ['--nemesis', 'partition', '--time', '3s', ...LIGHT]
@@ -153,6 +153,13 @@ describe('the stored plan of a run', () => {
     expect(await refusal(...args)).toContain('--trust-plugins')
   })
 
+  it('is trusted under any spelling of its folder, and repeats from another working folder', async () => {
+    const path = withFiles(OWN)
+    await ordeal(['run', '--nemesis', './plans/a.yaml', ...LIGHT], { cwd: path('.') })
+    const { exitCode, stderr } = await ordeal(['run', '../runs/./latest/', '--dry-run'], { cwd: path('plans') })
+    expect([exitCode, stderr]).toEqual([0, ''])
+  })
+
   it('executes no file that the run did not keep as code', async () => {
     const { folder } = await ran(...RANDOM)
     const [file, mark] = [join(folder, 'other.mjs'), join(folder, 'executed')]
@@ -166,6 +173,16 @@ describe('the stored plan of a run', () => {
     expect(await refusal(folder)).toContain('--trust-plugins')
     for (const named of ['./other.mjs', './nemeses/link.mjs']) {
       writeFileSync(join(folder, 'plan.yaml'), `families: [${named}]\nsteps: [{ mine: n1 }]`)
+      expect(await refusal(folder)).toContain('--trust-plugins')
+    }
+    rmSync(join(folder, 'history.jsonl'))
+    mkdirSync(join(folder, 'plans'))
+    writeFileSync(join(folder, 'plans/p.yaml'), 'families: [../other.mjs]\nsteps: [{ mine: n1 }]')
+    for (const args of [[folder], [join(folder, 'scenario.json')], ['--nemesis', join(folder, 'plans/p.yaml')]])
+      expect(await refusal(...args)).toContain('--trust-plugins')
+    rmSync(join(folder, 'plan.yaml'))
+    for (const named of [{ plugins: [file] }, { plugins: [], nemeses: [{ family: 'mine', from: file }] }]) {
+      editJson(folder, 'scenario.json', (scenario) => ({ ...scenario, plans: [], ...named }))
       expect(await refusal(folder)).toContain('--trust-plugins')
     }
     expect(existsSync(mark)).toBe(false)
