@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { annotationsOf } from '../../../reports/suite/annotations.ts'
+import { gitHubAnnotations } from '../../../reports/suite/annotations.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
 import { suiteText } from '../../../reports/suite/text.ts'
 import { INDEX_FILE } from '../../../reports/write-index.ts'
@@ -37,7 +37,7 @@ export function publish(found: SuiteResult, baseline: Baseline | undefined, { ou
   print(json === true ? resultJson(result) : suiteText(result, displayPath(join(out, INDEX_FILE))))
   // A single shard writes no annotations and no step summary, because `ordeal merge` does that once for all shards.
   if (result.shard === undefined) {
-    if (process.env['GITHUB_ACTIONS'] === 'true') annotationsOf(result).forEach(annotate)
+    if (process.env['GITHUB_ACTIONS'] === 'true') gitHubAnnotations(result).forEach(annotate)
     addStepSummary(suiteSummary(result))
   }
   return EXIT_CODES[result.status]
