@@ -1,12 +1,14 @@
 /** Determines which shard of a suite this process runs, and which runs belong to each shard. */
 import { UsageError } from '../core/errors.ts'
-import type { Shard } from '../core/results/suite-result.ts'
+import { type Shard, shardText } from '../core/results/suite-result.ts'
 
 export const UNSHARDED: Shard = { index: 1, total: 1 }
 export const SHARDS_MAX = 10_000
 
 const TOTAL = 'ORDEAL_SHARDS'
 const SWARM_SLOT = 'ORDEAL_SWARM_SLOT'
+const GITLAB_INDEX = 'CI_NODE_INDEX'
+const GITLAB_JOB = 'CI_JOB_NAME'
 
 /**
  * The pairs of environment variables that can give a shard's index and the number of shards, in order of precedence.
@@ -18,12 +20,13 @@ const SOURCES = [
   { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 },
   { index: SWARM_SLOT, total: TOTAL, first: 0 },
   { index: 'JOB_COMPLETION_INDEX', total: TOTAL, first: 0 },
-  { index: 'CI_NODE_INDEX', total: 'CI_NODE_TOTAL', first: 1 },
+  { index: GITLAB_INDEX, total: 'CI_NODE_TOTAL', first: 1 },
   { index: 'BUILDKITE_PARALLEL_JOB', total: 'BUILDKITE_PARALLEL_JOB_COUNT', first: 0 },
 ] as const
 
 export const SHARD_VARIABLES: readonly string[] = [
   'ORDEAL_SHARD',
+  GITLAB_JOB,
   ...new Set(SOURCES.flatMap(({ index, total }) => [index, total])),
 ]
 
@@ -39,7 +42,12 @@ function parseShard(text: string, source: string): Shard {
   })
 }
 
-export function shardOf(option: string | undefined, variables: { readonly [name: string]: string | undefined }): Shard {
+/** `warn` is told when the variables number this job, but do not show that the other jobs run the rest of this suite. */
+export function shardOf(
+  option: string | undefined,
+  variables: { readonly [name: string]: string | undefined },
+  warn?: (message: string) => void,
+): Shard {
   if (option !== undefined) return parseShard(option, `--shard ${option}`)
   const own = variables['ORDEAL_SHARD']
   if (own) return parseShard(own, `ORDEAL_SHARD=${own}`)
@@ -54,10 +62,28 @@ export function shardOf(option: string | undefined, variables: { readonly [name:
   // Treat a 25-character Swarm task id as slot 0. The slots of a Swarm job count from 0, but {{.Task.Slot}} gives the
   // task's id in place of 0.
   const number = source.index === SWARM_SLOT && /^[a-z0-9]{25}$/.test(index) ? 0 : Number(index)
-  return parseShard(
+  const shard = parseShard(
     `${number - source.first + 1}/${total}`,
     `${source.index}=${index} with ${source.total}=${total || '(not set)'}`,
   )
+  return source.index === GITLAB_INDEX ? gitLabShard(shard, variables[GITLAB_JOB] ?? '', warn) : shard
+}
+
+/**
+ * GitLab numbers the jobs of `parallel: N` and of `parallel:matrix` alike, but each job of a matrix has a suite of its own.
+ * Only their names differ: 'test 2/4' and 'test: [etcd, 3.7]' (lib/gitlab/ci/config/normalizer, number_strategy.rb and
+ * matrix_strategy.rb).
+ */
+function gitLabShard(shard: Shard, job: string, warn?: (message: string) => void): Shard {
+  const text = shardText(shard)
+  if (shard.total === 1 || job.endsWith(` ${text}`)) return shard
+  if (!/: \[.*\]$/s.test(job))
+    warn?.(
+      `warning: CI_NODE_INDEX and CI_NODE_TOTAL say that this is job ${text}, but ${GITLAB_JOB} does not end in " ${text}", ` +
+        `as it does under GitLab's "parallel: ${shard.total}". The other jobs may run other suites, so this job runs the whole suite. ` +
+        `Pass --shard ${text} to run only its share, or --shard 1/1 to run everything without this warning.`,
+    )
+  return UNSHARDED
 }
 
 /** A run that the suite must make. A cell that draws its seeds has one required run, whose seed is undefined. */

@@ -37,7 +37,7 @@ export type SuiteOptions = PlanOptions &
 const RETRIES_MAX = 100
 
 export async function suite(path: string, options: SuiteOptions): Promise<number> {
-  const shard = shardOf(options.shard, process.env)
+  const shard = shardOf(options.shard, process.env, printMessage)
   const retries = integer('retries', options.retries, 0, RETRIES_MAX)
   const firstSeed =
     options.firstSeed === undefined ? randomInt(SEED_COUNT) : integer('first-seed', options.firstSeed, 0, SEED_MAX)

@@ -33,6 +33,15 @@ function command(line: string, env = {}) {
 }
 
 describe('ordeal suite', { timeout: 300_000 }, () => {
+  it('runs all cells in a job of a GitLab matrix, and warns if the job may be a shard', async () => {
+    writeFileSync(at('a.yaml'), `${QUICK}seeds: 1..4`)
+    const list = (CI_JOB_NAME: string) =>
+      command('suite ~/a.yaml --list', { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '2', CI_JOB_NAME })
+    const stdout = expect.stringContaining('seeds 1..4')
+    expect(await list('faults: [b]')).toMatchObject({ stdout, stderr: '' })
+    expect(await list('faults')).toMatchObject({ stdout, stderr: expect.stringContaining('runs the whole suite') })
+  })
+
   it('continues after errors and failures, and reports all cells in one result', async () => {
     const cells = [
       'system: etcd, seeds: 1..3',
@@ -125,7 +134,11 @@ describe('ordeal merge', { timeout: 300_000 }, () => {
   it('names the missing shards and seeds, and once all are there has the same runs as the unsharded suite', async () => {
     writeFileSync(at('a.yaml'), `${QUICK}seeds: 1..6`)
     const shard = (i: number) =>
-      command(`suite ~/a.yaml --out ~/shards/${i}`, { CI_NODE_INDEX: `${i}`, CI_NODE_TOTAL: '3' })
+      command(`suite ~/a.yaml --out ~/shards/${i}`, {
+        CI_NODE_INDEX: `${i}`,
+        CI_NODE_TOTAL: '3',
+        CI_JOB_NAME: `shard ${i}/3`,
+      })
     const merge = () => command('merge ~/shards ~/shards/1 --out ~/merged')
     expect(await merge()).toMatchObject({ exitCode: 5 })
     for (const i of [1, 2]) expect(await shard(i)).toMatchObject({ exitCode: 0 })
