@@ -68,6 +68,8 @@ export type CheckedHistory = {
        * found without a search.
        */
       readonly proof?: { readonly sentence: string; readonly operations: readonly ToldOperation[] }
+      /** This says why another checker may judge the same file differently. */
+      readonly note?: string
     }
   | {
       readonly verdict: 'undecided'
@@ -150,10 +152,13 @@ export function toldHistory(
   }
 }
 
-function told(history: ReadHistory, outcome: CheckOutcome, validated: boolean) {
+const NO_REAL_TIME =
+  'some order explains the answers, but the file does not say when each operation began, and linearizability depends on that'
+
+function told(history: FormattedHistory, outcome: CheckOutcome, validated: boolean) {
   if (outcome.type === 'violation') return toldViolation(history, outcome)
   if (outcome.type === 'undecided') return toldUndecided(outcome)
-  const reason = nothingJudged(history)
+  const reason = nothingJudged(history) ?? (history.lacksRealTime ? NO_REAL_TIME : undefined)
   if (reason !== undefined) return { verdict: 'undecided', budget: 'none', reason } as const
   return { verdict: outcome.type, order: toldOrder(history, outcome.order), validated }
 }
@@ -173,7 +178,7 @@ function nothingJudged({ operations, earlier, notDone }: ReadHistory): string | 
   return notDone > 0 ? `all operations failed or were refused (${notDone})` : 'the file has no operation of a client'
 }
 
-function toldViolation(history: ReadHistory, { type, part, failed, deepest, deepestState, proof }: Violation) {
+function toldViolation(history: FormattedHistory, { type, part, failed, deepest, deepestState, proof }: Violation) {
   const key = part === undefined ? {} : { key: part }
   const plain = plainProof(history, failed, part) ?? proof
   const because =
@@ -186,7 +191,24 @@ function toldViolation(history: ReadHistory, { type, part, failed, deepest, deep
           },
         }
   const order = toldOrder(history, deepest)
-  return { verdict: type, ...key, failed: tell(history, failed), deepest: order, deepestState, ...because }
+  const note = history.format === 'jsonl' ? {} : noteOnNil(history, failed)
+  return { verdict: type, ...key, failed: tell(history, failed), deepest: order, deepestState, ...because, ...note }
+}
+
+/** The check that only adds a note gets this many steps. */
+const NOTE_STEPS = 1_000_000
+
+/** Knossos's registers let a read of nil match every state, so a user may know this file as a valid one. */
+function noteOnNil({ model, operations }: ReadHistory, failed: number): { readonly note?: string } {
+  const isNilRead = (each: Operation<Asked, unknown> | undefined) => each?.input.f === 'read' && each.output === null
+  if (!['register', 'cas-register'].includes(model.name) || !isNilRead(operations[failed])) return {}
+  const others = operations.filter((each) => !isNilRead(each))
+  const isAccepted = checkOperations(model, others, { steps: NOTE_STEPS }).type === 'linearizable'
+  return {
+    note:
+      `Knossos takes an ok read of nil as unknown${isAccepted ? ', and accepts this file' : ''}. Here it means that the register was empty. ` +
+      'If the read got no answer, record it as fail or info.',
+  }
 }
 
 function whereTold(invocation: RecordedEvent | undefined): string {
@@ -211,8 +233,10 @@ function plainProof(
   const because = { operations: [failed, ...put], sentence: impossibleText(found) }
   if (put.length > 0) return because
   const write = notDone.find(
-    ({ input }) =>
-      (part === undefined || input.key === part) && [model.contents?.put(input, undefined) ?? []].flat().includes(item),
+    ({ input, call }) =>
+      call <= (operations[failed]?.return ?? call) &&
+      (part === undefined || input.key === part) &&
+      [model.contents?.put(input, undefined) ?? []].flat().includes(item),
   )
   if (write !== undefined)
     return {

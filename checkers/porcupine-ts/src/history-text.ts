@@ -20,7 +20,17 @@ export function historyText(file: string, checked: CheckedHistory): string {
   const head = `${SYMBOLS[verdict]} ${verdict.toUpperCase()}  ${file}: ${operations} operations (${crashed} of unknown outcome)${parts}, against ${model}`
   const order = orderedByTime === true ? ['The lines are not in the order of their times; the times were used.'] : []
   const torn = tornLine === undefined ? [] : [`Line ${tornLine}, the last one, was cut short and is left out.`]
-  return `${[head, ...order, ...torn, ...details(checked), `${steps} steps`].join('\n')}\n`
+  return `${[head, ...order, ...torn, ...details(checked).map(shortened), `${steps} steps`].join('\n')}\n`
+}
+
+/** A text keeps this many characters at each end. The JSON has all of it. */
+const END_CHARACTERS = 100
+
+/** Leaves out the middle of a text that a long value has made too long to read. */
+export function shortened(text: string): string {
+  const omitted = text.length - 2 * END_CHARACTERS
+  if (omitted <= END_CHARACTERS) return text
+  return `${text.slice(0, END_CHARACTERS)}... (${omitted} more characters) ...${text.slice(-END_CHARACTERS)}`
 }
 
 function details(checked: CheckedHistory): readonly string[] {
@@ -31,7 +41,7 @@ function details(checked: CheckedHistory): readonly string[] {
     const { reason, budget } = checked
     return [reason === undefined ? `${where}undecided: ${RAN_OUT[budget] ?? budget}.` : `Undecided: ${reason}.`]
   }
-  const { failed, deepest, deepestState, proof } = checked
+  const { failed, deepest, deepestState, proof, note } = checked
   const shown = deepest.slice(-SHOWN)
   const more = deepest.length - shown.length
   return [
@@ -45,6 +55,7 @@ function details(checked: CheckedHistory): readonly string[] {
       : [`The longest legal order of what came before leads to: ${deepestState}`]),
     ...(more > 0 ? [`  ... ${more} operations`] : []),
     ...shown.map((operation) => `  ${line(operation)}`),
+    ...(note === undefined ? [] : [note]),
   ]
 }
 

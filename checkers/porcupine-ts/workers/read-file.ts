@@ -1,6 +1,7 @@
 /** Reads the text of a history file, which may be gzipped and in any encoding that `decodeHistory` accepts. */
-import { readFileSync, statSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { binaryKindOf, SIGNATURE_BYTES } from '../src/formats/binary-kind.ts'
 import { decodeHistory } from '../src/formats/decode.ts'
 import { MalformedHistory } from '../src/history/recorded-event.ts'
 
@@ -13,9 +14,29 @@ const BYTES_MAX = 500 * 2 ** 20
  */
 export function readHistoryText(path: string): string {
   const { size } = statSync(path)
-  if (size > BYTES_MAX) throw tooLarge(size)
-  const bytes = readFileSync(path)
-  return decodeHistory(bytes[0] === 0x1f && bytes[1] === 0x8b ? unpacked(bytes) : bytes)
+  if (size > BYTES_MAX) {
+    refuseBinary(startOf(path), path)
+    throw tooLarge(size)
+  }
+  const stored = readFileSync(path)
+  const bytes = stored[0] === 0x1f && stored[1] === 0x8b ? unpacked(stored) : stored
+  refuseBinary(bytes, path)
+  return decodeHistory(bytes)
+}
+
+function refuseBinary(bytes: Uint8Array, path: string): void {
+  const kind = binaryKindOf(bytes, path)
+  if (kind !== undefined) throw new MalformedHistory(undefined, kind)
+}
+
+function startOf(path: string): Uint8Array {
+  const file = openSync(path, 'r')
+  try {
+    const start = new Uint8Array(SIGNATURE_BYTES)
+    return start.subarray(0, readSync(file, start))
+  } finally {
+    closeSync(file)
+  }
 }
 
 function unpacked(bytes: Uint8Array): Uint8Array {

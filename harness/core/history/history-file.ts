@@ -112,6 +112,7 @@ type Fields = { readonly [field: string]: unknown }
 
 /** Returns the JSON object on a line, or undefined for a blank line. */
 function parsedLine(text: string, line: number): Fields | undefined {
+  if (isTooDeep(text)) throw malformedHistory(`line ${line}`, `nested deeper than ${DEPTH_MAX}`)
   let parsed: unknown
   try {
     parsed = LONG_NUMBER.test(text) ? parsedExactly(text, line) : JSON.parse(text)
@@ -123,6 +124,23 @@ function parsedLine(text: string, line: number): Fields | undefined {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
     throw malformedHistory(`line ${line}`, `not a JSON object: ${excerpt(text)}`, formatHint(text))
   return parsed as Fields
+}
+
+/** Code that walks a value calls itself for each level, so a much deeper value would overflow the stack. */
+const DEPTH_MAX = 500
+
+function isTooDeep(text: string): boolean {
+  if (text.length <= 2 * DEPTH_MAX) return false
+  let depth = 0
+  let isInString = false
+  for (let at = 0; at < text.length && depth <= DEPTH_MAX; at++) {
+    const letter = text[at]
+    if (letter === '"') isInString = !isInString
+    else if (isInString) at += letter === '\\' ? 1 : 0
+    else if (letter === '[' || letter === '{') depth++
+    else if (letter === ']' || letter === '}') depth--
+  }
+  return depth > DEPTH_MAX
 }
 
 /** Matches numbers with many digits or an exponent. All other numbers fit in a double without loss. */

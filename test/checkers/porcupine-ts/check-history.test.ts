@@ -223,7 +223,16 @@ it.each<readonly [string, string, readonly Line[], number, string]>([
     2,
     'not completed',
   ],
-  ['a completion of nothing', 'register', [[0, 'ok', 'read', null]], 1, 'did not invoke'],
+  [
+    'a completion of nothing',
+    'register',
+    [
+      [0, 'ok', 'read', null],
+      [0, 'invoke', 'read', null],
+    ],
+    1,
+    'did not invoke',
+  ],
   [
     'another function',
     'register',

@@ -2,7 +2,7 @@
  * Builds events from maps with Jepsen's field names. The ops of the nemesis are skipped, and every other process is a
  * client.
  */
-import { malformed, type RecordedEvent } from '../history/recorded-event.ts'
+import { malformed, NO_PROCESS, type RecordedEvent } from '../history/recorded-event.ts'
 import { isName, isNatural } from '../shipped/shapes.ts'
 import { excerpt, isRecord, type Value } from '../value.ts'
 import { exactNumber, plainDigits } from './exact-number.ts'
@@ -30,12 +30,12 @@ function opOfMap(map: Value, place: Pick<RecordedEvent, 'line' | 'column'>): Rec
   const fields = 'process' in map ? map : withoutNamespaces(map)
   const wrong = (field: string, expected: string) =>
     malformed(place, `field '${field}' must be ${expected}; it is ${excerpt(fields[field])}`)
-  const process = processOf(fields['process'])
+  const process = fields['process'] === undefined && 'type' in fields ? NO_PROCESS : processOf(fields['process'])
   if (process === 'nemesis') return undefined
   if (process === undefined) throw wrong('process', 'an integer from 0, or a name')
   const type = withoutColon(fields['type'])
   if (!isType(type)) throw wrong('type', 'invoke, ok, fail or info')
-  const f = withoutColon(fields['f'])
+  const f = withoutColon(fields['f']) ?? (isTransaction(fields['value'], type) ? 'txn' : undefined)
   if (typeof f !== 'string' || f === '') throw wrong('f', 'a name')
   const { key = null, value } = fields
   if (key !== null && !isName(key)) throw wrong('key', 'a string or a number')
@@ -52,7 +52,19 @@ function opOfMap(map: Value, place: Pick<RecordedEvent, 'line' | 'column'>): Rec
     ...(key === null ? {} : { key }),
     ...(time === undefined ? {} : { time }),
     ...(isNatural(at) ? { index: at } : {}),
+    ...(fields['final?'] === true ? { isFinal: true } : {}),
+    ...(fields['seek-to-beginning?'] === true || isFilled(fields['rebalance-log']) ? { hasMoved: true } : {}),
   }
+}
+
+/** Elle needs no `:f`, so its examples have none. A transaction that did not end ok need not repeat its steps. */
+function isTransaction(value: Value | undefined, type: RecordedEvent['type']): boolean {
+  if (value === undefined || value === null) return type === 'fail' || type === 'info'
+  return Array.isArray(value) && value.every(Array.isArray)
+}
+
+function isFilled(value: Value | undefined): boolean {
+  return Array.isArray(value) && value.length > 0
 }
 
 export function isType(type: Value | undefined): type is RecordedEvent['type'] {

@@ -16,6 +16,7 @@
  * the refusal contradicts would pass. In that layout `:fail :read :timed-out` has an unknown outcome, and so has a
  * compare-and-set that failed without its [from to].
  */
+import { seamsOf } from '../history/order-of-events.ts'
 import { MalformedHistory, type RecordedEvent } from '../history/recorded-event.ts'
 import { excerpt, type Value } from '../value.ts'
 import { EdnReader } from './edn-reader.ts'
@@ -32,6 +33,17 @@ const PREFIX = /^.*(?:\t|[:\]]\s+|\s-\s+)/
 /** Matches a line that looks like an op, even a malformed one. */
 const OP_WORDS = /^\s*\S*\d\s+:?(?:invoke|ok|fail|info)\s|\t:?(?:invoke|ok|fail|info)\t|\S\t:\w+\t:\w/
 
+/** Matches what jepsen.core logs before the first op of a test, or after its last. */
+const TEST_BEGINS = /\bjepsen\.core\b[\s:-]*(?:Running test|Test version|Command line|Relative time begins now)/
+const TEST_ENDS =
+  /\bjepsen\.core\b[\s:-]*(?:Run complete|Analyzing|Analysis (?:complete|invalid)|Everything looks good)/
+/**
+ * A thread reads the clock before it gets its turn to write, so the times of one log can step back. A step of up to
+ * JITTER_MS is never taken for the start of another log, and one of more than STALL_MS is never taken for such a wait.
+ */
+const JITTER_MS = 2
+const STALL_MS = 1000
+
 /** Returns true if a text that fits no other format looks like a Jepsen log. */
 export function isJepsenLog(text: string): boolean {
   return LOGGER.test(text) || OP_WORDS.test(text) || TYPED.test(text)
@@ -42,22 +54,48 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
   const isLog = LOGGER.test(text) || LOG_START.test(text)
   let time: RecordedEvent['time']
   let hadError = false
+  let nextTest: number | undefined
+  let hasEnded = false
   for (const [nth, line] of text.split('\n').entries()) {
     const { message, ms } = line.startsWith('{"') ? loggedAsJson(line) : { message: line, ms: clockOf(line) }
     if (!Number.isNaN(ms)) time = ms // A line without a date gets that of the previous dated line.
     const words = (isLog ? withoutPrefix(message) : message).trimEnd()
     const op = opIn(words, nth + 1)
     if (op === undefined) {
+      if (events.length > 0 && TEST_BEGINS.test(message)) nextTest ??= nth + 1
+      hasEnded ||= events.length > 0 && TEST_ENDS.test(message)
       if (words === '' || ((isLog || hadError) && !OP_WORDS.test(words))) continue
       throw new MalformedHistory(nth + 1, `not understood as PROCESS :type :f value: ${excerpt(words)}`)
     }
     hadError = op.hasError
     if (op.event === undefined) continue
+    if (op.event.type === 'invoke' && (hasEnded || nextTest !== undefined)) throw secondTest(nextTest ?? nth + 1)
     const event = op.event.type === 'fail' && !hadError && LOGGER_OF_2014.test(line) ? failedIn2014(op.event) : op.event
     events.push(time === undefined ? event : { ...event, time })
   }
   const last = events.at(-1)
-  return last !== undefined && mayBeCut(text, events) ? [...events.slice(0, -1), { ...last, mayBeCut: true }] : events
+  return inOrderOfLines(
+    last !== undefined && mayBeCut(text, events) ? events.with(-1, { ...last, mayBeCut: true }) : events,
+  )
+}
+
+function secondTest(line: number): MalformedHistory {
+  return new MalformedHistory(
+    line,
+    `a second test begins here, and each test starts afresh; check the first ${line - 1} lines and the rest by themselves, ` +
+      "or the history.edn in each test's folder",
+  )
+}
+
+/**
+ * Drops the times of a single log if they step back. A worker logs an invocation before it acts and a completion after,
+ * so the lines prove an order, and a finer one than milliseconds do. Only joined logs need their times.
+ */
+function inOrderOfLines(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+  const times = events.map(({ time }) => Number(time))
+  const step = times.reduce((most, time, at) => Math.max(most, (times[at - 1] ?? time) - time || 0), 0)
+  if (step === 0 || step > STALL_MS || seamsOf(events, times, JITTER_MS).length > 0) return events
+  return events.map(({ time: _, ...event }) => event)
 }
 
 /**

@@ -43,17 +43,55 @@ function timesOf(events: readonly RecordedEvent[]): Times | undefined {
   return comparable(times)
 }
 
-/** Orders the events by timestamp. Among events with equal timestamps, only the order within each process is known. */
+/**
+ * Returns the places at which the log of other clients begins: the time goes back there, and no process has events on
+ * both sides. A step back by at most `jitter` is never such a place.
+ */
+export function seamsOf(events: readonly RecordedEvent[], times: Times, jitter = 0): readonly number[] {
+  const lastOf = new Map(events.map(({ process }, at) => [process, at]))
+  const seams: number[] = []
+  let reach = 0
+  for (const [at, { process }] of events.entries()) {
+    if (at > reach && Number((times[at - 1] as number) - (times[at] as number)) > jitter) seams.push(at)
+    reach = Math.max(reach, lastOf.get(process) ?? 0)
+  }
+  return seams
+}
+
+/**
+ * Numbers each event with the recorder that wrote it down when it happened, or with NaN if there is none. A log whose
+ * times go back and that has each operation's two lines together was perhaps written an operation at a time.
+ */
+function recordersOf(events: readonly RecordedEvent[], times: Times): Float64Array {
+  const recorders = new Float64Array(events.length).fill(Number.NaN)
+  const starts = [0, ...seamsOf(events, times)]
+  for (const [nth, from] of starts.entries()) {
+    const own = events.slice(from, starts[nth + 1])
+    const isInterleaved = own.some(({ type, process }, at) => type !== 'invoke' && own[at - 1]?.process !== process)
+    const isInOrder = own.every((_, at) => at === 0 || (times[from + at] as number) >= (times[from + at - 1] as number))
+    if (isInterleaved || isInOrder) recorders.fill(nth, from, from + own.length)
+  }
+  return recorders
+}
+
+/**
+ * Orders the events by timestamp. Events with equal timestamps keep the order of their lines if one recorder wrote all
+ * of them. Otherwise only the order within each process is known.
+ */
 function positionsByTime(events: readonly RecordedEvent[], times: Times): Positions {
   refuseClocksThatGoBack(events, times)
   const timeAt = (at: number) => times[at] as number | bigint
   const order = [...events.keys()].sort((a, b) => (timeAt(a) < timeAt(b) ? -1 : timeAt(a) > timeAt(b) ? 1 : a - b))
   const positions = new Float64Array(events.length)
   const sure = new Float64Array(events.length)
+  const recorders = recordersOf(events, times)
   let isGuessed = false
   for (let from = 0, to = 0; from < order.length; from = to) {
     while (to < order.length && timeAt(order[to] as number) === timeAt(order[from] as number)) to++
-    isGuessed = placeInstant(events, order.slice(from, to), from, positions, sure) || isGuessed
+    const together = order.slice(from, to)
+    if (together.every((at) => recorders[at] === recorders[together[0] as number]))
+      for (const [nth, at] of together.entries()) positions[at] = sure[at] = from + nth
+    else isGuessed = placeInstant(events, together, from, positions, sure) || isGuessed
   }
   return { at: positions, isByTime: true, ...(isGuessed ? { sure } : {}) }
 }
@@ -98,7 +136,8 @@ function refuseClocksThatGoBack(events: readonly RecordedEvent[], times: Times):
       throw malformed(
         event,
         `the time of process ${process} goes back from ${plainDigits(earlier.time ?? '')} (line ${earlier.line}) to ${plainDigits(time)}, ` +
-          'so neither lines nor times tell what came first. Of joined logs, give each client a name of its own; ' +
+          'so neither lines nor times tell what came first. If a second test begins here, check each by itself. ' +
+          'Of joined logs, give each client a name of its own; ' +
           'if the order of lines is right, take the times out',
       )
     last.set(process, at)
@@ -123,7 +162,7 @@ function refuseIndexesThatGoBack(events: readonly RecordedEvent[], times: Times 
       throw malformed(
         event,
         `its index is ${index}, but that of line ${before.line} is ${before.index}; ` +
-          'sort the lines by index, or take the indexes out if the order of lines is right',
+          'if a second test begins here, check each by itself; otherwise sort the lines by index, or take the indexes out if the order of lines is right',
       )
     last = at
   }

@@ -3,38 +3,23 @@
  * completion follows an invocation with the same `f` and key. After `info` a process may continue under the same name.
  * The operation of unknown outcome then stays open, since it may still take effect.
  */
-import type { Value } from '../value.ts'
 import { positionsOf } from './order-of-events.ts'
+import type { PairedOperation, PairedOperations } from './paired-operation.ts'
+import { lacksProcesses, operationsOfCompletions, withOwnProcesses, withoutRealTime } from './partial-events.ts'
 import { malformed, type RecordedEvent } from './recorded-event.ts'
 
-/** An invocation with its completion. `answered` and `return` are absent for an operation of unknown outcome. */
-export type PairedOperation = {
-  readonly invocation: RecordedEvent
-  readonly completion?: RecordedEvent
-  readonly asked: Value
-  readonly answered?: Value
-  readonly call: number
-  readonly return?: number
-  /**
-   * A wider interval for the operation, which relies on no guess. It is present if tied timestamps leave the order of
-   * events open. It is also present, without a return, if the file may end in the middle of this operation's answer.
-   */
-  readonly sure?: { readonly call: number; readonly return?: number }
-}
-
-/**
- * The operations that happened or may have happened, in order of invocation, and in `failed` those that definitely did
- * not.
- */
-export type PairedOperations = {
-  readonly operations: readonly PairedOperation[]
-  readonly failed: readonly PairedOperation[]
-  /** This is true if the events were ordered by their timestamps, because those contradict the order of lines. */
-  readonly isByTime: boolean
-}
+export type { PairedOperation, PairedOperations }
 
 /** Pairs the events. Throws MalformedHistory if they break the rules of a history. */
 export function pairEvents(events: readonly RecordedEvent[]): PairedOperations {
+  if (!lacksProcesses(events)) return pairByProcess(events)
+  const named = withOwnProcesses(events)
+  const paired = pairByProcess(named.events)
+  return { ...(named.isAmbiguous ? withoutRealTime(paired) : paired), lacksSessions: true }
+}
+
+function pairByProcess(events: readonly RecordedEvent[]): PairedOperations {
+  if (events.length > 0 && events.every(({ type }) => type !== 'invoke')) return operationsOfCompletions(events)
   const { at: positions, sure, isByTime } = positionsOf(events)
   const open = new Map<string | number, number>()
   const paired: PairedOperation[] = []
@@ -75,6 +60,8 @@ function assertAgreement(invocation: RecordedEvent, completion: RecordedEvent): 
   const { f, key } = completion
   if (f !== invocation.f)
     throw malformed(completion, `completes a ${f}, but a ${invocation.f} was invoked at line ${invocation.line}`)
-  if (key !== undefined && key !== invocation.key)
-    throw malformed(completion, `is about key ${key}, but line ${invocation.line} is about ${invocation.key}`)
+  if (key === undefined || key === invocation.key) return
+  const other =
+    invocation.key === undefined ? 'has no key; give the invocation its key too' : `is about ${invocation.key}`
+  throw malformed(completion, `is about key ${key}, but line ${invocation.line} ${other}`)
 }

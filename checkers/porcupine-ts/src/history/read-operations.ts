@@ -10,6 +10,7 @@ import { acknowledged, anything, isName, nothing, type Shape } from '../shipped/
 import { type Asked, plainly, type ShippedModel } from '../shipped/shipped-model.ts'
 import { excerpt, isEqual, type Value } from '../value.ts'
 import { earlierOperations } from './first-state.ts'
+import { inWordsOf } from './other-words.ts'
 import { type PairedOperation, type PairedOperations, pairEvents } from './pair-events.ts'
 import { MalformedHistory, malformed, type RecordedEvent } from './recorded-event.ts'
 
@@ -31,8 +32,10 @@ export type ReadHistory = {
   /** The number of operations that did not happen because they failed or were refused. */
   readonly notDone: number
   /** The inputs of the failed operations, each with its invocation event. */
-  readonly failed: readonly { readonly input: Asked; readonly invocation: RecordedEvent }[]
+  readonly failed: readonly { readonly input: Asked; readonly invocation: RecordedEvent; readonly call: number }[]
   readonly isByTime: boolean
+  /** This is true if the file does not say when its operations began. */
+  readonly lacksRealTime: boolean
   /**
    * If something in the file is uncertain (tied timestamps, a truncated last value), this holds the operations with
    * only what is certain, and the reason. A violation counts only if those operations show one too.
@@ -49,7 +52,22 @@ type Translation = { readonly operation: Operation<Asked, unknown>; readonly key
  * MalformedHistory for anything that the model cannot read.
  */
 export function readOperations(events: readonly RecordedEvent[], shipped: ShippedModel, initial?: Value): ReadHistory {
-  const recorded = pairEvents(events)
+  return translateAll(pairEvents(events), shipped, initial)
+}
+
+/** Returns the reason why the model cannot read the operations, or undefined if it can. */
+export function problemWith(paired: PairedOperations, shipped: ShippedModel): MalformedHistory | undefined {
+  try {
+    translateAll(paired, shipped, undefined)
+    return undefined
+  } catch (error) {
+    if (error instanceof MalformedHistory) return error
+    throw error
+  }
+}
+
+function translateAll(given: PairedOperations, shipped: ShippedModel, initial: Value | undefined): ReadHistory {
+  const recorded = inWordsOf(shipped, given)
   const keying = keyingOf(recorded.operations, shipped)
   const happened: PairedOperation[] = []
   const inFile = recorded.operations.flatMap((operation) => {
@@ -83,6 +101,7 @@ export function readOperations(events: readonly RecordedEvent[], shipped: Shippe
     notDone: recorded.failed.length + recorded.operations.length - happened.length,
     failed: failedOf(recorded, keying, shipped),
     isByTime: recorded.isByTime,
+    lacksRealTime: recorded.lacksRealTime === true,
     ...certainOf(paired, operations),
   }
 }
@@ -93,6 +112,7 @@ function certainOf(
 ): Pick<ReadHistory, 'certain'> {
   if (paired.every(({ sure }) => sure === undefined)) return {}
   const cut = paired.find(({ completion }) => completion?.mayBeCut === true)?.completion
+  const isDrained = paired.some(({ completion, sure }) => completion?.f === 'drain' && sure !== undefined)
   return {
     certain: {
       operations: operations.map((operation, at) => {
@@ -105,7 +125,7 @@ function certainOf(
       }),
       doubt:
         cut === undefined
-          ? 'whether it is a violation depends on the order of events that have the same time'
+          ? `whether it is a violation depends on ${isDrained ? 'when a drain took each of its values' : 'the order of events that have the same time'}`
           : `whether it is a violation depends on ${excerpt(cut.value)} in line ${cut.line}, which has no line end, ` +
             'so the rest of the value may be missing; if it is whole, add the line end',
     },
@@ -143,7 +163,7 @@ function failedOf({ failed }: PairedOperations, keying: Keying, shipped: Shipped
       const { operation: asked, keys } = translation
       const key = keys?.length === 1 ? keys[0] : undefined
       const input = key === undefined ? asked.input : { ...asked.input, key }
-      return [{ input, invocation: operation.invocation }]
+      return [{ input, invocation: operation.invocation, call: operation.call }]
     } catch (error) {
       if (error instanceof MalformedHistory) return []
       throw error

@@ -3,6 +3,9 @@
  */
 import type { Value } from '../value.ts'
 
+/** The process of an event whose file names none. */
+export const NO_PROCESS = ''
+
 export type RecordedEvent = {
   /** The line number in the file, counted from 1. */
   readonly line: number
@@ -29,6 +32,13 @@ export type RecordedEvent = {
   readonly time?: number | string
   /** The event's index in the history, as its recorder numbered it. */
   readonly index?: number
+  /** This is set if the file marks the event as one of the test's final reads (`:final? true`). */
+  readonly isFinal?: true
+  /**
+   * This is set if a Kafka consumer may have moved in this operation (`:seek-to-beginning?`, or a `:rebalance-log` that
+   * is not empty).
+   */
+  readonly hasMoved?: true
 }
 
 /**

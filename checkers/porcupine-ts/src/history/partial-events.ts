@@ -1,0 +1,99 @@
+/**
+ * Reads the histories that leave something out, as Elle's examples and the excerpts in bug reports do: those that name
+ * no processes, and those that have only completions. What the file does not say is never guessed.
+ */
+import { comparable } from '../formats/exact-number.ts'
+import { isEqual, type Value } from '../value.ts'
+import type { PairedOperation, PairedOperations } from './paired-operation.ts'
+import { malformed, NO_PROCESS, type RecordedEvent } from './recorded-event.ts'
+
+/** Returns true if no event names its process. Throws MalformedHistory if only some do. */
+export function lacksProcesses(events: readonly RecordedEvent[]): boolean {
+  const unnamed = events.find(({ process }) => process === NO_PROCESS)
+  const named = unnamed === undefined ? undefined : events.find(({ process }) => process !== NO_PROCESS)
+  if (unnamed === undefined || named === undefined) return unnamed !== undefined
+  throw malformed(unnamed, `it has no process, but line ${named.line} has one; give every operation a process, or none`)
+}
+
+/**
+ * Gives each operation a process of its own. A completion belongs to the open invocation that asked for the same thing.
+ * `isAmbiguous` means that several did, so that it is not known when each of them began.
+ */
+export function withOwnProcesses(events: readonly RecordedEvent[]): {
+  readonly events: readonly RecordedEvent[]
+  readonly isAmbiguous: boolean
+} {
+  const hasInvocations = events.some(({ type }) => type === 'invoke')
+  const open: RecordedEvent[] = []
+  let isAmbiguous = false
+  const named = events.map((event) => {
+    const { line, column, type } = event
+    const own = { ...event, process: column === undefined ? `line ${line}` : `line ${line} column ${column}` }
+    if (type === 'invoke') open.push(own)
+    if (type === 'invoke' || !hasInvocations) return own
+    const alike = open.filter(({ f, key }) => f === event.f && (event.key === undefined || key === event.key))
+    const fitting = alike.length === 1 ? alike : alike.filter(({ value }) => isAnsweredBy(value, event.value))
+    const [invocation] = fitting
+    if (invocation === undefined) throw malformed(event, 'it has no process, and fits no invocation that is open')
+    isAmbiguous ||= fitting.length > 1
+    open.splice(open.indexOf(invocation), 1)
+    return { ...event, process: invocation.process }
+  })
+  return { events: named, isAmbiguous }
+}
+
+/** Returns true if the answer repeats the question, apart from what the question left open as null. */
+function isAnsweredBy(asked: Value, answered: Value): boolean {
+  if (asked === null) return true
+  if (!Array.isArray(asked) || !Array.isArray(answered)) return isEqual(asked, answered)
+  return asked.length === answered.length && asked.every((item, at) => isAnsweredBy(item, answered[at]))
+}
+
+/** Makes an operation of each completion. Nothing says when they began, so all of them overlap. */
+export function operationsOfCompletions(events: readonly RecordedEvent[]): PairedOperations {
+  const operations: PairedOperation[] = []
+  const failed: PairedOperation[] = []
+  for (const [call, event] of inRecordedOrder(withoutRepeats(events)).entries()) {
+    const begun = { invocation: event, asked: event.value, call }
+    if (event.type === 'fail') failed.push(begun)
+    else if (event.type === 'info' || event.mayBeCut === true) operations.push(begun)
+    else operations.push({ ...begun, completion: event, answered: event.value, return: call })
+  }
+  return withoutRealTime({ operations, failed, isByTime: false })
+}
+
+/** Lets every operation return after the last one began. */
+export function withoutRealTime(paired: PairedOperations): PairedOperations {
+  const end = paired.operations.reduce((last, { call }) => Math.max(last, call + 1), 0)
+  const operations = paired.operations.map(({ sure: _, ...operation }) =>
+    operation.return === undefined ? operation : { ...operation, return: end + operation.return },
+  )
+  return { ...paired, operations, lacksRealTime: true }
+}
+
+/** Elle prints an operation once for every step of a cycle in which it occurs, each time with the same index. */
+function withoutRepeats(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+  const byIndex = new Map<number, RecordedEvent>()
+  return events.filter((event) => {
+    if (event.index === undefined) return true
+    const first = byIndex.get(event.index)
+    if (first === undefined) byIndex.set(event.index, event)
+    else if (first.type !== event.type || !isEqual(first.value, event.value))
+      throw malformed(
+        event,
+        `line ${first.line} is another operation with the index ${event.index}; check each test by itself`,
+      )
+    return first === undefined
+  })
+}
+
+/** An excerpt often lists operations in the order of a cycle, so indexes and times count before lines. */
+function inRecordedOrder(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+  const field = (['index', 'time'] as const).find((name) => events.every((event) => event[name] !== undefined))
+  if (field === undefined) return events
+  const ranks = comparable(events.map((event) => event[field] ?? 0))
+  const rank = (at: number) => ranks[at] as number | bigint
+  return [...events.keys()]
+    .sort((a, b) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : a - b))
+    .map((at) => events[at] as RecordedEvent)
+}
