@@ -1,5 +1,11 @@
 /** Describes transactions and isolation anomalies in words, for pages and terminals. */
-import { guaranteeNamed, ISOLATION_NAMES, type IsolationName, type Statement } from '../harness/core/isolation.ts'
+import {
+  elleName,
+  guaranteeNamed,
+  ISOLATION_NAMES,
+  type IsolationName,
+  type Statement,
+} from '../harness/core/isolation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, IsolationWitness } from '../harness/core/verdict.ts'
 import { value } from './format.ts'
@@ -26,14 +32,8 @@ export function levelText(name: string): string {
 /** Returns the readable name of an anomaly, such as 'write skew (G2-item)'. */
 export function anomalyText({ name, isolation }: Anomaly): string {
   const phenomenon =
-    isolation?.phenomenon.startsWith('G') === true ? ` (${isolation.phenomenon}${orderSuffix(isolation)})` : ''
+    isolation?.phenomenon.startsWith('G') === true ? ` (${elleName(isolation.phenomenon, isolation.cycle)})` : ''
   return `${name.replace(/(?<!^non|^anti)-/g, ' ')}${phenomenon}`
-}
-
-/** As in Elle, the name of a cycle gets a suffix if the cycle needs a real-time edge or a session edge. */
-function orderSuffix({ cycle }: IsolationWitness): string {
-  const kinds = cycle.map(({ kind }) => kind)
-  return kinds.includes('real-time') ? '-realtime' : kinds.includes('session') ? '-process' : ''
 }
 
 /** The headline names the weakest isolation level that the anomaly breaks. */

@@ -2,43 +2,12 @@
  * Builds transactions from the operations of Jepsen's tests list-append, rw-register, long-fork, bank, counter and set.
  */
 import { type History, type Initial, MalformedHistory, type Operation, type Transaction } from 'isolation-ts'
-import type { PairedOperation, PairedOperations } from 'porcupine-ts'
+import type { PairedOperations } from 'porcupine-ts'
+import { type Located, locateAll, ONLY_KEY, transactionName } from './jepsen-keys.ts'
 import { operationsOf, withoutAnswers } from './statements.ts'
 
-/**
- * Converts Jepsen's operations into transactions. One that was invoked on line 12 is named T12. Throws
- * MalformedHistory.
- */
-export function jepsenTransactions({ operations, failed }: PairedOperations): History {
-  const hasSets = operations.some((each) => isRead(each) && Array.isArray(located(each).answered))
-  const accounts = accountsOf([...operations, ...failed])
-  const transactionOf = (operation: PairedOperation, hasFailed: boolean): Transaction => {
-    const { line, column, process } = operation.invocation
-    const name = column === undefined ? `T${line}` : `T${line}:${column}`
-    const { call: start, return: end } = operation.sure ?? operation
-    const ops = translate(name, operation, hasSets, accounts)
-    if (end !== undefined) return { name, ops, session: process, start, end }
-    return { name, ops: withoutAnswers(ops), session: process, start, status: hasFailed ? 'aborted' : 'unknown' }
-  }
-  return [...operations.map((each) => transactionOf(each, false)), ...failed.map((each) => transactionOf(each, true))]
-}
-
-/**
- * Infers the initial balances, which a bank history does not record, from a read that ended before any transfer began.
- */
-export function firstBalances({ operations, failed }: PairedOperations): Initial {
-  const ofBank = Map.groupBy(operations, (each) => located(each).key)
-  const balances = [...accountsOf([...operations, ...failed])].flatMap(([bank, accounts]) => {
-    const own = ofBank.get(bank) ?? []
-    const first = own.filter(isTransfer).reduce((least, { call }) => Math.min(least, call), Number.POSITIVE_INFINITY)
-    const early = own.find((each) => Number(each.return) < first && balancesOf(each).size === accounts.size)
-    if (early !== undefined) return [...balancesOf(early)]
-    throw new MalformedHistory(
-      `it has transfers, but not the first balances; give each that is not 0, as in --initial '{"0": 60, "1": 40}'`,
-    )
-  })
-  return Object.fromEntries(balances) as Initial
-}
+/** This stands for a balance of nil, which Jepsen always rejects. As null it would count as an unwritten counter, 0. */
+export const NIL_BALANCE = 'nil'
 
 /**
  * The accounts that occur in a history of Jepsen's bank test. A history with independent keys has one bank for each
@@ -46,13 +15,78 @@ export function firstBalances({ operations, failed }: PairedOperations): Initial
  */
 type Accounts = ReadonlyMap<unknown, ReadonlySet<string>>
 
-function accountsOf(operations: readonly PairedOperation[]): Accounts {
-  const ofBanks = operations.filter((each) => isTransfer(each) || (isRead(each) && isMap(located(each).answered)))
-  const accounts = new Map(ofBanks.map((each) => [located(each).key, new Set<string>()]))
+/**
+ * Converts Jepsen's operations into transactions, which get only the times and sessions that the file records. Throws
+ * MalformedHistory.
+ */
+export function jepsenHistory(
+  { operations, failed, lacksRealTime, lacksSessions }: PairedOperations,
+  initial?: Initial,
+): { readonly history: History; readonly initial: Initial; readonly notes: readonly string[] } {
+  const all = locateAll([...operations, ...failed])
+  const hasSets = all.some(({ f, answered }) => f === 'read' && Array.isArray(answered))
+  const accounts = accountsOf(all)
+  const history = all.map((located, at): Transaction => {
+    const { operation } = located
+    const name = transactionName(operation)
+    const { call: start, return: end } = operation.sure ?? operation
+    const ops = translate(name, located, hasSets, accounts)
+    const transaction: { -readonly [field in keyof Transaction]: Transaction[field] } =
+      end === undefined
+        ? { name, ops: withoutAnswers(ops), status: at < operations.length ? 'unknown' : 'aborted' }
+        : { name, ops }
+    if (!lacksSessions) transaction.session = operation.invocation.process
+    if (!lacksRealTime) transaction.start = start
+    if (!lacksRealTime && end !== undefined) transaction.end = end
+    return transaction
+  })
+  return {
+    history,
+    initial: initial ?? firstBalances(all.slice(0, operations.length), accounts),
+    notes: negativeBalances(all, accounts),
+  }
+}
+
+/**
+ * Infers the initial balances, which a bank history does not record, from a read that ended before any transfer began.
+ */
+function firstBalances(operations: readonly Located[], accounts: Accounts): Initial {
+  const ofBank = Map.groupBy(accounts.size === 0 ? [] : operations, ({ key }) => key)
+  const balances = [...accounts].flatMap(([bank, { size }]) => {
+    const own = ofBank.get(bank) ?? []
+    const transfers = own.filter(({ f }) => f === 'transfer')
+    const first = transfers.reduce((least, { operation }) => Math.min(least, operation.call), Number.POSITIVE_INFINITY)
+    const early = own.filter(({ operation }) => Number(operation.return) < first).map(balancesOf)
+    const complete = early.filter((each) => each.size === size)
+    const best = complete.find((each) => ![...each.values()].includes(null)) ?? complete[0]
+    if (best !== undefined) return [...best]
+    throw new MalformedHistory(
+      `it has transfers, but not the first balances; give each that is not 0, as in --initial '{"0": 60, "1": 40}'`,
+    )
+  })
+  return Object.fromEntries(balances) as Initial
+}
+
+/** Whether an account may be overdrawn is an option of Jepsen's test, which its history does not record. */
+function negativeBalances(operations: readonly Located[], accounts: Accounts): readonly string[] {
+  const overdrawn = (located: Located) => [...balancesOf(located)].find(([, balance]) => Number(balance) < 0)
+  const [first, ...others] = operations.filter((each) => accounts.has(each.key) && overdrawn(each) !== undefined)
+  if (first === undefined) return []
+  const [id, balance] = overdrawn(first) ?? []
+  const more = others.length === 0 ? '' : `, and ${others.length} more read${others.length === 1 ? '' : 's'} saw one`
+  return [
+    `${transactionName(first.operation)} read a negative balance, ${balance} in account ${id}${more}. That is not judged here. ` +
+      'Jepsen rejects it as :negative-value unless the test sets :negative-balances?.',
+  ]
+}
+
+function accountsOf(operations: readonly Located[]): Accounts {
+  const ofBanks = operations.filter(({ f, answered }) => f === 'transfer' || (f === 'read' && isMap(answered)))
+  const accounts = new Map(ofBanks.map(({ key }) => [key, new Set<string>()]))
   for (const operation of accounts.size === 0 ? [] : operations) {
-    const { key, asked } = located(operation)
+    const { f, key, asked } = operation
     const named =
-      isTransfer(operation) && isMap(asked)
+      f === 'transfer' && isMap(asked)
         ? [account(key, asked['from']), account(key, asked['to'])]
         : balancesOf(operation).keys()
     for (const each of named) accounts.get(key)?.add(each)
@@ -61,43 +95,32 @@ function accountsOf(operations: readonly PairedOperation[]): Accounts {
 }
 
 /** Returns the balances that a bank read shows. Jepsen records them as a map, or in older tests as a vector. */
-function balancesOf(operation: PairedOperation): ReadonlyMap<string, unknown> {
-  const { key, answered } = located(operation)
-  return new Map(
-    Object.entries(isRead(operation) ? (answered ?? {}) : {}).map(([id, balance]) => [account(key, id), balance]),
-  )
+function balancesOf({ f, key, answered }: Located): ReadonlyMap<string, unknown> {
+  const balances = f === 'read' && typeof answered === 'object' ? (answered ?? {}) : {}
+  return new Map(Object.entries(balances).map(([id, balance]) => [account(key, id), balance]))
 }
 
 function account(bank: unknown, id: unknown): string {
   return bank === ONLY_KEY ? `${id}` : `${bank}/${id}`
 }
 
-function translate(
-  name: string,
-  operation: PairedOperation,
-  hasSets: boolean,
-  accounts: Accounts,
-): readonly Operation[] {
-  const f = functionOf(operation)
-  const { key, asked, answered } = located(operation)
-  if (f === 'txn' || f === 'transaction' || (Array.isArray(asked) && Array.isArray(asked[0]))) {
+function translate(name: string, located: Located, hasSets: boolean, accounts: Accounts): readonly Operation[] {
+  const { f, key, asked, answered } = located
+  if (f === 'txn') {
     const ops = operationsOf(name, asked, answered)
     return key === ONLY_KEY ? ops : ops.map((op) => op.with(1, `${key}/${op[1]}`) as unknown as Operation)
   }
-  if (isRead(operation)) {
+  if (f === 'read') {
     const bank = accounts.get(key)
     if (bank === undefined) return [['r', key, answered] as Operation]
     // An account that is missing from the answer has the balance 0.
-    const balances = balancesOf(operation)
-    return [...bank].map((each) => ['r', each, balances.get(each) ?? 0] as unknown as Operation)
+    const balances = balancesOf(located)
+    const balance = (id: string) => (balances.has(id) ? (balances.get(id) ?? NIL_BALANCE) : 0)
+    return [...bank].map((id) => ['r', id, balance(id)] as unknown as Operation)
   }
   const written = asked ?? answered ?? null
   if (f === 'add') return [[hasSets ? 'add' : 'inc', key, written] as Operation]
-  if (f === 'write' || f === 'append') return [[f === 'write' ? 'w' : f, key, written] as Operation]
-  if (f !== 'transfer')
-    throw new MalformedHistory(
-      `${name}: '${f}' is none of txn, read, write, append, add and transfer; other objects are checked with --model`,
-    )
+  if (f !== 'transfer') return [[f === 'write' ? 'w' : f, key, written] as Operation]
   const { from, to, amount } = isMap(asked) ? asked : {}
   if (from === undefined || to === undefined || typeof amount !== 'number')
     throw new MalformedHistory(`${name}: a transfer needs from, to and amount`)
@@ -105,40 +128,6 @@ function translate(
     ['inc', account(key, from), -amount],
     ['inc', account(key, to), amount],
   ]
-}
-
-/** The key that is used when a history is about a single object and names no key. */
-const ONLY_KEY = 'x'
-
-/**
- * Separates an operation's key from its value. The key is either its own field, or part of a [key value] tuple as in
- * Jepsen's independent keys.
- */
-function located({ invocation, asked, answered }: PairedOperation): {
-  key: unknown
-  asked: unknown
-  answered: unknown
-} {
-  const isTuple =
-    invocation.key === undefined &&
-    Array.isArray(asked) &&
-    asked.length === 2 &&
-    !Array.isArray(asked[0]) &&
-    (asked[1] === null || !isRead({ invocation }))
-  if (!isTuple) return { key: invocation.key ?? ONLY_KEY, asked, answered }
-  return { key: asked[0], asked: asked[1], answered: Array.isArray(answered) ? answered[1] : answered }
-}
-
-function functionOf({ invocation }: Pick<PairedOperation, 'invocation'>): string {
-  return invocation.f.toLowerCase()
-}
-
-function isRead(operation: Pick<PairedOperation, 'invocation'>): boolean {
-  return functionOf(operation) === 'read' || functionOf(operation) === 'final-read'
-}
-
-function isTransfer(operation: PairedOperation): boolean {
-  return functionOf(operation) === 'transfer'
 }
 
 function isMap(value: unknown): value is { readonly [name: string]: unknown } {

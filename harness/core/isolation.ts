@@ -63,3 +63,9 @@ export function guaranteeNamed(given: string): Guarantee {
   if (found === undefined) throw unknownName('UNKNOWN_ISOLATION', 'isolation level', given, ISOLATION_NAMES)
   return found
 }
+
+/** As in Elle, the name of a cycle gets a suffix if the cycle needs a real-time edge or a session edge. */
+export function elleName(phenomenon: string, cycle: readonly { readonly kind: string }[]): string {
+  const kinds = cycle.map(({ kind }) => kind)
+  return `${phenomenon}${kinds.includes('real-time') ? '-realtime' : kinds.includes('session') ? '-process' : ''}`
+}

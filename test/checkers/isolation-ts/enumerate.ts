@@ -51,7 +51,8 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
     const before = mustFollow.get(txn) ?? []
     const own = reads.get(txn) ?? []
     if (!before.every((other) => order.includes(other))) return []
-    if (level === 'read-uncommitted') return dirty.every((read) => mayAppendAfter(order, txn, read)) ? [new Set()] : []
+    if (level === 'read-uncommitted')
+      return dirty.every((read) => mayAppendAfter(order, txn, read, dirty)) ? [new Set()] : []
     if (STRONG.includes(level)) return hasSnapshot(order, txn, own, before, level) ? [new Set()] : []
     return weakWays(placed, own, inSession(txn), level)
   }
@@ -162,12 +163,12 @@ function wasWritten(history: History, read: Read): boolean {
 
 /**
  * Returns false if this read of a list shows an element that `txn` appended before an element of a transaction in
- * `order`. Then `txn` cannot commit after those transactions.
+ * `order`, or if such a transaction appended an element that none of `reads` shows. Then `txn` cannot commit after them.
  */
-function mayAppendAfter(order: History, txn: Transaction, { f, key, value }: Read): boolean {
-  const list = f === 'append' ? ((value ?? []) as number[]) : []
+function mayAppendAfter(order: History, txn: Transaction, { f, key, value }: Read, reads: readonly Read[]): boolean {
+  const list = f === 'append' ? ((value ?? []) as unknown[]) : []
   const first = list.findIndex((element) => written(txn.ops, key).includes(element))
-  return (
-    first === -1 || !order.some(({ ops }) => list.slice(first).some((element) => written(ops, key).includes(element)))
-  )
+  const shown = reads.flatMap((read) => (read.key === key ? read.value : []))
+  const isLater = (element: unknown) => list.slice(first).includes(element) || !shown.includes(element)
+  return first === -1 || !order.some(({ ops }) => written(ops, key).some(isLater))
 }

@@ -7,10 +7,10 @@ import { isRefutation, type Witness } from '../decision.ts'
 import { isCommitted, type KeyName, type Scalar, type Transaction } from '../history.ts'
 import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
 import { type Guarantee, isAtLeast } from '../levels.ts'
+import { AppendOrder } from '../reads/append-order.ts'
 import { type Observation, observe, type Writers } from '../reads/observe.ts'
 import { INITIAL, type Read } from '../reads/read.ts'
 import { sourcesIn } from '../weak/choose-sources.ts'
-import { writerPairs } from '../weak/read-uncommitted.ts'
 
 /** An edge that says that the transaction `from` must come before the transaction `to`. */
 export type Dependency = {
@@ -29,6 +29,8 @@ export type Dependency = {
    * may alternate.
    */
   readonly elements?: readonly [Scalar, Scalar]
+  /** This is true if `elements` are ordered only because a read shows the first one without the second. */
+  readonly isUnread?: boolean
   /**
    * This is true if the edge rests on a choice that the history leaves open (the order of two writes, or the source of
    * a read). Every other choice also violates the guarantee.
@@ -104,13 +106,11 @@ function versionOrder({ name }: Key, { ordered, unordered }: Writers): Dependenc
 }
 
 function appendOrder(part: IndexedHistory, readers: readonly number[]): Dependency[] {
-  return readers
+  const appends = new AppendOrder(part)
+  const shown = readers
     .flatMap((txn) => part.history[txn]?.ops ?? [])
-    .flatMap(([f, key, value = null]) =>
-      (f === 'r' ? writerPairs(part, part.keyNamed(key), value) : []).map(
-        (pair): Dependency => ({ ...pair, kind: 'ww', key }),
-      ),
-    )
+    .flatMap(([f, key, value = null]) => (f === 'r' ? appends.read(part.keyNamed(key), value) : []))
+  return [...shown, ...appends.unread()].map((pair) => ({ ...pair, kind: 'ww' }))
 }
 
 function clientOrder({ history }: IndexedHistory, txns: readonly number[], guarantee: Guarantee): Dependency[] {

@@ -29,6 +29,8 @@ export function dependencySentence(history: History, dependency: Dependency): st
   const and = isAssumed ? '; assume that it' : ' and'
   switch (kind) {
     case 'ww':
+      if (dependency.isUnread === true)
+        return `${write(from)} came before ${write(to)} on key ${key}, since a read shows the first without the second.`
       return `${isAssumed ? 'Assume that ' : ''}${write(from)} came before ${write(to)} on key ${key}.`
     case 'wr':
       return `${readText(history, to, op)}${and} saw ${write(from)}.`

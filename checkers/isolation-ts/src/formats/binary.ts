@@ -1,6 +1,6 @@
 /** Reads the binary history formats of dbcop and Cobra. Both describe registers and use 64-bit integers. */
 import { type History, MalformedHistory, type Operation, type Transaction } from '../history.ts'
-import { exactInteger, type RegisterFile, startingAt } from './registers.ts'
+import { DBCOP_NAMES, dbcopName, exactInteger, type RegisterFile, startingAt } from './registers.ts'
 
 /** The size of dbcop's header: the id of the history, and its numbers of nodes, keys, transactions and events. */
 const DBCOP_PARAMETER_BYTES = 40
@@ -18,7 +18,8 @@ export function readDbcop(bytes: Uint8Array): RegisterFile {
   for (let text = 0; text < DBCOP_TEXTS; text++) input.skip(input.length())
   const history: Transaction[] = []
   for (let session = 0, sessions = input.length(); session < sessions; session++) {
-    for (let left = input.length(); left > 0; left--) {
+    for (let place = 0, count = input.length(); place < count; place++) {
+      const name = dbcopName(session, place)
       const ops: Operation[] = []
       const failed: Operation[] = []
       for (let events = input.length(); events > 0; events--) {
@@ -26,26 +27,31 @@ export function readDbcop(bytes: Uint8Array): RegisterFile {
         if (input.flag()) ops.push(op)
         else if (op[0] === 'w') failed.push(op)
       }
-      history.push({ ops, session, status: input.flag() ? 'committed' : 'aborted' })
-      if (failed.length > 0) history.push({ ops: failed, session, status: 'aborted' })
+      history.push({ ops, name, session, status: input.flag() ? 'committed' : 'aborted' })
+      if (failed.length > 0) history.push({ ops: failed, name, session, status: 'aborted' })
     }
   }
   if (!input.isAtEnd) throw input.malformed('there is more after the last session')
-  return startingAt(0, history)
+  return { ...startingAt(0, history), notes: [DBCOP_NAMES] }
 }
 
-/** Reads Cobra's logs, one for each session, keyed by file name. The id of a write serves as its value. */
+/**
+ * Reads Cobra's logs, one for each session, keyed by file name. The id of a write serves as its value, and the initial
+ * value is null.
+ */
 export function readCobra(logs: { readonly [name: string]: Uint8Array }): RegisterFile {
   const history = Object.entries(logs).flatMap(([name, bytes]) => readCobraLog(name, bytes))
-  return { history, initial: COBRA_INITIAL }
+  const note = 'Transactions and values are named after their ids in the logs. A read of null saw the initial value.'
+  return { history, initial: null, notes: [note] }
 }
 
 function readCobraLog(session: string, bytes: Uint8Array): History {
   const input = new Input(bytes, false, `Cobra's log ${session}`)
   const history: Transaction[] = []
   let ops: Operation[] | undefined
+  let name = ''
   const end = (status: NonNullable<Transaction['status']>) => {
-    if (ops !== undefined) history.push({ ops, session, status })
+    if (ops !== undefined) history.push({ ops, name, session, status })
     ops = undefined
   }
   while (!input.isAtEnd) {
@@ -55,12 +61,16 @@ function readCobraLog(session: string, bytes: Uint8Array): History {
     if (tag === 'S') {
       end('unknown')
       ops = []
-    } else if (ops === undefined) throw input.malformed('expected the record S, which starts a transaction')
+      name = `T${input.integer()}`
+      continue
+    }
+    if (ops === undefined) throw input.malformed('expected the record S, which starts a transaction')
     else if (tag === 'C' || tag === 'A') end(tag === 'C' ? 'committed' : 'aborted')
     else if (tag === 'R' || tag === 'W') {
       if (tag === 'R') input.integer() // Skips the id of the writing transaction.
       const write = input.integer()
-      ops.push([tag === 'R' ? 'r' : 'w', input.integer(), write === COBRA_MISSING ? COBRA_INITIAL : write])
+      const value = write === COBRA_MISSING || write === COBRA_INITIAL ? null : write
+      ops.push([tag === 'R' ? 'r' : 'w', input.integer(), value])
     } else throw input.malformed('expected one of the records S, R, W, C and A')
     input.integer() // Skips the transaction's id or the value's hash.
   }

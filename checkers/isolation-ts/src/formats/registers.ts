@@ -2,7 +2,19 @@
 import type { History, Initial } from '../history.ts'
 
 /** A parsed register history. The caller should pass `initial` to the check as an option. */
-export type RegisterFile = { readonly history: History; readonly initial: Initial }
+export type RegisterFile = {
+  readonly history: History
+  readonly initial: Initial
+  /** Sentences on how the file was read, which a person needs in order to follow an explanation. */
+  readonly notes?: readonly string[]
+}
+
+/** Names a transaction as dbcop numbers it: sessions count from 1, and the transactions of a session from 0. */
+export function dbcopName(session: number, place: number): string {
+  return `T${session + 1}.${place}`
+}
+
+export const DBCOP_NAMES = 'T2.0 is the first transaction of the second session.'
 
 /** Returns the integer as a number, or as a string of digits if a number would round it. */
 export function exactInteger(digits: string | bigint): number | string {

@@ -33,11 +33,34 @@ export function readPlume(text: string): RegisterFile {
     transaction.ops.push(operationOf(found))
     transactions.set(`${session} ${id}`, transaction)
   }
-  const history = [...transactions.values()]
-  // Drop a first transaction that only writes zeros. IsoVista records the initial state that way, and it precedes all
-  // transactions, whatever their sessions.
-  const startsWithInitial = history[0]?.ops.every(([f, , value]) => f === 'w' && value === 0) === true
-  return { history: history.slice(startsWithInitial ? 1 : 0), initial: 0 }
+  return withoutInitialWrites([...transactions.values()])
+}
+
+/**
+ * Drops the writes that record the initial state, which precedes all transactions wherever it stands in the file. Plume
+ * needs unique values, and ignores every write of 0. In a file whose values repeat, 0 may be an ordinary value. There
+ * the initial state is a transaction that only writes zeros, and is the first of the file or alone in its session.
+ */
+function withoutInitialWrites(all: readonly Growing[]): RegisterFile {
+  if (!all.some(({ ops }) => ops.some(writesZero))) return { history: all, initial: 0 }
+  const writes = all.flatMap(({ ops, status }) => ops.filter((op) => op[0] === 'w' && op[2] !== 0 && !status))
+  const isUnique = new Set(writes.map(String)).size === writes.length
+  const sessions = Map.groupBy(all, ({ session }) => session)
+  const dropped: string[] = []
+  const history = all.flatMap((transaction, at) => {
+    const { ops, session, name } = transaction
+    const isInitial = ops.every(writesZero) && (at === 0 || sessions.get(session)?.length === 1)
+    if (!isInitial && !(isUnique && ops.some(writesZero))) return [transaction]
+    dropped.push(name)
+    return ops.every(writesZero) ? [] : [{ ...transaction, ops: ops.filter((op) => !writesZero(op)) }]
+  })
+  const others = dropped.length > 1 ? ` and ${dropped.length - 1} more` : ''
+  const note = `The writes of 0 in ${dropped[0]}${others} count as the initial state, as they do in Plume.`
+  return { history, initial: 0, notes: dropped.length === 0 ? [] : [note] }
+}
+
+function writesZero([f, , value]: Operation): boolean {
+  return f === 'w' && value === 0
 }
 
 /**
@@ -61,7 +84,7 @@ export function readAwdit(text: string): RegisterFile {
 }
 
 /** Yields the lines with their numbers, leaving out comments and empty lines. */
-function* linesOf(text: string): Generator<{ readonly line: string; readonly number: number }> {
+export function* linesOf(text: string): Generator<{ readonly line: string; readonly number: number }> {
   let number = 0
   for (const [, whole = ''] of text.matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {
     number++

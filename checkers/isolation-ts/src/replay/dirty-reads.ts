@@ -1,6 +1,6 @@
 /**
  * Replays read uncommitted. A read may return what any transaction wrote, but a list must show committed writers in
- * commit order.
+ * commit order, and the appends that no read shows must come last.
  */
 import {
   type History,
@@ -36,6 +36,8 @@ export class DirtyReads {
   readonly #valueSets = new Map<number, ReadonlySet<ReadValue>>()
   /** The writes to each key that is a list, set or counter. */
   readonly #written = new Map<number, Written>()
+  /** For each list, the elements that committed transactions read, each with the commit position of one reader. */
+  readonly #shown = new Map<number, Map<Scalar, number>>()
 
   /**
    * Collects all writes of the history. `places` gives each transaction's position in the commit order, or -1 if it did
@@ -52,10 +54,27 @@ export class DirtyReads {
   /**
    * Returns the commit position of a transaction with a read that even read uncommitted forbids, or -1. Such a read
    * returns a value that no writes can give, a duplicate element, or a list whose committed appends are out of commit
-   * order.
+   * order or follow one that no read shows.
    */
   wrongReader(): number {
-    return this.#places[this.#history.findIndex(this.#hasWrongRead, this)] ?? -1
+    return this.#places[this.#history.findIndex(this.#hasWrongRead, this)] ?? this.#skippingReader()
+  }
+
+  #skippingReader(): number {
+    for (const [key, shown] of this.#shown) {
+      const places = this.#written.get(key)?.places ?? new Map<Scalar, number>()
+      let firstUnread = Number.POSITIVE_INFINITY
+      for (const [element, place] of places)
+        if (place !== -1 && !shown.has(element)) firstUnread = Math.min(firstUnread, place)
+      for (const [element, reader] of shown) if (Number(places.get(element)) > firstUnread) return reader
+    }
+    return -1
+  }
+
+  #show(key: number, list: readonly Scalar[], reader: number): void {
+    const shown = this.#shown.get(key) ?? new Map<Scalar, number>()
+    this.#shown.set(key, shown)
+    for (const element of list) shown.set(element, reader)
   }
 
   #writeAll({ ops }: Transaction, txn: number): void {
@@ -76,7 +95,7 @@ export class DirtyReads {
     else written.places = (written.places ?? new Map()).set(value, place)
   }
 
-  #hasWrongRead({ ops }: Transaction, txn: number): boolean {
+  #hasWrongRead({ ops, status }: Transaction, txn: number): boolean {
     if (this.#places[txn] === -1) return false
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
@@ -86,6 +105,8 @@ export class DirtyReads {
       const values = this.#values[key] ?? []
       if (values.length <= SCANNED_MAX && values.includes(value)) continue
       if (!this.#canRead(key, values, initialOf(this.#initial, op[1]), value)) return true
+      if (status !== 'unknown' && Array.isArray(value) && this.#written.get(key)?.f === 'append')
+        this.#show(key, value, this.#places[txn] as number)
     }
     return false
   }

@@ -5,17 +5,19 @@
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, refutedBy } from '../decision.ts'
 import { Events } from '../events.ts'
-import { isCommitted, type ReadValue, type Scalar, type Transaction } from '../history.ts'
+import type { ReadValue, Scalar } from '../history.ts'
 import { COMMITTED, READ, REGISTER } from '../indexed/columns.ts'
 import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
 import { NO_WRITE } from '../indexed/writes.ts'
 import type { Guarantee } from '../levels.ts'
+import { AppendOrder } from '../reads/append-order.ts'
 import { addedTo, elementsOf, fitsUnwritten, garbageOf, type Problem } from '../reads/read.ts'
 
 export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Decision {
   const { columns, writes, initialCodes } = indexed
   const { kinds, keys, codes, txns, statuses } = columns
   const events = new Events(indexed, columns.committed, guarantee, meter)
+  const appends = new AppendOrder(indexed)
   /**
    * Returns the next read that needs the full validity check, or -1. It skips reads of registers that return an initial
    * or written value.
@@ -35,29 +37,12 @@ export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guaran
     const value = columns.operation(row)[2] as ReadValue
     const problem = problemOf(indexed, key, value)
     if (problem !== undefined) return refutedBy({ ...problem, txn, op: row - (columns.starts[txn] as number) })
-    for (const { from, to } of writerPairs(indexed, key, value)) events.graph.add(from, to)
+    for (const { from, to } of appends.read(key, value)) events.graph.add(from, to)
   }
+  for (const { from, to } of appends.unread()) events.graph.add(from, to)
   if (guarantee.realTime) events.addRealTime()
   const order = events.order()
   return isRefutation(order) ? order : events.witness(order)
-}
-
-type WriterPair = { readonly from: number; readonly to: number; readonly elements: readonly [Scalar, Scalar] }
-
-/** Returns the pairs of committed writers that follow each other in a list that was read. */
-export function writerPairs({ history, writes }: IndexedHistory, key: Key, value: ReadValue): readonly WriterPair[] {
-  const pairs: WriterPair[] = []
-  if (key.kind !== 'list') return pairs
-  let from: number | undefined
-  let before: Scalar = null
-  for (const element of elementsOf(value) ?? []) {
-    const to = writes.txn(writes.find(key.id, element))
-    if (!isCommitted(history[to] as Transaction)) continue
-    if (from !== undefined && from !== to) pairs.push({ from, to, elements: [before, element] })
-    from = to
-    before = element
-  }
-  return pairs
 }
 
 function problemOf({ writes }: IndexedHistory, key: Key, read: ReadValue): Problem | undefined {

@@ -1,0 +1,73 @@
+/**
+ * Derives the order of committed appends at read uncommitted, where reads may contradict each other. A read orders the
+ * appends that it shows. A list grows only at its end, so an append that no read shows follows all that some read shows
+ * (Kingsbury and Alvaro, "Elle", VLDB 2020).
+ */
+import type { KeyName, ReadValue, Scalar } from '../history.ts'
+import { COMMITTED, LIST } from '../indexed/columns.ts'
+import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
+import { elementsOf } from './read.ts'
+
+/** Two committed transactions, of which `from` appended to the list before `to` did. */
+export type WriterPair = {
+  readonly from: number
+  readonly to: number
+  readonly key: KeyName
+  readonly elements: readonly [Scalar, Scalar]
+  readonly isUnread?: boolean
+}
+
+export class AppendOrder {
+  readonly #indexed: IndexedHistory
+  /** For each write, 1 if a read shows it. */
+  readonly #isShown: Uint8Array
+  /** For each list, the writers with which a read ends, each with its element, and those that another writer follows. */
+  readonly #ends = new Map<number, { readonly last: Map<number, Scalar>; readonly followed: Set<number> }>()
+
+  constructor(indexed: IndexedHistory) {
+    this.#indexed = indexed
+    this.#isShown = new Uint8Array(indexed.opCount + 1)
+  }
+
+  /** Records a read, and returns the pairs of committed writers that follow each other in it. */
+  read(key: Key, value: ReadValue): readonly WriterPair[] {
+    const pairs: WriterPair[] = []
+    if (key.kind !== 'list') return pairs
+    const { columns, writes } = this.#indexed
+    const ends = this.#ends.get(key.id) ?? { last: new Map(), followed: new Set() }
+    this.#ends.set(key.id, ends)
+    let from: number | undefined
+    let before: Scalar = null
+    for (const element of elementsOf(value) ?? []) {
+      const write = writes.find(key.id, element)
+      const to = writes.txn(write)
+      if (columns.statuses[to] !== COMMITTED) continue
+      this.#isShown[write] = 1
+      if (from !== undefined && from !== to) {
+        pairs.push({ from, to, key: key.name, elements: [before, element] })
+        ends.followed.add(from)
+        ends.last.delete(from)
+      }
+      from = to
+      before = element
+    }
+    if (from !== undefined && !ends.followed.has(from)) ends.last.set(from, before)
+    return pairs
+  }
+
+  /**
+   * Yields the pairs for the appends that none of the recorded reads shows. Only the writers that no other one follows
+   * need a pair, since all other writers lead to them.
+   */
+  *unread(): Generator<WriterPair> {
+    const { columns } = this.#indexed
+    const { kinds, keys, txns, statuses } = columns
+    for (let row = kinds.indexOf(LIST); row !== -1; row = kinds.indexOf(LIST, row + 1)) {
+      const to = txns[row] as number
+      if (this.#isShown[row] === 1 || statuses[to] !== COMMITTED) continue
+      const [, key, element] = columns.operation(row)
+      for (const [from, before] of this.#ends.get(keys[row] as number)?.last ?? [])
+        if (from !== to) yield { from, to, key, elements: [before, element as Scalar], isUnread: true }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/** Says what a person can do about a read of a value that nobody wrote, if the file may only lack its beginning. */
+import { type Anomaly, type History, type Initial, nameOf, type Operation } from 'isolation-ts'
+import { NIL_BALANCE } from './jepsen.ts'
+
+/** A longer `--initial` is described instead of printed. */
+const OPTION_LETTERS_MAX = 200
+
+type Read = { readonly txn: number; readonly key: Operation[1]; readonly value: unknown }
+
+export function adviceFor(anomaly: Anomaly | undefined, history: History, initial: Initial): readonly string[] {
+  if (anomaly?.name !== 'garbage-read') return []
+  const [key = ''] = anomaly.keys
+  const reads = history.flatMap(({ ops, status = 'committed' }, txn) =>
+    ops.flatMap(([f, key, value]) =>
+      f === 'r' && value !== undefined && status === 'committed' ? [{ txn, key, value }] : [],
+    ),
+  )
+  const ofKey = reads.filter((read) => read.key === key)
+  const writes = history.flatMap(({ ops }) => ops.filter(([f]) => f !== 'r'))
+  const [f] = writes.find((op) => op[1] === key) ?? []
+  const isAccount = f === 'inc' || (f === undefined && typeof firstValue(initial, key) === 'number')
+  if (isAccount && ofKey.some(({ value }) => value === NIL_BALANCE))
+    return ['A balance must be a number. Jepsen calls this :nil-balance.']
+  if (ofKey.some(({ value }) => Array.isArray(value)))
+    return f === 'w' || f === 'inc' ? [] : forLists(history, f === 'add' ? [] : ofKey, f === 'append')
+  if (f === 'inc')
+    return firstValue(initial, key) === null && ofKey.every(({ value }) => Number.isSafeInteger(value ?? 0))
+      ? ['If counters do not start at 0, give their first values with --initial.']
+      : []
+  return f === undefined || f === 'w' ? forRegisters(reads, writes, initial) : []
+}
+
+/** `--initial` cannot fill a list or set. Reads that contradict each other are wrong whatever came before them. */
+function forLists(history: History, reads: readonly Read[], isList: boolean): readonly string[] {
+  const advice =
+    'Lists and sets start empty. If this file is an excerpt, check the whole history, which has the missing writes.'
+  const lists = reads.flatMap(({ value, ...read }) => (Array.isArray(value) ? [{ ...read, value }] : []))
+  const longest = lists.reduce((most, each) => (each.value.length > (most?.value.length ?? 0) ? each : most), lists[0])
+  const other = lists.find(({ value }) => value.some((element, at) => element !== longest?.value[at]))
+  if (longest === undefined || other === undefined) return [advice]
+  const names = [longest.txn, other.txn].sort((a, b) => a - b).map((txn) => nameOf(history, txn))
+  return [
+    advice,
+    `${isList ? 'Even then' : `If key ${other.key} is a list, then even in the whole history`} the reads of ${names.join(' and ')} ` +
+      'are an incompatible-order: neither begins with the other.',
+  ]
+}
+
+/** Proposes the first values that explain every read of an unwritten value. There are none if a key shows two. */
+function forRegisters(reads: readonly Read[], writes: readonly Operation[], initial: Initial): readonly string[] {
+  const written = new Map(
+    [...Map.groupBy(writes, ([, key]) => key)].map(([key, ops]) => [key, new Set<unknown>(ops.map((op) => op[2]))]),
+  )
+  const others = new Set(writes.flatMap(([f, key]) => (f === 'w' ? [] : [key])))
+  const firsts = new Map<Read['key'], unknown>()
+  for (const { key, value } of reads) {
+    if (others.has(key) || Array.isArray(value) || written.get(key)?.has(value) === true) continue
+    if (firsts.has(key) && firsts.get(key) !== value) return []
+    firsts.set(key, value)
+  }
+  // The option replaces all first values, so it must repeat those that are in force.
+  for (const { key } of reads)
+    if (!firsts.has(key) && firstValue(initial, key) !== null) firsts.set(key, firstValue(initial, key))
+  const values = new Set(firsts.values())
+  const isOneValue = values.size === 1 && others.size === 0 && typeof [...values][0] === 'number'
+  const option = JSON.stringify(
+    isOneValue ? [...values][0] : Object.fromEntries([...firsts].filter(([, value]) => value !== null)),
+  )
+  if (option.length > OPTION_LETTERS_MAX || option.includes("'"))
+    return ['If keys had values before this history began, give them with --initial, as a map from key to value.']
+  return [`If keys had values before this history began, give them: --initial '${option}'`]
+}
+
+function firstValue(initial: Initial, key: Read['key']): unknown {
+  if (typeof initial !== 'object' || initial === null) return initial
+  return Object.hasOwn(initial, key) ? initial[key] : null
+}

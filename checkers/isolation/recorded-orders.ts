@@ -1,0 +1,39 @@
+/** Judges a file that does not record the real-time order or the sessions that the requested level needs. */
+import { type Guarantee, type History, type Initial, implies } from 'isolation-ts'
+import type { Budget } from '../../harness/contracts/checker.ts'
+import { guaranteeNamed, isolationName } from '../../harness/core/isolation.ts'
+import { type Judgement, judgeTransactions, type Waiting } from './judge.ts'
+
+export type RecordedFile = {
+  readonly history: History
+  readonly initial: Initial
+  readonly lacksRealTime?: boolean | undefined
+  readonly lacksSessions?: boolean | undefined
+}
+
+/**
+ * Does what `judgeTransactions` does, with only the orders that the file records. A violation without an order is also
+ * one with it, but a level that needs a missing order cannot be confirmed.
+ */
+export function judgeRecorded(file: RecordedFile, asked: Guarantee, budget: Budget, waiting?: Waiting): Judgement {
+  const realTime = asked.realTime && file.lacksRealTime !== true
+  const sessionOrder = asked.sessionOrder && file.lacksSessions !== true
+  const recorded = { ...asked, realTime, sessionOrder }
+  // Real time includes the order of every session, so it needs no names of sessions.
+  if (realTime || implies(recorded, asked))
+    return judgeTransactions(file.history, recorded, budget, file.initial, waiting)
+  const unlessValid = waiting && {
+    ...waiting,
+    onVerdict: (verdict: Judgement['verdict']) => verdict === 'valid' || waiting.onVerdict?.(verdict),
+  }
+  const judgement = judgeTransactions(file.history, recorded, budget, file.initial, unlessValid)
+  if (judgement.verdict !== 'valid') return judgement
+  const isImplied = judgement.strongestKept.some((name) => implies(guaranteeNamed(name), asked))
+  waiting?.onVerdict?.(isImplied ? 'valid' : 'unknown')
+  if (isImplied) return judgement
+  const missing = asked.realTime
+    ? 'real-time order, but the file does not show when each transaction began'
+    : 'sessions, but the file names no processes'
+  const reason = `${isolationName(asked)} needs ${missing}. It keeps ${isolationName(recorded)}`
+  return { ...judgement, verdict: 'unknown', reason, anomalies: [] }
+}
