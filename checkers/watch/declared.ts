@@ -62,8 +62,15 @@ export const WATCH_ANOMALIES: DeclaredAnomalies = {
     samples: [{ invalid: watched({}, got(A2), got(A2)), valid: [...COMPLETE, streamOf({}, got(A2))] }],
   },
   'reordered-event': {
-    meaning: 'a watch delivered an event after one of a later revision (Ordered)',
-    samples: [{ invalid: watched({}, got(A3, A2)), valid: watched({}, got(A2, A3, B4, A4)) }],
+    meaning:
+      'a watch delivered an event after one of a later revision, or after a later one of its transaction (Ordered)',
+    samples: [
+      { invalid: watched({}, got(A3, A2)), valid: watched({}, got(A2, A3)) },
+      {
+        invalid: watched({}, got(A2, A3, B4, A4)),
+        valid: [changeOf(A2), changeOf(A3), changeOf(B4, A4), streamOf({}, got(A2, A3, B4, A4))],
+      },
+    ],
   },
   'event-before-start': {
     meaning: 'a watch delivered an event from before its start; after a reconnect the client gets it twice (Resumable)',

@@ -4,7 +4,7 @@ import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { AnomalyName } from '../../harness/core/results/anomaly-kinds.ts'
 import { selects, type Version, type WatchEvent, type WatchMessage } from '../../harness/core/watch.ts'
 import { canReplace, type KnownEvent, type Revisions } from './revisions.ts'
-import { beforeText, eventText, versionText } from './sentences.ts'
+import { beforeText, eventText, versionText, writeText } from './sentences.ts'
 import { eventsOf, type WatchCall } from './watch-history.ts'
 
 type Problem = {
@@ -45,6 +45,7 @@ class Cursor {
   #next: number
   /** The revision of the latest event or progress notification that the watch received. */
   #revision = 0
+  #latest: KnownEvent | undefined
   #isCanceling = false
 
   constructor(watch: WatchCall, revisions: Revisions) {
@@ -89,6 +90,13 @@ class Cursor {
     if (revision < this.#revision) return wrong('reordered-event', ` after revision ${this.#revision}`)
     const absent = this.#absentThrough(revision - 1)
     if (absent !== undefined) return this.#skipped(absent, known)
+    const latest = this.#latest
+    if (latest?.revision === revision && positionOf(known) < positionOf(latest))
+      return wrong(
+        'reordered-event',
+        ` after "${writeText(latest.key, latest.value)}", which comes later in their transaction`,
+      )
+    this.#latest = known
     this.#received.add(known)
     this.#revision = revision
     while (this.#received.has(this.#expected[this.#next] as KnownEvent)) this.#next++
@@ -158,6 +166,14 @@ class Cursor {
     const next = this.#expected[this.#next]
     return next !== undefined && next.revision <= revision ? next : undefined
   }
+}
+
+/**
+ * Returns the place of a put or delete in its transaction, which is also the order of its events (etcd's mvcc/kvstore_txn.go).
+ * It is 0 if the transaction is not known, so that any order of such a revision is accepted.
+ */
+function positionOf({ change, key }: KnownEvent): number {
+  return change?.writes.findIndex((write) => write[0] === key) ?? 0
 }
 
 function torn(absent: KnownEvent): Problem {

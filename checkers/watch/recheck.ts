@@ -169,6 +169,18 @@ function wants({ key, prefix, only }: Watch, event: WatchEvent): boolean {
   return (only ?? type) === type && (prefix ? event[1].slice(0, key.length) : event[1]) === key
 }
 
+/** The keys that a watch received of one revision must be a subsequence of the keys that its transaction lists. */
+function hasShuffledTransaction(events: readonly WatchEvent[], { owners }: Claims): boolean {
+  return [...Map.groupBy(events, ([revision]) => revision)].some(([revision, ofRevision]) => {
+    const owner = owners.get(revision)
+    if (owner === undefined) return false
+    const received = new Set(ofRevision.map(([, key]) => key))
+    const listed = new Set(writesOf(owner).map(([key]) => key))
+    const expected = [...listed].filter((key) => received.has(key))
+    return [...received].filter((key) => listed.has(key)).some((key, at) => key !== expected[at])
+  })
+}
+
 function ofEvents(watch: Watch, claims: Claims): Findings {
   const { events, start, created, call } = watch
   const wasUnsent = (revision: number) => (claims.owners.get(revision)?.call.index ?? 0) > (watch.ok?.index ?? 0)
@@ -186,7 +198,8 @@ function ofEvents(watch: Watch, claims: Claims): Findings {
     'unwatched-event': events.some((event) => !wants(watch, event)),
     'duplicate-event': new Set(events.map(idOf)).size < events.length,
     'event-before-start': events.some(([revision]) => (start === 0 ? wasOld(revision) : revision < start)),
-    'reordered-event': events.some(([revision], at) => revision < (events[at - 1]?.[0] ?? 0)),
+    'reordered-event':
+      events.some(([revision], at) => revision < (events[at - 1]?.[0] ?? 0)) || hasShuffledTransaction(events, claims),
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Checks watches against the history of revisions, by the guarantees in etcd.io/docs/v3.6/learning/api_guarantees, "Watch APIs".
+ * Checks watches against the history of revisions, by the guarantees in etcd.io/docs/v3.7/learning/api_guarantees, "Watch APIs".
  * Time and memory are linear in changes and received events, apart from sorting the changes and one binary search for each watch.
  */
 import type { Checker } from '../../harness/contracts/checker.ts'

@@ -12,4 +12,5 @@ export const PLANTED_IN_WATCHES = {
   'watch-drops-compacted-delete': 'missing-event',
   'watch-compacted-too-early': 'false-compaction',
   'watch-ignores-filter': 'unwatched-event',
+  'watch-reverses-transaction': 'reordered-event',
 }

@@ -69,4 +69,14 @@ export const WATCH_BUGS: readonly WatchBug[] = [
     story: 'A watch delivers puts and deletes, whatever its filter.',
     rules: { delivers: ({ only: _, ...options }, event, compacted) => WATCH_RULES.delivers(options, event, compacted) },
   },
+  {
+    name: 'watch-reverses-transaction',
+    story: 'A response has the events of each transaction in reverse order.',
+    rules: {
+      batch: (pending) =>
+        WATCH_RULES.batch(pending)
+          .toReversed()
+          .toSorted((a, b) => a[0] - b[0]),
+    },
+  },
 ]
