@@ -9,6 +9,7 @@ import type { ElectionFacts } from '../../harness/core/election.ts'
 import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 
 const API_GUARANTEES = 'etcd.io/docs/v3.6/learning/api_guarantees'
+const LEASE_NOTES = 'etcd.io/docs/v3.6/learning/why, "Notes on the usage of lock and lease",'
 const FAILURES = 'etcd.io/docs/v3.6/op-guide/failures'
 
 /**
@@ -65,6 +66,13 @@ export const promises: readonly PromiseRow[] = [
     citation: `${API_GUARANTEES}, "Watch APIs"; for previous values and filters, WatchCreateRequest in api/etcdserverpb/rpc.proto`,
   },
   {
+    guarantee: 'the events of a transaction that is not nested come in the order of its operations',
+    settings: ['fsync=on'],
+    faults: FAULTS,
+    promised: 'promised',
+    citation: 'etcd.io/docs/v3.7/learning/api_guarantees, "Watch APIs", under "Ordered"',
+  },
+  {
     guarantee: 'read sees only durable writes',
     settings: ['fsync=on'],
     faults: FAULTS,
@@ -98,10 +106,20 @@ export const promises: readonly PromiseRow[] = [
     guarantee: 'a key lives for the TTL of its lease after the last acknowledged keep-alive',
     settings: ['fsync=on'],
     faults: FAULTS,
-    promised: 'promised',
+    promised: 'unspecified',
     citation:
       'github.com/etcd-io/etcd, api/etcdserverpb/rpc.proto, LeaseGrant: a lease "expires if the server does not ' +
-      'receive a keepAlive within a given time to live period"',
+      `receive a keepAlive within a given time to live period"; but ${LEASE_NOTES} allows that a server revokes a lease ` +
+      'that its client still counts on, since each has its own clock',
+  },
+  {
+    guarantee: 'a deposed leader does not revoke a lease that is kept alive',
+    settings: ['fsync=on'],
+    faults: FAULTS,
+    promised: 'unspecified',
+    citation:
+      'github.com/etcd-io/etcd, tests/e2e/v3_lease_no_proxy_test.go, TestLeaseRevoke_IgnoreOldLeader: the documentation ' +
+      'is silent, but etcd tests for this and treats such a revocation as a bug',
   },
   {
     guarantee: 'a write that is guarded by a lock or leader key fails after the key is gone',
@@ -125,7 +143,9 @@ export const promises: readonly PromiseRow[] = [
     settings: [],
     faults: ['clock', 'clock-jump'],
     promised: 'unspecified',
-    citation: `${API_GUARANTEES} speaks of no clock; a lease counts the monotonic clock of its leader, so the fault comes only when asked for`,
+    citation:
+      `${API_GUARANTEES}, "Lease APIs": a lease expires by "wall clock time to live", but no accuracy is given; the code ` +
+      'counts the monotonic clock of the leader, so the fault comes only when asked for',
   },
   {
     guarantee: 'availability while a quorum is up and connected',

@@ -106,3 +106,14 @@ function takesReadsToBeOld(option: string, value: string): boolean {
   const scenario = { nemeses: [], settings: { [option]: value } } as unknown as Scenario
   return runFacts(scenario, workloadNamed('register')).readsMayBeOld === true
 }
+
+it('MariaDB promises no level above read uncommitted without snapshot-isolation=on', () => {
+  const promised = systemNamed('mariadb').promises.filter((row) => row.promised === 'promised')
+  const unconditional = promised.filter(({ settings }) => !settings.includes('snapshot-isolation=on'))
+  expect(unconditional.map(({ guarantee }) => guarantee)).toEqual(['read uncommitted'])
+})
+
+it('etcd does not promise how long a lease lasts', () => {
+  const rows = systemNamed('etcd').promises.filter(({ guarantee }) => /\bleases?\b/.test(guarantee))
+  expect(rows.map(({ promised }) => promised)).toEqual(['unspecified', 'unspecified', 'unspecified'])
+})
