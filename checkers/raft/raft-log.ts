@@ -4,10 +4,13 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import type { RaftEvidence } from '../../harness/core/raft/evidence.ts'
+import type { CheckResult } from '../../harness/core/verdict.ts'
 import { unknown } from '../unknown.ts'
 import { RAFT_LOG_ANOMALIES } from './declared.ts'
 import { whyUnreadable } from './log-view.ts'
-import { brokenDurability } from './oracle/durability.ts'
+import { committedLog } from './oracle/committed-log.ts'
+import { brokenDurability, conflictsOf } from './oracle/durability.ts'
 import { logMismatches } from './oracle/log-matching.ts'
 import { brokenPromises } from './oracle/member-promises.ts'
 
@@ -40,4 +43,20 @@ export const raftLog: Checker = {
       (atRest ? 'the logs are empty' : 'the logs were copied while something may still have been under way')
     return { checker: NAME, verdict: 'not-applicable', reason, anomalies, stats }
   },
+}
+
+/**
+ * Returns an invalid result if the logs contradict Raft, and otherwise none. It counts no majorities and misses no entries, so
+ * it is right at any moment, whichever nodes are members, down or behind.
+ */
+export function contradictionsInLogs({ members }: RaftEvidence): readonly CheckResult[] {
+  const whole = members.filter((member) => whyUnreadable(member) === undefined)
+  const anomalies = [
+    ...conflictsOf(committedLog(whole)).slice(0, 1),
+    ...whole.flatMap(brokenPromises),
+    ...logMismatches(whole),
+  ]
+  return anomalies.length === 0
+    ? []
+    : [{ checker: NAME, verdict: 'invalid', anomalies, stats: { members: whole.length } }]
 }

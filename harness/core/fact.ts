@@ -26,6 +26,8 @@ export type Fact = {
   /** The finding as a readable sentence, such as 'n2, n3 and n4 held (3, 17) before any state of term 4'. */
   readonly sentence: string
   readonly proofs: readonly Proof[]
+  /** This is set if the fact is refuted by something that happened, which more time could not have undone. Records do not keep it. */
+  readonly isWitnessed?: true
 }
 
 /**

@@ -145,7 +145,7 @@ export type AttemptCounts = {
   readonly firstTry: number
   /** The number of attempts in which the guarantee held and the clients' history was valid. */
   readonly held: number
-  /** The number of attempts that a refuted fact or the clients' history made invalid. */
+  /** The number of attempts that a refuted fact or a checker made invalid. */
   readonly violated: number
   /** The median duration of each attempt's last try, from starting the cluster to collecting the evidence. */
   readonly medianSeconds: number
@@ -171,8 +171,9 @@ function attemptLines(
   const stopped = record.stopped === undefined ? [] : [`  ${paint('1;33', 'stopped')}  ${visibleLine(record.stopped)}`]
   const clients = record.results.flatMap(({ checker, verdict, reason, anomalies }) => {
     const symbol = verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'
+    const source = checker === 'raft-log' ? "members' logs" : "clients' history"
     return [
-      `  ${symbol} clients' history, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
+      `  ${symbol} ${source}, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
       ...anomalies.map(({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`),
     ]
   })

@@ -5,7 +5,7 @@
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
-import { all, type Finding, proved, refuted, unknown } from './sentences.ts'
+import { all, type Finding, proved, refuted, unknown, witnessed } from './sentences.ts'
 
 type NotedOperation = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
 
@@ -90,7 +90,7 @@ export function unacknowledged(notes: ScriptNotes, history: History): Finding {
       'the client recorded a definite failure, which Raft cannot give for a write that was proposed',
       proofs,
     )
-  return refuted(`the write${ofEntry(notes)} was acknowledged, though it was not committed`, proofs)
+  return witnessed(`the write${ofEntry(notes)} was acknowledged, though it was not committed`, proofs)
 }
 
 /**
@@ -138,7 +138,7 @@ export function readsSaw(
       const seen = seenBy(completion)
       return seen === value
         ? proved('', proofs)
-        : refuted(
+        : witnessed(
             `the read '${name}' at ${invocation.node ?? '?'} saw ${JSON.stringify(seen)} and not the value ${JSON.stringify(value)}${ofEntry(notes)}`,
             proofs,
           )
@@ -156,7 +156,7 @@ export function neverSeen(notes: ScriptNotes, history: History): Finding {
     if (!isClientOp(op) || op.type !== 'ok' || op.key !== key || !isRead(op.f)) continue
     reads++
     if (seenBy(op) === value)
-      return refuted(`${op.f} at ${op.node ?? '?'} saw the value ${JSON.stringify(value)}${ofEntry(notes)}`, [
+      return witnessed(`${op.f} at ${op.node ?? '?'} saw the value ${JSON.stringify(value)}${ofEntry(notes)}`, [
         { op: op.index, shows: JSON.stringify(op.value) },
       ])
   }

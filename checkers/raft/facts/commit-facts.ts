@@ -5,7 +5,7 @@
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
+import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown, witnessed } from './sentences.ts'
 
 /**
  * Checks that none of these members knew the entry to be committed during the entry's term. The first hard state of a
@@ -39,7 +39,7 @@ export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[],
     for (const log of logs) {
       const state = committedHere(log, id)
       if (state !== undefined)
-        return refuted(`${log.node} took ${idText(id)} for committed in term ${state.term}`, [
+        return witnessed(`${log.node} took ${idText(id)} for committed in term ${state.term}`, [
           inLog(log.node, state.place, `commit ${state.commit}`),
         ])
     }
@@ -65,11 +65,11 @@ export function committedIndirectly(
         const state = committedHere(log, id)
         if (state === undefined) return unknown(`the log of ${log.node} does not show the entry committed`)
         const proofs = [inLog(log.node, state.place, `${log.node}: commit ${state.commit} in term ${state.term}`)]
-        if (state.term <= id.term) return refuted(`${log.node} knew it to be committed in term ${state.term}`, proofs)
+        if (state.term <= id.term) return witnessed(`${log.node} knew it to be committed in term ${state.term}`, proofs)
         if (log.node !== leader) return proved('', proofs)
         return hasEntryOfTerm(log, state.term, id.index + 1, state.commit, state)
           ? proved('', proofs)
-          : refuted(`${log.node} committed it without an entry of term ${state.term} after it`, proofs)
+          : witnessed(`${log.node} committed it without an entry of term ${state.term} after it`, proofs)
       }),
     ),
   )

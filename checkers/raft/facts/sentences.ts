@@ -2,13 +2,13 @@
  * Helpers for the assertions (facts) of scripted fault scenarios. The result of one, a finding, is proved, refuted or
  * unknown. It has a sentence for the report, and proofs that point to ops, log records or traced messages.
  */
-import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
+import type { Fact, FactKind, Proof } from '../../../harness/core/fact.ts'
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
 import type { EntryId, TraceRecord } from '../../../harness/core/raft/message.ts'
 import { whyUnreadable } from '../log-view.ts'
 
-export type Finding = { readonly status: FactStatus; readonly sentence: string; readonly proofs: readonly Proof[] }
+export type Finding = Omit<Fact, 'name' | 'kind'>
 
 export function proved(sentence: string, proofs: readonly Proof[] = []): Finding {
   return { status: 'proved', sentence, proofs }
@@ -16,6 +16,14 @@ export function proved(sentence: string, proofs: readonly Proof[] = []): Finding
 
 export function refuted(sentence: string, proofs: readonly Proof[] = []): Finding {
   return { status: 'refuted', sentence, proofs }
+}
+
+/**
+ * Refutes a fact by something that happened, such as a read of a wrong value. Unlike something that is missing, this counts
+ * even if the cluster did not recover after the script.
+ */
+export function witnessed(sentence: string, proofs: readonly Proof[] = []): Finding {
+  return { ...refuted(sentence, proofs), isWitnessed: true }
 }
 
 export function unknown(sentence: string, proofs: readonly Proof[] = []): Finding {

@@ -11,7 +11,7 @@ import {
   type Trace,
   type TraceRecord,
 } from '../../../harness/core/raft/message.ts'
-import { type Finding, inTrace, proved, refuted, unknown } from './sentences.ts'
+import { type Finding, inTrace, proved, refuted, unknown, witnessed } from './sentences.ts'
 
 /**
  * Checks that no message from this node, in the given range of terms, arrived with this commit index or a higher one.
@@ -35,7 +35,7 @@ export function commitNeverLeft(
       arrived(record),
   )
   if (announcement !== undefined)
-    return refuted(`${from} told ${announcement.message.to} of commit ${announcement.message.commit}`, [
+    return witnessed(`${from} told ${announcement.message.to} of commit ${announcement.message.commit}`, [
       inTrace(announcement, `commit ${announcement.message.commit}`),
     ])
   if (isIncomplete(trace))
@@ -70,7 +70,7 @@ export function refusedBy(
     const answers = trace.records.filter((record) => record.n > asked.n && isAnswer(record, voter, candidate))
     const granted = answers.find(({ message }) => !message.reject)
     if (granted !== undefined)
-      return refuted(`${voter} voted for ${candidate}, whose log was behind its own`, [
+      return witnessed(`${voter} voted for ${candidate}, whose log was behind its own`, [
         ...proofs,
         inTrace(granted, 'the vote'),
       ])

@@ -89,7 +89,7 @@ function isCovered(log: LogReplay, term: number, index: number): boolean {
  * Reports each index at which two members consider different entries committed, which violates State Machine Safety
  * (Raft paper, 5.4.3).
  */
-function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
+export function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
   return conflicts.map(({ index, one, other }) =>
     whiteBox(
       'committed-entries-differ',

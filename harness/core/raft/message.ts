@@ -81,7 +81,7 @@ export type TraceRecord = {
 
 /**
  * The recorded messages of a run, with counts of what was omitted. Heartbeats with no new information are only counted,
- * and a full trace stops growing.
+ * as is most of a flood of one append in the simulator. A full trace stops growing.
  */
 export type Trace = {
   readonly records: readonly TraceRecord[]

@@ -69,13 +69,13 @@ export type ScriptRecord = {
   /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string
   /**
-   * The verdict is invalid if the guarantee was violated or a checker rejects the clients' history. Otherwise it is
+   * The verdict is invalid if the guarantee was violated or a checker finds a violation. Otherwise it is
    * valid if the guarantee held, and unknown in all other cases.
    */
   readonly verdict: Verdict
   readonly facts: readonly Fact[]
   readonly story: ScriptNotes
-  /** The checkers' results, which are based on the clients' history alone. */
+  /** The checkers' results, which are based on the clients' history. `raft-log` is added if the members' logs contradict Raft. */
   readonly results: readonly CheckResult[]
   /**
    * The result of checking the reported anomalies again with an independent algorithm. It is absent if the checkers

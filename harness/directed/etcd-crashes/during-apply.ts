@@ -4,7 +4,7 @@
  * the entry. The script sends slow transactions, so that nearly every commit falls into that window.
  */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import type { Completion } from '../../contracts/client.ts'
 import {
   type DirectedScenario,
@@ -131,7 +131,7 @@ function writesSurvive(notes: ScriptNotes, history: History): Finding {
     if (read?.type !== 'ok') return unknown(`${name} was not read after the restart`)
     const [written, found] = [revisionIn(write.value), revisionIn(read.value)]
     if (found === written) continue
-    return refuted(
+    return witnessed(
       `the write of ${name} was acknowledged at revision ${written}; after the restart the key ${found === 0 ? 'does not exist' : `has revision ${found}`}`,
       [write, read].map(({ index, value }) => ({ op: index, shows: JSON.stringify(value) })),
     )

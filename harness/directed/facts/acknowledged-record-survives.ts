@@ -3,7 +3,7 @@
  * before the leader was killed, and the next leader and finally every node must return it.
  */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { all, type Finding, fact, proved, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact, Proof } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
@@ -58,5 +58,5 @@ function showsIt(notes: ScriptNotes, history: History, name: string): Finding {
   const [offset, value] = sent.value as readonly number[]
   return records.some((record) => record[0] === offset && record[1] === value)
     ? proved(`${name} shows ${value} at offset ${offset}`, proofs)
-    : refuted(`${name} does not show ${value} at offset ${offset}, where it was acknowledged`, proofs)
+    : witnessed(`${name} does not show ${value} at offset ${offset}, where it was acknowledged`, proofs)
 }

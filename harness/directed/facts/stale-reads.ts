@@ -14,6 +14,7 @@ import {
   proved,
   refuted,
   unknown,
+  witnessed,
 } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -94,7 +95,7 @@ function notStale({ written, answered }: Situation): Finding {
   const seen = `${node} returned the value ${value} of revision ${revision}`
   const proofs = [{ op, shows: seen }]
   if (revision >= newRevision) return proved(seen, proofs)
-  return refuted(
+  return witnessed(
     `${seen}, although ${written.node} had acknowledged the value ${newValue} of revision ${newRevision} before the read began`,
     proofs,
   )

@@ -3,7 +3,15 @@
  * revision, and every later event once and in order, although its member installs a snapshot.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, inTrace, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import {
+  type Finding,
+  fact,
+  inTrace,
+  proved,
+  refuted,
+  unknown,
+  witnessed,
+} from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
@@ -100,7 +108,7 @@ function noneBelow(revisions: readonly number[], start: number, what: string, op
   const proofs = [{ op, shows: below.slice(0, 10).join(', ') }]
   return below.length === 0
     ? proved(`none of ${revisions.length} ${what} is from before revision ${start}`)
-    : refuted(`${below.length} ${what} are from before revision ${start}, the first from ${below[0]}`, proofs)
+    : witnessed(`${below.length} ${what} are from before revision ${start}, the first from ${below[0]}`, proofs)
 }
 
 /**

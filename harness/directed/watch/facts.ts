@@ -3,7 +3,7 @@
  * `watch`.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'
 import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -44,7 +44,7 @@ function checked(notes: ScriptNotes, history: History): Finding {
   const [first] = anomalies
   if (first !== undefined) {
     const invocations = first.ops.map((index) => history.op(index)).filter(({ type }) => type === 'invoke')
-    return refuted(
+    return witnessed(
       first.sentence,
       invocations.map(({ index, f }) => ({ op: index, shows: f })),
     )

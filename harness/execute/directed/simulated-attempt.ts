@@ -35,6 +35,8 @@ export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly missed?: readonly string[]
 }
 
+type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'stopped' | 'timings'>
+
 /**
  * A task for a worker thread: `count` attempts of the plan, with seeds that count up from the plan's seed plus `first`.
  */
@@ -54,15 +56,23 @@ export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
  * Runs a directed scenario in the simulator. If the script fails to force its intended situation, it is retried a few
  * times with derived seeds.
  */
-export function simulate(attemptPlan: AttemptPlan): SimulatedAttempt {
+export function simulate(
+  attemptPlan: AttemptPlan,
+  judgeTry: (tryPlan: AttemptPlan) => JudgedTry = judgeInMemory,
+): SimulatedAttempt {
   const reasons: string[] = []
   return simulateUntilReached((attempt) => {
-    const finished = simulateTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
-    const { outcome, verdict, facts } = judgeAttempt(finished)
+    const judged = judgeTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
+    const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
-    reasons.push(whyNotReached({ ...finished.details, facts }) ?? '')
-    return { outcome, verdict, tries: attempt, seconds: finished.details.timings.scriptMs / 1000, ...missed }
+    reasons.push(whyNotReached(judged) ?? '')
+    return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed }
   })
+}
+
+function judgeInMemory(tryPlan: AttemptPlan): JudgedTry {
+  const finished = simulateTry(tryPlan)
+  return { ...finished.details, ...judgeAttempt(finished) }
 }
 
 /** Executes the script once in the simulator, and writes its files and reports into a new folder below `out`. */

@@ -14,6 +14,7 @@ import {
   type SimulatedAttempt,
   type SimulationTask,
   serveSimulations,
+  simulate,
   simulateAndKeep,
 } from './simulated-attempt.ts'
 
@@ -48,31 +49,46 @@ export async function* simulatedForms(
   { repeat, out }: SimulatedOptions,
   observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
-  const forms = plans.map((each) => ({ each, results: [] as SimulatedAttempt[], kept: [] as Tries[] }))
-  const current = forms.values()
-  let form = current.next().value
-  for await (const result of attemptsOf(plans, repeat, observer.signal)) {
-    if (form === undefined) return
-    const { each, results, kept } = form
-    const isOfInterest = results.length === 0 || result.verdict !== 'valid' || result.tries > 1
-    if (isOfInterest && kept.length < KEPT_MAX)
-      kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, result.tries, out, observer))
-    results.push(result)
-    observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
-    if (results.length < repeat) continue
-    const last = kept.flatMap((tries) => tries.at(-1) ?? [])
-    yield { plan: each.plan, results, kept, shown: last.find(({ record }) => record.verdict !== 'valid') ?? last[0] }
-    form = current.next().value
+  const later = attemptsOf(plans, repeat, observer.signal)
+  try {
+    for (const each of plans) {
+      await setImmediate() // Signal handlers can run here.
+      observer.signal?.throwIfAborted()
+      // The first attempt is always kept, so it is run only once, with its files.
+      const first = keepAttempt(each, out, observer)
+      const [results, kept] = [[first.result], [first.tries]]
+      observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
+      while (results.length < repeat) {
+        const { done, value: result } = await later.next()
+        if (done === true) return
+        if ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX)
+          kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, out, observer).tries)
+        results.push(result)
+        observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
+      }
+      const last = kept.flatMap((tries) => tries.at(-1) ?? [])
+      yield { plan: each.plan, results, kept, shown: last.find(({ record }) => record.verdict !== 'valid') ?? last[0] }
+    }
+  } finally {
+    await later.return()
   }
 }
 
-function keepAttempt(attemptPlan: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
-  return Array.from({ length: tries }, (_, i) =>
-    simulateAndKeep({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt: i + 1 } }, out, observer),
-  )
+function keepAttempt(
+  attemptPlan: AttemptPlan,
+  out: string,
+  observer: Observer,
+): { readonly result: SimulatedAttempt; readonly tries: Tries } {
+  const tries: Tries[number][] = []
+  const result = simulate(attemptPlan, (tryPlan) => {
+    const kept = simulateAndKeep(tryPlan, out, observer)
+    tries.push(kept)
+    return kept.record
+  })
+  return { result, tries }
 }
 
-/** Yields the result of every attempt, one scenario variant after the other. */
+/** Yields the result of every attempt but the first, one scenario variant after the other. */
 async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
     plans.length * repeat < ATTEMPTS_FOR_THREADS
@@ -87,7 +103,7 @@ async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal
 
 function* tasksOf(plans: readonly AttemptPlan[], repeat: number, parcel: number): Generator<SimulationTask> {
   for (const { plan } of plans)
-    for (let first = 0; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
+    for (let first = 1; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }
 
 async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal | undefined) {

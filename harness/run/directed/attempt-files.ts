@@ -25,8 +25,10 @@ export type AttemptFacts = {
   readonly timings: ScriptTimings
   /** A line for each piece of evidence that could not be collected, with the reason. */
   readonly leftOut: readonly string[]
-  /** The reason why the script stopped early. It is absent if the script ran to its end. */
+  /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string
+  /** This is set if the script ran to its end, and only the healing or the final reads stopped early. */
+  readonly stoppedAfterScript?: true
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
 }

@@ -43,6 +43,9 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { ATTEMPT_DEADLINE_MS, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
 
 const READY_MS = 60_000
+const CLOSING_MS = 10_000
+/** Nodes whose logs contradict each other may never agree again, and a long wait for them cannot change the verdict. */
+const CLOSING_AFTER_VIOLATION_MS = 500
 /**
  * The key of the two writes that make the commit index durable before the final reads. It is separate, so that they do
  * not overwrite what the script wrote.
@@ -59,12 +62,15 @@ export type AttemptParts = {
   readonly runtime: HostingRuntime
   readonly record: (op: Op) => void
   readonly onStep?: (text: string) => void
+  /** Only the simulator has this, because it can read the members' logs while they run. */
+  readonly areLogsContradictory?: () => boolean
 }
 
 export type AttemptTrace = {
   readonly notes: ScriptNotes
   /** Why the script, the healing or the final reads stopped early, with one line for each that did. */
   readonly reasons: readonly string[]
+  readonly isScriptDone: boolean
   readonly conductor: ScriptConductor
 }
 
@@ -92,7 +98,11 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   conductor.phase('main')
   onStep?.('the script')
   load?.start()
-  yield* runPhase('the script', conductor.runWithSteps(checkedScript(() => scenario.script(context))), reasons)
+  const isScriptDone = yield* runPhase(
+    'the script',
+    conductor.runWithSteps(checkedScript(() => scenario.script(context))),
+    reasons,
+  )
   yield* verbs.stop()
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
@@ -118,10 +128,11 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
       nodes: verbs.commands.members,
       form: plan.form,
       tell,
+      deadlineMs: parts.areLogsContradictory?.() === true ? CLOSING_AFTER_VIOLATION_MS : CLOSING_MS,
     })
     yield* runPhase('the closing reads', conductor.run(closing), reasons)
   }
-  return { notes, reasons, conductor }
+  return { notes, reasons, isScriptDone, conductor }
 }
 
 /** Returns the fault families that the scenario declares in `uses`. Throws UsageError UNKNOWN_NEMESIS. */
@@ -224,7 +235,7 @@ function* whyNotReady(): Task<string | undefined> {
   return (yield { ask: 'ready' }).failure?.split('\n', 1)[0]
 }
 
-type Closing = Omit<ScriptContext, 't'>
+type Closing = Omit<ScriptContext, 't'> & { readonly deadlineMs: number }
 
 /** `keys` are those that the script has used. The checkers need them all read, whereas facts ask for the reads that they need. */
 function* closingOf(
@@ -235,7 +246,7 @@ function* closingOf(
 ): Script {
   if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
   const isFlushed = readsRaftLogs(scenario, load?.workload)
-  if (isFlushed) yield* flush(closing.nodes)
+  if (isFlushed) yield* flush(closing)
   const isByCheckers = scenario.facts === undefined || load !== undefined
   for (const key of isByCheckers ? [...keys, ...(isFlushed ? [FLUSH_KEY] : [])] : [SCRIPT_KEY])
     yield* finalReads(key, closing)
@@ -245,16 +256,16 @@ function* closingOf(
  * Writes twice before the final reads. A member logs its commit index, but syncs it only with the next entries (etcd:
  * server/storage/wal Save, MustSync). So the second write makes the first one's commit durable everywhere.
  */
-function* flush(nodes: readonly string[]): Step<void> {
+function* flush({ nodes, deadlineMs }: Closing): Step<void> {
   const [first = ''] = nodes
-  for (const value of [1, 2]) yield* succeed(first, { f: 'write', key: FLUSH_KEY, value }, 10_000)
+  for (const value of [1, 2]) yield* succeed(first, { f: 'write', key: FLUSH_KEY, value }, deadlineMs)
   const { lastIndex } = yield* statusOf(first)
-  yield* caughtUp(nodes, lastIndex, 20_000)
+  yield* caughtUp(nodes, lastIndex, 2 * deadlineMs)
 }
 
-function* finalReads(key: string, { nodes, tell }: Closing): Step<void> {
+function* finalReads(key: string, { nodes, tell, deadlineMs }: Closing): Step<void> {
   for (const node of nodes) {
-    const { operation } = yield* succeed(node, { f: 'read', key, value: null }, 10_000)
+    const { operation } = yield* succeed(node, { f: 'read', key, value: null }, deadlineMs)
     if (key === SCRIPT_KEY) tell.operation(`final-${node}`, operation)
   }
 }

@@ -68,10 +68,11 @@ async function runOnCluster(
   // No seed repeats an attempt in containers, so any will do that differs from one attempt to the next.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const running = runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, conductor } = await runtime.run(running).finally(() => runtime.close())
+  const { notes, reasons, isScriptDone, conductor } = await runtime.run(running).finally(() => runtime.close())
   // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
   // stopped.
-  const stopped = [...reasons, ...(cluster.limitsReached?.() ?? [])].join('; ')
+  const limits = cluster.limitsReached?.() ?? []
+  const stopped = [...reasons, ...limits].join('; ')
   const scriptMs = nowNs() / 1e6
   onStep('collecting evidence')
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
@@ -82,7 +83,7 @@ async function runOnCluster(
     replay: parts.replay,
     timings: { startMs, scriptMs, evidenceMs: nowNs() / 1e6 - scriptMs },
     leftOut,
-    ...(stopped === '' ? {} : { stopped }),
+    ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     story: notes,
   }
 }

@@ -3,7 +3,7 @@
  * scenario states none, so that it holds only if it tested something and the checkers accept the history.
  */
 import { overallVerdict } from '../../../checkers/compose.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { stats } from '../../../checkers/stats.ts'
 import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
@@ -73,6 +73,6 @@ function historyIsValid(results: readonly CheckResult[]): Finding {
   const verdict = overallVerdict(results)
   const names = results.flatMap((result) => (result.verdict === verdict ? [result.checker] : [])).join(', ')
   if (verdict === 'valid') return proved(`these checkers found no violation: ${names}`)
-  if (verdict === 'invalid') return refuted(`these checkers found a violation: ${names}`)
+  if (verdict === 'invalid') return witnessed(`these checkers found a violation: ${names}`)
   return unknown(names === '' ? 'no checker applies' : `these checkers could not decide: ${names}`)
 }

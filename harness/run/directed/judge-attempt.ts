@@ -4,9 +4,12 @@
  */
 
 import { compose } from '../../../checkers/compose.ts'
+import { fact, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import { recheckResults } from '../../../checkers/recheck.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
-import { concludeFacts, type ScenarioOutcome } from '../../core/fact.ts'
+import { messageOf } from '../../core/errors.ts'
+import { concludeFacts, type Fact, type ScenarioOutcome } from '../../core/fact.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
@@ -28,17 +31,50 @@ export type FinishedAttempt = {
 /** The result of an attempt, without the details that only its report needs. */
 export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results'>
 
+/**
+ * The history and the members' logs are judged however the attempt ended. The facts are judged if the script ran to its end.
+ * They describe what must follow from all of its steps, and a correct system may do otherwise after only some of them.
+ */
 export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAttempt): Judgement {
-  const { story: notes, stopped } = details
+  const { stopped, stoppedAfterScript } = details
   const checks = checksOf(scenario, plan)
-  const results = [...failureRows(details.failures ?? []), ...compose(checks.checkers, evidence.history, checks.facts)]
+  const results = [
+    ...failureRows(details.failures ?? []),
+    ...compose(checks.checkers, evidence.history, checks.facts),
+    ...contradictionsInLogs(evidence.raft),
+  ]
   const form = scenario.forms.find(({ name }) => name === plan.form)
-  const facts =
-    stopped === undefined
-      ? withDefaultFacts(scenario.facts?.(notes, evidence, plan.form), form, evidence.history, results)
+  const isStopped = stopped !== undefined
+  const stated =
+    !isStopped || stoppedAfterScript === true
+      ? withDefaultFacts(statedFacts({ scenario, plan, details, evidence }), form, evidence.history, results)
       : []
-  const outcome = concludeFacts(facts)
+  const facts = stated.map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
+  const concluded = concludeFacts(facts)
+  const outcome = isStopped && concluded !== 'violated' ? 'not reached' : concluded
   return { outcome, verdict: verdictOf(outcome, results), facts, results }
+}
+
+function statedFacts({ scenario, plan, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
+  try {
+    return scenario.facts?.(details.story, evidence, plan.form)
+  } catch (error) {
+    if (details.stopped === undefined) throw error
+    // A scenario may take its final reads for granted, so this is no mistake of its author.
+    return [
+      fact(
+        'reached',
+        'facts-stated',
+        unknown(`the facts could not be judged after the early stop: ${messageOf(error)}`),
+      ),
+    ]
+  }
+}
+
+/** A node that has not recovered may still catch up, so what is missing at the end refutes no guarantee. */
+function withoutRecovery(stated: Fact): Fact {
+  if (stated.kind !== 'held' || stated.status !== 'refuted') return stated
+  return { ...stated, status: 'unknown', sentence: `when the attempt stopped, ${stated.sentence}` }
 }
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
@@ -75,7 +111,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
 }
 
 /**
- * Merges the result of the scenario's own checks with the checkers' verdicts. A violation in the clients' history makes
+ * Merges the result of the scenario's own checks with the checkers' verdicts. A violation in the history or the logs makes
  * the verdict invalid, even if the script failed to force its intended situation.
  */
 function verdictOf(outcome: ScenarioOutcome, results: readonly CheckResult[]): Verdict {

@@ -4,6 +4,7 @@
  * every byte except `startedAt`.
  */
 
+import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
@@ -42,9 +43,10 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const { scenario, plan, cluster, logged } = parts
   const seed = Random.stream(plan.seed ?? 0, `script ${plan.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
+  const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, conductor } = runtime.run(
-    runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op) }),
+  const { notes, reasons, isScriptDone, conductor } = runtime.run(
+    runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op), areLogsContradictory }),
   )
   runtime.close()
   conductor.assertNoBreach()
@@ -59,7 +61,9 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
       replay: parts.replay,
       timings: { startMs: 0, scriptMs: cluster.nowNs() / 1e6, evidenceMs: 0 },
       leftOut: [],
-      ...(reasons.length === 0 ? {} : { stopped: reasons.join('; ') }),
+      ...(reasons.length === 0
+        ? {}
+        : { stopped: reasons.join('; '), ...(isScriptDone && { stoppedAfterScript: true }) }),
       ...(failures.length === 0 ? {} : { failures }),
       story: notes,
     },

@@ -34,7 +34,7 @@ export function simulateUntilReached<Try extends Decisive>(tryOnce: (attempt: nu
 }
 
 /**
- * No retry is needed if the script forced its intended situation, or if the clients' history shows a violation anyway.
+ * No retry is needed if the script forced its intended situation, or if a checker found a violation anyway.
  */
 function settles({ outcome, verdict }: Decisive): boolean {
   return outcome !== 'not reached' || verdict === 'invalid'

@@ -1,5 +1,6 @@
 /**
- * Records the messages between simulated nodes up to a size limit, omitting heartbeats with no new information.
+ * Records the messages between simulated nodes up to a size limit, omitting heartbeats with no new information and
+ * floods of one append.
  * Messages are decoded lazily, when the trace is read or many have accumulated, so a short run that never reads it pays
  * nothing for decoding.
  */
@@ -16,6 +17,14 @@ import {
 /** The limit on the number of records plus the log entries in them, which amounts to about 200 MB. */
 const SIZE_MAX = 1_000_000
 const GATHERED_MAX = 5_000
+/**
+ * A leader and a follower that cannot agree may exchange the same append and rejection without pause, which would fill the trace
+ * within seconds. After this many copies in a row, only one is recorded in each interval.
+ */
+const COPIES_KEPT = 100
+const COPY_INTERVAL_US = 100_000
+
+type Copies = { readonly message: RaftMessage; count: number; recordedUs: number }
 
 type Gathered = {
   readonly timeUs: number
@@ -35,6 +44,8 @@ export class MessageTrace {
   readonly #counts: Record<string, number> = {}
   /** The last recorded heartbeat for each sender, receiver and message type. */
   readonly #lastHeartbeat = new Map<string, RaftMessage>()
+  /** The latest append and the latest reply to one, for each sender and receiver. */
+  readonly #copies = new Map<string, Copies>()
   #size = 0
   #notKept = 0
 
@@ -93,7 +104,7 @@ export class MessageTrace {
   #keep({ timeUs, from, to, message, fate, left }: Gathered): void {
     const terms = this.#raft.describe(from, to, message)
     this.#counts[terms.type] = (this.#counts[terms.type] ?? 0) + 1
-    if (fate === 'passed' && this.#isRepeatedHeartbeat(terms)) return
+    if (fate === 'passed' && (this.#isRepeatedHeartbeat(terms) || this.#isSurplusCopy(terms, timeUs))) return
     const record = { n: this.#records.length, timeNs: timeUs * 1000, message: terms, fate }
     this.#size += 1 + terms.entries.length
     if (this.#size > this.#sizeMax) this.#notKept++
@@ -110,6 +121,20 @@ export class MessageTrace {
     return { message: { ...terms, commit }, delivered: entries }
   }
 
+  #isSurplusCopy(message: RaftMessage, timeUs: number): boolean {
+    const { type, from, to } = message
+    if (type !== 'append' && type !== 'append-reply') return false
+    const link = `${from} ${to} ${type}`
+    const copies = this.#copies.get(link)
+    if (copies === undefined || !isCopy(copies.message, message)) {
+      this.#copies.set(link, { message, count: 1, recordedUs: timeUs })
+      return false
+    }
+    if (++copies.count > COPIES_KEPT && timeUs - copies.recordedUs < COPY_INTERVAL_US) return true
+    copies.recordedUs = timeUs
+    return false
+  }
+
   #isRepeatedHeartbeat(message: RaftMessage): boolean {
     const { type, from, to, term, commit } = message
     if (type !== 'heartbeat' && type !== 'heartbeat-reply') return false
@@ -119,6 +144,17 @@ export class MessageTrace {
     this.#lastHeartbeat.set(pair, message)
     return false
   }
+}
+
+/** A leader only appends to its log, so within one term the position and the number of entries determine the entries. */
+function isCopy(a: RaftMessage, b: RaftMessage): boolean {
+  return (
+    a.term === b.term &&
+    a.index === b.index &&
+    a.commit === b.commit &&
+    a.reject === b.reject &&
+    a.entries.length === b.entries.length
+  )
 }
 
 function since(record: TraceRecord, startUs: number): TraceRecord {

@@ -30,6 +30,19 @@ describe('every form of every guarantee on raft-kv', () => {
   })
 })
 
+it.each(['server-answers', 'client-deadline', 'packets'])(
+  'no-conflict-truncation violates minority-write-rolled-back:%s at the first try, although the cluster never recovers',
+  { timeout: 120_000 },
+  (form) => {
+    const plans = planScripts(
+      [`minority-write-rolled-back:${form}`],
+      { ...SYSTEM, set: ['bug=no-conflict-truncation'] },
+      1,
+    )
+    expect(plans.map((plan) => simulate(plan))).toMatchObject([{ outcome: 'violated', verdict: 'invalid', tries: 1 }])
+  },
+)
+
 describe('a directed scenario catches a planted bug and names the affected log entry', () => {
   it.each<readonly [bug: string, scenario: string, fact: string]>([
     ['commit-old-term-by-count', 'old-term-entry-overwritten:figure-8d', 'never-committed'],

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { fact, proved, refuted, witnessed } from '../../../../checkers/raft/facts/sentences.ts'
 import type { Completion } from '../../../../harness/contracts/client.ts'
 import {
   type DirectedScenario,
@@ -133,6 +134,35 @@ describe('a simulated attempt', () => {
     )
     expect(record).toMatchObject({ outcome: 'not reached', verdict: 'unknown', stopped: 'the script: no leader came' })
     expect(Object.keys(record.story.operations)).toEqual(['final-n1', 'final-n2', 'final-n3'])
+  })
+
+  it.each([
+    ['a witnessed violation', () => witnessed('a read saw 3'), 'violated', 'invalid'],
+    ['something that is missing', () => refuted('n2 lacks the entry'), 'not reached', 'unknown'],
+    ['only proved facts', () => proved('nobody saw 3'), 'not reached', 'unknown'],
+    ['facts that need the final reads', () => JSON.parse(''), 'not reached', 'unknown'],
+  ])('whose closing write times out, with %s, is judged by what it has', (_, finding, outcome, verdict) => {
+    const stuck = scriptSimCluster(3, (completion, { key }) => (key === 'flush' ? undefined : completion))
+    const finished = attempt(sampleScript, stuck)
+    const facts = () => [fact('reached', 'there', proved('L led')), fact('held', 'kept', finding())]
+    const record = recordOf({ ...finished, scenario: { ...finished.scenario, facts } })
+    expect(record).toMatchObject({ outcome, verdict, stopped: expect.stringMatching(/^the closing reads/) })
+  })
+
+  it('whose script stops early is invalid if two members committed different entries at one index', () => {
+    const finished = attempt(function* (context) {
+      yield* sampleScript(context)
+      throw new NotReached('no leader came')
+    })
+    const { raft } = finished.evidence
+    const members = raft.members.map((member, i) => ({
+      ...member,
+      events: member.events.map((event) => (i === 0 && event.type === 'entry' ? { ...event, term: 2 } : event)),
+    }))
+    expect(recordOf(finished).verdict).toBe('unknown')
+    const record = recordOf({ ...finished, evidence: { ...finished.evidence, raft: { ...raft, members } } })
+    expect(record).toMatchObject({ outcome: 'not reached', verdict: 'invalid', facts: [] })
+    expect(record.results.at(-1)?.anomalies).toMatchObject([{ name: 'committed-entries-differ' }])
   })
 
   it('waits for pending operations before it collects evidence', () => {

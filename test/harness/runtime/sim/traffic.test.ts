@@ -188,6 +188,16 @@ describe('the simulator’s message trace', () => {
     expect(trace.trace(0).notKept).toBe(3)
   })
 
+  it('thins out a flood of one append, and still records the next different one', () => {
+    const trace = new MessageTrace(RAFT, 1_000)
+    const note = (timeUs: number, commit: number) =>
+      trace.note(timeUs, 'n1', 'n2', { commit, entries: [{ term: 1, index: 1 }] }, 'passed')
+    for (let ms = 0; ms < 1_000; ms++) note(ms * 1_000, 0)
+    note(1_000_000, 1)
+    const { records, notKept, counts } = trace.trace(0)
+    expect([records.length, records.at(-1)?.message.commit, notKept, counts['append']]).toEqual([110, 1, 0, 1_001])
+  })
+
   it('finds the first match for each pattern from a given record on, or nothing if any pattern has no match', () => {
     const { cluster, append, at, finish } = sender()
     for (const count of [1, 2, 3]) at(count * 10, () => append(count))
