@@ -19,6 +19,8 @@ const ROOM_MAX = 2 ** 28
 export class Arena {
   readonly #ints: Int32Array
   #used = 0
+  /** The integers from this index on were never handed out, and are still zero. */
+  #dirty = 0
 
   /**
    * Allocates the shared buffer for a history with `size` operations plus transactions. The operating system commits
@@ -29,9 +31,21 @@ export class Arena {
     this.#ints = new Int32Array(room < ROOM_MIN ? 0 : Math.min(room, ROOM_MAX))
   }
 
+  /** Runs `work`, and takes back the arrays that it allocated. Nothing may use them afterwards. */
+  lending<Result>(work: () => Result): Result {
+    const used = this.#used
+    try {
+      return work()
+    } finally {
+      this.#dirty = Math.max(this.#dirty, this.#used)
+      this.#used = used
+    }
+  }
+
   /** Returns a zero-filled array. If the arena has no room left, the array gets its own buffer. */
   ints(length: number): Int32Array {
     if (this.#used + length >= this.#ints.length) return new Int32Array(length)
+    this.#ints.fill(0, this.#used, Math.min(this.#dirty, this.#used + length))
     this.#used += length
     return this.#ints.subarray(this.#used - length, this.#used)
   }

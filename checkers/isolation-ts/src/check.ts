@@ -12,9 +12,11 @@ import {
   nameOf,
 } from './history.ts'
 import { IndexedHistory } from './indexed/indexed-history.ts'
-import { allowsRealTime, DISTINCT_LEVELS, type Guarantee, implies, type Level } from './levels.ts'
+import { allowsRealTime, DISTINCT_LEVELS, type Guarantee, implies, isAtLeast, LEVELS, type Level } from './levels.ts'
 import { assertOptions } from './options.ts'
+import { type Observation, observe } from './reads/observe.ts'
 import { replay } from './replay/replay.ts'
+import { scheduleOf } from './replay/schedule.ts'
 
 export type HistoryOptions = Budget & { readonly initial?: Initial }
 
@@ -84,22 +86,107 @@ export type Levels = {
  */
 export function checkAllLevels(history: History, options: HistoryOptions = {}): Levels {
   assertOptions(options, false)
-  const indexed = new IndexedHistory(history, options.initial ?? null)
-  const kept: Guarantee[] = []
-  const violated: Guarantee[] = []
-  const undecided: Guarantee[] = []
-  for (const guarantee of strongestFirst(history)) {
-    if (kept.some((stronger) => implies(stronger, guarantee))) continue
-    const result = judge(indexed, guarantee, new Meter(options))
-    const list = isRefutation(result) ? violated : result.verdict === 'kept' ? kept : undecided
-    list.push(guarantee)
+  const checker = new IsolationChecker(history, options.initial)
+  for (const guarantee of checker.guarantees) checker.decide(guarantee, options)
+  return checker.levels()
+}
+
+/** A verdict without its proof. `steps` is 0 if the verdict follows from an earlier one. */
+export type Decided = ({ readonly verdict: 'kept' | 'violated' } | Undecided) & { readonly steps: number }
+
+/**
+ * Checks one history at several levels. It indexes the history once, remembers its verdicts, and explains a violation
+ * only on request. The history must not change meanwhile.
+ */
+export class IsolationChecker {
+  /** The guarantees that the history can be checked for, strongest first. */
+  readonly guarantees: readonly Guarantee[]
+  readonly #indexed: IndexedHistory
+  readonly #kept: Guarantee[] = []
+  readonly #violated = new Map<Guarantee, Refutation>()
+  /** What the reads show is the same at all levels from read committed on. */
+  #observed: Observation | Refutation | undefined
+  /** The last order that was found and replayed. */
+  #last: { readonly level: Level; readonly witness: Witness } | undefined
+
+  /** Throws MalformedHistory. */
+  constructor(history: History, initial: Initial = null) {
+    assertOptions({ initial }, false)
+    this.#indexed = new IndexedHistory(history, initial)
+    this.guarantees = strongestFirst(history)
   }
-  const impliesNoViolated = (each: Guarantee) => !violated.some((other) => other !== each && implies(each, other))
-  return {
-    strongestKept: kept,
-    weakestViolated: violated.filter(impliesNoViolated).reverse(),
-    undecided: undecided.filter(impliesNoViolated),
+
+  get opCount(): number {
+    return this.#indexed.opCount
   }
+
+  /** Returns what the verdicts so far imply for the guarantee, if anything. */
+  known(guarantee: Guarantee): 'kept' | 'violated' | undefined {
+    if (this.#kept.some((stronger) => implies(stronger, guarantee))) return 'kept'
+    return this.#refutationOf(guarantee) === undefined ? undefined : 'violated'
+  }
+
+  /** Throws MalformedHistory if the guarantee needs times that the history lacks. */
+  decide(guarantee: Guarantee, budget: Budget = {}): Decided {
+    const indexed = this.#indexed
+    if (guarantee.realTime) assertTimes(indexed.history)
+    const verdict = this.known(guarantee)
+    if (verdict !== undefined) return { verdict, steps: 0 }
+    const meter = new Meter(budget)
+    if (guarantee.level !== 'read-uncommitted') this.#observed ??= observe(indexed)
+    const result = indexed.columns.arena.lending(
+      () => this.#keptByLastOrder(guarantee) ?? judge(indexed, guarantee, meter, this.#observed),
+    )
+    const { steps } = meter
+    if (isRefutation(result)) {
+      this.#violated.set(guarantee, result)
+      return { verdict: 'violated', steps }
+    }
+    if (result.verdict === 'undecided') return { ...result, steps }
+    this.#kept.push(guarantee)
+    this.#last = { level: guarantee.level, witness: result.witness }
+    return { verdict: 'kept', steps }
+  }
+
+  /** Returns an anomaly that violates the guarantee. Throws a RangeError unless it is known to be violated. */
+  explain(guarantee: Guarantee, budget: Budget = {}): Anomaly {
+    const found = this.#refutationOf(guarantee)
+    if (found === undefined) throw new RangeError('only a guarantee that was found violated can be explained')
+    return explain(this.#indexed, ...found, new Meter(budget))
+  }
+
+  /** Sums up the verdicts so far. */
+  levels(): Levels {
+    const violated = [...this.#violated.keys()]
+    const isStrongest = (each: Guarantee) => !this.#kept.some((other) => other !== each && implies(other, each))
+    const isWeakest = (each: Guarantee) => !violated.some((other) => other !== each && implies(each, other))
+    return {
+      strongestKept: this.#kept.filter(isStrongest).sort((a, b) => rankOf(b) - rankOf(a)),
+      weakestViolated: violated.filter(isWeakest).sort((a, b) => rankOf(a) - rankOf(b)),
+      undecided: this.guarantees.filter((each) => this.known(each) === undefined),
+    }
+  }
+
+  /**
+   * From prefix consistency on, an order explains the same reads with or without sessions and real time. So if the last
+   * order happens to respect those, it proves the guarantee without another search and replay.
+   */
+  #keptByLastOrder(guarantee: Guarantee): Kept | undefined {
+    const { history, columns } = this.#indexed
+    if (this.#last?.level !== guarantee.level || !isAtLeast(guarantee.level, 'prefix')) return undefined
+    const { witness } = this.#last
+    const schedule = scheduleOf(history, guarantee, witness, columns.arena)
+    return typeof schedule === 'string' ? undefined : { verdict: 'kept', witness }
+  }
+
+  /** A guarantee is decided only if no weaker one is known to be violated, so the first match is the closest. */
+  #refutationOf(guarantee: Guarantee): readonly [Guarantee, Refutation] | undefined {
+    return [...this.#violated].find(([weaker]) => implies(guarantee, weaker))
+  }
+}
+
+function rankOf({ level, sessionOrder, realTime }: Guarantee): number {
+  return 4 * LEVELS.indexOf(level) + 2 * Number(realTime) + Number(sessionOrder)
 }
 
 function assertTimes(history: History): void {
@@ -118,12 +205,17 @@ function strongestFirst(history: History): readonly Guarantee[] {
   ])
 }
 
-function judge(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Kept | Undecided | Refutation {
+function judge(
+  indexed: IndexedHistory,
+  guarantee: Guarantee,
+  meter: Meter,
+  observed?: Observation | Refutation,
+): Kept | Undecided | Refutation {
   const { history, initial } = indexed
   if (!history.some((transaction) => isCommitted(transaction) && transaction.ops.some(isAnsweredRead)))
     return { verdict: 'undecided', reason: 'no-reads' }
   try {
-    const decision = decide(indexed, guarantee, meter)
+    const decision = decide(indexed, guarantee, meter, new Map(), observed)
     if (isRefutation(decision)) return decision
     const problem = replay(history, guarantee, decision, initial, { arena: indexed.columns.arena, meter })
     if (problem !== undefined) throw new Error(`a bug in isolation-ts: it found an order in which ${problem}`)

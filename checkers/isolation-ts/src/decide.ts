@@ -1,12 +1,13 @@
 /** Chooses the algorithm that decides a guarantee. */
 import { type Meter, TRY_SHARE } from './budget.ts'
-import { type Decision, isRefutation, type Witness } from './decision.ts'
+import { type Decision, isRefutation, type Refutation, type Witness } from './decision.ts'
 import { hasTimes, isAnsweredRead } from './history.ts'
 import { COUNTER, REGISTER } from './indexed/columns.ts'
 import type { IndexedHistory } from './indexed/indexed-history.ts'
 import { type Guarantee, isAtLeast } from './levels.ts'
 import { type Assumptions, type Observation, observe } from './reads/observe.ts'
 import { wrongTotal } from './reads/wrong-total.ts'
+import { counterOutOfBounds } from './strong/counter-bounds.ts'
 import { decideStrong } from './strong/strong.ts'
 import { chooseSources, decideWith, sourcesIn } from './weak/choose-sources.ts'
 import { decideReadUncommitted } from './weak/read-uncommitted.ts'
@@ -23,16 +24,17 @@ const FEW_SESSIONS = 1_000
  */
 const OP_STEPS = 20
 
-/** Returns a witness (an order that satisfies the guarantee) or a refutation. Throws BudgetSpent. */
+/** Returns a witness (an order that satisfies the guarantee) or a refutation. `observed` saves observing the reads again. Throws BudgetSpent. */
 export function decide(
   indexed: IndexedHistory,
   guarantee: Guarantee,
   meter: Meter,
   assumed: Assumptions = new Map(),
+  observed?: Observation | Refutation,
 ): Decision {
   meter.spend(OP_STEPS * indexed.opCount)
   if (guarantee.level === 'read-uncommitted') return decideReadUncommitted(indexed, guarantee, meter)
-  const observation = observe(indexed, assumed)
+  const observation = observed ?? observe(indexed, assumed)
   if (isRefutation(observation)) return observation
   const decision = decideObserved(observation, guarantee, meter)
   // A transaction of unknown outcome that no read proves to have committed has had its own reads ignored so far. They
@@ -50,6 +52,8 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
   const { level } = guarantee
   const notAtomic = wrongTotal(observation, meter)
   if (notAtomic !== undefined && isAtLeast(level, 'read-atomic')) return notAtomic
+  const outOfBounds = counterOutOfBounds(observation, guarantee)
+  if (outOfBounds !== undefined) return outOfBounds
   if (isAtLeast(level, 'prefix'))
     return tryStronger(observation, guarantee, meter) ?? decideStrong(observation, guarantee, meter)
   const ofKnownReads = decideKnownReads(observation, guarantee, meter)
@@ -103,6 +107,7 @@ function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): 
  * is violated or that share runs out.
  */
 function witnessWithinShare(observation: Observation, guarantee: Guarantee, meter: Meter): Witness | undefined {
+  if (counterOutOfBounds(observation, guarantee) !== undefined) return undefined
   const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, guarantee, meter))
   return decision === undefined || isRefutation(decision) ? undefined : decision
 }

@@ -47,8 +47,23 @@ export type BadRead = {
   readonly otherOp?: number
 }
 
+/** A read of a counter whose value the order of sessions or of real time rules out. */
+export type OutOfBounds = {
+  readonly txn: number
+  readonly op: number
+  readonly order: 'session' | 'real-time'
+  /** The value that was read minus the nearest value within the bounds. */
+  readonly excess: number
+  /** The earlier read that gives the bound, if the increments alone do not. */
+  readonly earlier?: { readonly txn: number; readonly op: number }
+}
+
 /** A finding that the guarantee is violated. The search for a minimal set of transactions starts at the `suspects`. */
-export type Refutation = { readonly suspects: readonly number[]; readonly badRead?: BadRead }
+export type Refutation = {
+  readonly suspects: readonly number[]
+  readonly badRead?: BadRead
+  readonly outOfBounds?: OutOfBounds
+}
 
 export type Decision = Witness | Refutation
 

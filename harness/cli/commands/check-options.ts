@@ -66,7 +66,22 @@ export async function withinBudget(
   }
 }
 
-function signalAfter(ms: number): { readonly aborted: boolean } {
+/** Without --steps and --time-limit, the search of a file stops after this long. */
+const DEFAULT_TIME_LIMIT_MS = 50_000
+
+/** Returns the time limit of a file's search, as `--time-limit` takes it. It is undefined if the steps are the limit. */
+export function timeLimitOf({ steps, timeLimit }: CheckOptions): string | undefined {
+  return timeLimit ?? (steps === undefined ? `${DEFAULT_TIME_LIMIT_MS}ms` : undefined)
+}
+
+/** Adds the default time limit to the budget of a file's search, unless the user has set a limit. */
+export function withinTime(budget: Budget, { steps, timeLimit }: CheckOptions): Budget {
+  return steps === undefined && timeLimit === undefined
+    ? { ...budget, signal: signalAfter(DEFAULT_TIME_LIMIT_MS) }
+    : budget
+}
+
+export function signalAfter(ms: number): { readonly aborted: boolean } {
   const end = performance.now() + ms
   return {
     get aborted() {

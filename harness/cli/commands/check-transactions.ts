@@ -1,43 +1,68 @@
-/** This part of `ordeal check` judges a file of transactions against the level that `--isolation` names. */
+/** This part of `ordeal check` judges a file of transactions against the level that `--isolation` names, or against all levels. */
 import { type Anomaly, type History, type Initial, MalformedHistory, nameOf } from 'isolation-ts'
 import { initialIn } from '../../../checkers/history-file.ts'
+import { adviceFor } from '../../../checkers/isolation/advice.ts'
 import { anomalyName } from '../../../checkers/isolation/anomalies.ts'
-import { type Judgement, judgeTransactions } from '../../../checkers/isolation/judge.ts'
+import { type Judgement, type Survey, surveyTransactions } from '../../../checkers/isolation/judge.ts'
+import { levelNotes } from '../../../checkers/isolation/level-names.ts'
+import { judgeRecorded } from '../../../checkers/isolation/recorded-orders.ts'
 import { VERDICT_SYMBOL } from '../../../reports/run-sentences.ts'
 import { visibleLine } from '../../../reports/visible.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
-import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import { elleName, guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import type { Verdict } from '../../core/verdict.ts'
 import { readTransactions } from '../../execute/check/read-transactions.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
-import type { CheckOptions } from './check-options.ts'
+import { type CheckOptions, signalAfter } from './check-options.ts'
 
 /** The text for an anomaly without a cycle names at most this many transactions. */
 const TRANSACTIONS_NAMED = 12
 
-/** Prints the answer and returns the exit code. */
-export function checkTransactions(path: string, isolation: string, options: CheckOptions, budget: Budget): number {
-  const guarantee = guaranteeNamed(isolation)
-  const level = isolationName(guarantee)
+/** Prints the answer and returns the exit code. Without a level the verdict is unknown, since no file shows a promise. */
+export function checkTransactions(
+  path: string,
+  isolation: string | undefined,
+  options: CheckOptions,
+  budget: Budget,
+): number {
+  const guarantee = isolation === undefined ? undefined : guaranteeNamed(isolation)
+  const level = guarantee === undefined ? null : isolationName(guarantee)
   const other =
     options.validate === false
       ? 'no-validate'
       : (['model', 'checker', 'plugin', 'workers'] as const).find((name) => options[name] !== undefined)
   if (other !== undefined)
-    throw new UsageError('BAD_OPTION', `--isolation and --${other} exclude each other`, {
-      hint: `Leave out --${other}.`,
-    })
+    throw new UsageError(
+      'BAD_OPTION',
+      level === null
+        ? `--${other} does not apply to a file of transactions`
+        : `--isolation and --${other} exclude each other`,
+      {
+        hint: `Leave out --${other}.`,
+      },
+    )
   try {
-    const { history, initial, notes } = readTransactions(path, options.format, initialValues(options))
-    const judgement = judgeTransactions(history, guarantee, budget, initial)
-    const lines = () => [
-      headline(path, level, history, judgement),
-      ...[...details(history, judgement), ...notes].map((line) => `  ${line}`),
-    ]
+    const file = readTransactions(path, options.format, initialValues(options))
+    const { history, initial } = file
+    const say = (lines: readonly string[]) => {
+      if (options.json !== true) print(`${lines.map(visibleLine).join('\n')}\n`)
+    }
+    const onVerdict = (verdict: Verdict) => say([headline(path, level, history, verdict)])
+    // A limit that the user chose replaces the default time limits.
+    const waiting = options.steps === undefined ? { onVerdict, signalAfter } : { onVerdict }
+    const judgement =
+      guarantee === undefined
+        ? surveyTransactions(history, budget, initial, waiting)
+        : judgeRecorded(file, guarantee, budget, waiting)
+    const advice = adviceFor(judgement.anomalies[0], history, initial)
+    const notes = [...advice, ...(file.hasOtherLevels ? levelNotes(guarantee) : []), ...file.notes]
+    const anomalies = judgement.anomalies.map((each) => ({ ...each, elleName: elleName(each.name, each.cycle) }))
+    const lines = isSurvey(judgement) ? levelList(history, judgement) : details(history, judgement)
+    say([...lines, ...notes].map((line) => `  ${line}`))
     if (options.json === true)
-      print(`${JSON.stringify({ level, transactions: history.length, ...judgement, notes })}\n`)
-    else print(`${lines().map(visibleLine).join('\n')}\n`)
+      print(`${JSON.stringify({ level, transactions: history.length, ...judgement, anomalies, notes })}\n`)
     return EXIT[judgement.verdict]
   } catch (cause) {
     if (cause instanceof MalformedHistory)
@@ -59,34 +84,51 @@ function initialValues({ initial: text }: CheckOptions): Initial | undefined {
   })
 }
 
-function headline(path: string, level: string, history: History, { verdict }: Judgement): string {
+function headline(path: string, level: string | null, history: History, verdict: Verdict): string {
   const count = (wanted: string) => history.filter(({ status = 'committed' }) => status === wanted).length
   const counts = ['committed', 'aborted', 'unknown'].map((status) => `${count(status)} ${status}`).join(', ')
-  return `${VERDICT_SYMBOL[verdict]} ${verdict.toUpperCase()}  ${path} at ${level}: ${counts}`
+  return `${VERDICT_SYMBOL[verdict]} ${verdict.toUpperCase()}  ${path} ${level === null ? 'without a promised level' : `at ${level}`}: ${counts}`
+}
+
+function isSurvey(judgement: Judgement): judgement is Survey {
+  return 'broken' in judgement
+}
+
+function levelList(history: History, { kept, broken, undecided, reason, anomalies }: Survey): readonly string[] {
+  return [
+    'A file does not show which isolation level was promised. For a verdict, add --isolation LEVEL.',
+    `Kept: ${kept.join(', ') || 'none'}.`,
+    `Broken: ${broken.join(', ') || 'none'}.`,
+    ...(undecided.length === 0 ? [] : [`Not decided: ${undecided.join(', ')}.`]),
+    ...(undecided.length === 0
+      ? []
+      : [`Why not: ${reason ?? 'the file does not record the sessions or times that they need'}.`]),
+    ...anomalies.flatMap((anomaly) => findingOf(history, anomaly)),
+  ]
 }
 
 function details(
   history: History,
   { verdict, reason, anomalies, strongestKept, undecided }: Judgement,
 ): readonly string[] {
-  if (verdict === 'unknown') return [`No verdict: ${reason}.`]
-  const title = (anomaly: Anomaly) => {
-    const name = anomalyName(anomaly)
-    return `${name}${name === anomaly.name ? '' : ` (${anomaly.name})`}, which breaks ${isolationName(anomaly.breaks)}`
-  }
-  const found = anomalies.flatMap((anomaly) =>
-    verdict === 'valid'
-      ? [`Allowed at this level: ${title(anomaly)}.`]
-      : [`Found: ${title(anomaly)}.`, ...proof(history, anomaly).map((line) => `  ${line}`)],
-  )
-  return [
-    ...found,
-    ...(anomalies[0]?.name === 'garbage-read'
-      ? ['If keys do not start empty, give their first values with --initial.']
-      : []),
+  const levels = [
     `Strongest levels kept: ${strongestKept.join(', ') || 'none'}.`,
     ...(undecided.length === 0 ? [] : [`Not decided: ${undecided.join(', ')}.`]),
   ]
+  if (verdict === 'unknown') return [`No verdict: ${reason}.`, ...levels.slice(strongestKept.length === 0 ? 1 : 0)]
+  const found = anomalies.flatMap((anomaly) =>
+    verdict === 'valid' ? [`Allowed at this level: ${title(anomaly)}.`] : findingOf(history, anomaly),
+  )
+  return [...found, ...levels]
+}
+
+function title(anomaly: Anomaly): string {
+  const name = anomalyName(anomaly)
+  return `${name}${name === anomaly.name ? '' : ` (${elleName(anomaly.name, anomaly.cycle)})`}, which breaks ${isolationName(anomaly.breaks)}`
+}
+
+function findingOf(history: History, anomaly: Anomaly): readonly string[] {
+  return [`Found: ${title(anomaly)}.`, ...proof(history, anomaly).map((line) => `  ${line}`)]
 }
 
 function proof(history: History, { name, cycle, sentence, transactions, isMinimal }: Anomaly): readonly string[] {

@@ -168,6 +168,15 @@ describe('ordeal check --isolation', () => {
     expect(unjudged).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no effect') })
   })
 
+  it('names the first stale read of a long counter history, with too few steps for a search', async () => {
+    const adds = (count: number) => Array.from({ length: count }, (_, at): Step => ['add', `${1 + (at % 4)}`])
+    const files = edn(...adds(40), ['read', 'nil', '97'], ...adds(200), ['read', 'nil', '5'])
+    const { exitCode, stdout } = await check(files, 'strict-serializable', '--steps', '1000')
+    expect(exitCode).toBe(1)
+    expect(stdout).toContain('Found: stale-read')
+    expect(stdout).toContain('So key x was at least 100, but T81 read 97.')
+  })
+
   it('gives the verdict unknown if nothing was read or the budget ran out', async () => {
     expect((await check(edn(['txn', '[[:w 1 1]]']))).exitCode).toBe(5)
     expect((await check({ file: plume(1) }, 'serializable', '--steps', '1')).exitCode).toBe(5)
@@ -183,5 +192,36 @@ describe('ordeal check --isolation', () => {
     [edn(['txn', '[[:w 1 1]]', '[[:w 1 2]]']), ['causal'], 'other statements than its invocation'],
   ])('refuses wrong input %#', async (files, args, message) => {
     expect(await check(files, ...args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) })
+  })
+})
+
+describe('ordeal check of transactions without --isolation', () => {
+  function survey(file: string | Buffer, ...args: string[]) {
+    const path = join(temporaryFolder(), 'file')
+    writeFileSync(path, file)
+    return ordealHere(['check', path, ...args])
+  }
+  const skew = edn(['txn', '[[:r 1 nil] [:append 2 1]]'], ['txn', '[[:r 2 nil] [:append 1 1]]']).file
+
+  it('lists the levels that are kept and broken, shows an anomaly, and exits with 5', async () => {
+    const { exitCode, stdout } = await survey(skew)
+    expect(exitCode).toBe(5)
+    expect(stdout).toMatch(/^\S+ UNKNOWN .* without a promised level: 2 committed/)
+    expect(stdout).toContain('add --isolation LEVEL')
+    expect(stdout).toMatch(/Kept: read-uncommitted, .* snapshot-isolation, .* strong-session-snapshot-isolation\./)
+    expect(stdout).toMatch(/Broken: repeatable-read, serializable, .* strict-serializable\./)
+    expect(stdout).toContain('Found: write-skew')
+  })
+
+  it('exits with 5 even if no level is broken, and leaves real time undecided in a file without times', async () => {
+    const { exitCode, stdout } = await survey(plume(1), '--json')
+    expect(exitCode).toBe(5)
+    expect(JSON.parse(stdout)).toMatchObject({
+      level: null,
+      verdict: 'unknown',
+      kept: expect.arrayContaining(['read-committed', 'strong-session-serializable']),
+      broken: [],
+      undecided: ['strong-snapshot-isolation', 'strong-repeatable-read', 'strict-serializable'],
+    })
   })
 })

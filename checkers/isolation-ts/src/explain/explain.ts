@@ -4,13 +4,15 @@
  */
 import type { Meter } from '../budget.ts'
 import { decide } from '../decide.ts'
-import { type BadRead, isRefutation, type Refutation } from '../decision.ts'
+import { type BadRead, isRefutation, type OutOfBounds, type Refutation } from '../decision.ts'
 import { isAnsweredRead, type KeyName } from '../history.ts'
+import { LIST } from '../indexed/columns.ts'
 import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import { allowsRealTime, DISTINCT_LEVELS, type Guarantee } from '../levels.ts'
 import { ascending, minimalSubset } from '../minimal-subset.ts'
 import { type CycleName, forbiddenCycle, nameOfCycle, type Pattern, patternOf } from './cycle.ts'
 import { type Dependency, dependenciesOf } from './dependencies.ts'
+import { outOfBoundsProof } from './out-of-bounds.ts'
 import { partialTransfer } from './partial-transfer.ts'
 import { badReadSentence, cycleSentence, dependencySentence, noOrderSentence } from './sentences.ts'
 import { nearestFirst, partOf } from './shrink.ts'
@@ -30,7 +32,7 @@ export type Anomaly = {
   /**
    * The indexes of the transactions in the history. If `isMinimal` is true, they break the guarantee by themselves and
    * none can be left out. For a wrong total they are the reader and, if one was found, the transfer that it saw in
-   * part.
+   * part. For a counter with many increments they are the reader and one transaction that its value contradicts.
    */
   readonly transactions: readonly number[]
   /**
@@ -52,6 +54,8 @@ const SHARE = 0.1
  * quadratic.
  */
 const CYCLE_AMONG_MAX = 200
+/** A history is not shrunk around a counter with more increments than this, because all of them would remain. */
+const SHRUNK_INCREMENTS_MAX = 12
 
 type Core = { readonly txns: readonly number[]; readonly guarantee: Guarantee }
 
@@ -74,7 +78,24 @@ export function explain(whole: IndexedHistory, guarantee: Guarantee, refutation:
       ...(part && { sentence: `${unexplained.sentence} ${part.sentence}` }),
     }
   }
-  return meter.attempt(SHARE, () => anomalyOf(whole, coreOf(whole, guarantee, suspects, meter), meter)) ?? unexplained
+  const ofBounds = refutation.outOfBounds && outOfBoundsAnomaly(whole, refutation.outOfBounds)
+  if (ofBounds?.keys.some((key) => whole.writersOf(whole.keyNamed(key)).length > SHRUNK_INCREMENTS_MAX)) return ofBounds
+  const shrunk = meter.attempt(SHARE, () => anomalyOf(whole, coreOf(whole, guarantee, suspects, meter), meter))
+  return shrunk ?? ofBounds ?? unexplained
+}
+
+function outOfBoundsAnomaly(whole: IndexedHistory, wrong: OutOfBounds): Anomaly {
+  const { cycle, transactions, ...proof } = outOfBoundsProof(whole, wrong)
+  const pattern = patternOf(cycle)
+  return {
+    name: cycle.length === 0 ? 'no-order' : nameOfCycle(cycle),
+    ...(pattern === undefined ? {} : { pattern }),
+    ...proof,
+    transactions: ascending([...new Set(transactions)]),
+    isMinimal: true,
+    keys: [whole.history[wrong.txn]?.ops[wrong.op]?.[1] as KeyName],
+    cycle: cycle.map((edge) => ({ ...edge, sentence: dependencySentence(whole.history, edge) })),
+  }
 }
 
 function coreOf(whole: IndexedHistory, asked: Guarantee, suspects: readonly number[], meter: Meter): Core {
@@ -89,7 +110,10 @@ function coreOf(whole: IndexedHistory, asked: Guarantee, suspects: readonly numb
     if (guarantee[order] && violates(txns, { ...guarantee, [order]: false }))
       guarantee = { ...guarantee, [order]: false }
   const level = DISTINCT_LEVELS.find((each) => violates(txns, { ...guarantee, level: each })) ?? asked.level
-  return { txns, guarantee: { ...guarantee, level } }
+  // An append can look unread only because its reader was left out, so the whole history must confirm the weakest level.
+  const isDoubtful = level === 'read-uncommitted' && asked.level !== level && whole.writes.kinds.includes(LIST)
+  const isConfirmed = !isDoubtful || isRefutation(decide(whole, { ...guarantee, level }, meter))
+  return { txns, guarantee: { ...guarantee, level: isConfirmed ? level : 'read-committed' } }
 }
 
 function anomalyOf(whole: IndexedHistory, { txns, guarantee }: Core, meter: Meter): Anomaly {
@@ -131,8 +155,10 @@ function anomalyOf(whole: IndexedHistory, { txns, guarantee }: Core, meter: Mete
 function cycleIn(part: IndexedHistory, guarantee: Guarantee, meter: Meter): readonly Dependency[] {
   const level = DISTINCT_LEVELS[DISTINCT_LEVELS.indexOf(guarantee.level) - 1]
   const witness = level === undefined ? undefined : decide(part, { ...guarantee, level }, meter)
-  if (witness !== undefined && isRefutation(witness)) return []
-  return forbiddenCycle(dependenciesOf(part, guarantee, witness, meter), guarantee.level, meter)
+  const isRefuted = witness !== undefined && isRefutation(witness)
+  // A write cycle needs no choices, so it can be found without an order.
+  if (isRefuted && level !== 'read-uncommitted') return []
+  return forbiddenCycle(dependenciesOf(part, guarantee, isRefuted ? undefined : witness, meter), guarantee.level, meter)
 }
 
 function withoutCycle(whole: IndexedHistory, badRead?: BadRead): Pick<Anomaly, 'name' | 'keys' | 'cycle' | 'sentence'> {
