@@ -1,19 +1,23 @@
 /** Reads transactions from the files of Jepsen, ordeal, dbcop, Cobra, Plume and AWDIT. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import {
   type History,
   type Initial,
+  isDbcopText,
   MalformedHistory,
   type RegisterFile,
   readAwdit,
   readCobra,
   readDbcop,
+  readDbcopText,
   readPlume,
   textFormatOf,
 } from 'isolation-ts'
 import { readFileOperations, readFileText } from '../../../checkers/history-file.ts'
-import { firstBalances, jepsenTransactions } from '../../../checkers/isolation/jepsen.ts'
+import { jepsenHistory } from '../../../checkers/isolation/jepsen.ts'
+import type { RecordedFile } from '../../../checkers/isolation/recorded-orders.ts'
+import { streamedTransactions } from '../../../checkers/isolation/streamed-edn.ts'
 import { unknownName } from '../../core/nearest.ts'
 
 const FORMATS = ['auto', 'jsonl', 'jepsen-edn', 'jepsen-json', 'jepsen-log', 'dbcop', 'cobra', 'plume', 'awdit']
@@ -24,11 +28,13 @@ const FORMATS = ['auto', 'jsonl', 'jepsen-edn', 'jepsen-json', 'jepsen-log', 'db
 const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl', 'history.json', 'history.txt']
 /** Binary files have the same size limit as text files. */
 const BYTES_MAX = 500 * 2 ** 20
+/** A smaller file is read as a whole, which takes no time worth saving. */
+const STREAMED_BYTES_MIN = 2 ** 20
 
-export type TransactionFile = {
-  readonly history: History
-  readonly initial: Initial
+export type TransactionFile = RecordedFile & {
   readonly notes: readonly string[]
+  /** This is set for the formats of tools that define some levels in another way. */
+  readonly hasOtherLevels?: true
 }
 
 const NAMED_BY_LINE = 'A transaction is named after the line where it begins.'
@@ -40,21 +46,46 @@ const NAMED_BY_LINE = 'A transaction is named after the line where it begins.'
 export function readTransactions(given: string, format = 'auto', initial?: Initial): TransactionFile {
   if (!FORMATS.includes(format)) throw unknownName('UNKNOWN_FORMAT', 'format', format, FORMATS)
   const path = FILES_IN_FOLDER.map((name) => join(given, name)).find(existsSync) ?? given
-  const registers = (file: RegisterFile, ...notes: string[]) => ({ ...file, initial: initial ?? file.initial, notes })
+  const registers = (file: RegisterFile, ...notes: string[]) => ({
+    history: file.history,
+    initial: initial ?? file.initial,
+    notes: [...notes, ...(file.notes ?? [])],
+    hasOtherLevels: true as const,
+  })
   if (format === 'cobra' || (format === 'auto' && statSync(path).isDirectory()))
     return registers(readCobra(cobraLogs(given)))
-  if (format === 'dbcop' || (format === 'auto' && /\.bincode$/i.test(path))) return registers(readDbcop(bytesOf(path)))
+  // dbcop's binary format begins with a small 64-bit integer, so it has a zero byte where its text formats have none.
+  if (format === 'dbcop' ? bytesOf(path)[7] === 0 : format === 'auto' && /\.bincode$/i.test(path))
+    return registers(readDbcop(bytesOf(path)))
+  const streamed = format === 'auto' || format === 'jepsen-edn' ? streamedEdn(path) : undefined
+  if (streamed !== undefined) return { history: streamed, initial: initial ?? null, notes: [NAMED_BY_LINE] }
   const text = readFileText(path)
+  if (format === 'dbcop' || (format === 'auto' && isDbcopText(text))) return registers(readDbcopText(text))
   const found = format === 'auto' ? textFormatOf(text) : format
   if (found === 'plume') return registers(readPlume(text), NAMED_BY_LINE)
   if (found === 'awdit') return registers(readAwdit(text), NAMED_BY_LINE)
   const { tornLine, ...operations } = readFileOperations(path, text, found)
+  const { lacksRealTime, lacksSessions } = operations
+  const file = jepsenHistory(operations, initial)
   const notes = [
+    ...file.notes,
     NAMED_BY_LINE,
     ...(tornLine === undefined ? [] : [`Line ${tornLine}, the last one, was cut short and is left out.`]),
     ...(operations.isByTime ? ['The lines are not in the order of their times; the times were used.'] : []),
   ]
-  return { history: jepsenTransactions(operations), initial: initial ?? firstBalances(operations), notes }
+  return { ...file, notes, lacksRealTime, lacksSessions }
+}
+
+/** Reads a large and regular history.edn of transactions. Returns undefined for any other file. */
+function streamedEdn(path: string): History | undefined {
+  const { size } = statSync(path)
+  if (size < STREAMED_BYTES_MIN || size > BYTES_MAX) return undefined
+  const file = openSync(path, 'r')
+  try {
+    return streamedTransactions((buffer) => readSync(file, buffer))
+  } finally {
+    closeSync(file)
+  }
 }
 
 function cobraLogs(path: string): { readonly [name: string]: Uint8Array } {

@@ -1,6 +1,7 @@
 /** Cases for the exactness and the speed of isolation-ts. */
 import { OBJECTS } from '../../checkers/isolation-ts/random-history.ts'
 import { scriptCase } from '../support/script-case.ts'
+import { largeFile, staleCounter } from './whole-command.ts'
 
 const HISTORIES = 100_000
 
@@ -11,6 +12,8 @@ function exactness(object) {
 
 export const CASES = {
   ...Object.fromEntries(OBJECTS.map((object) => [`isolation-exact-${object}`, exactness(object)])),
+  'isolation-large-file': largeFile,
+  'isolation-stale-counter': staleCounter,
   'isolation-speed': scriptCase('../bench/isolation/main.ts', [], ({ rows }) =>
     rows.every(({ missed }) => missed.length === 0),
   ),
