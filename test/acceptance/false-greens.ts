@@ -30,7 +30,7 @@ function gitLabMatrix(out) {
 
 function rollbackDefect(out) {
   const { status, record, seconds } = ordeal(`${ROLLBACK} --set bug=no-conflict-truncation --seed 1`, out)
-  const violated = record.flat().filter(({ outcome }) => outcome === 'violated').length
+  const violated = record.filter((form) => form.reached === 1 && form.violated === 1).length
   const correct = ordeal(`${ROLLBACK} --seed 1 --repeat 200`, out).status
   return {
     figures: { exit: status, violated, seconds, exitWithoutDefect: correct, load: Math.round(loadavg()[0]) },
