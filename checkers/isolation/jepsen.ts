@@ -52,16 +52,17 @@ export function jepsenHistory(
  */
 function firstBalances(operations: readonly Located[], accounts: Accounts): Initial {
   const ofBank = Map.groupBy(accounts.size === 0 ? [] : operations, ({ key }) => key)
-  const balances = [...accounts].flatMap(([bank, { size }]) => {
+  const balances = [...accounts].flatMap(([bank, ids]) => {
     const own = ofBank.get(bank) ?? []
     const transfers = own.filter(({ f }) => f === 'transfer')
     const first = transfers.reduce((least, { operation }) => Math.min(least, operation.call), Number.POSITIVE_INFINITY)
     const early = own.filter(({ operation }) => Number(operation.return) < first).map(balancesOf)
-    const complete = early.filter((each) => each.size === size)
+    const complete = early.filter((each) => each.size === ids.size)
     const best = complete.find((each) => ![...each.values()].includes(null)) ?? complete[0]
     if (best !== undefined) return [...best]
+    const example = JSON.stringify(Object.fromEntries([...ids].slice(0, 2).map((id) => [id, 50])))
     throw new MalformedHistory(
-      `it has transfers, but not the first balances; give each that is not 0, as in --initial '{"0": 60, "1": 40}'`,
+      `it has transfers, but not the first balances; give each that is not 0, as in --initial '${example}'`,
     )
   })
   return Object.fromEntries(balances) as Initial

@@ -110,16 +110,19 @@ export function surveyTransactions(history: History, budget: Budget, initial: In
   const open = checker.levels().undecided
   const last = open.map((guarantee) => checker.decide(guarantee, stages.budget(STAGE_MS.secondRound / open.length)))
   const [reason] = last.flatMap((each) => (each.verdict === 'undecided' ? UNDECIDED[each.reason] : []))
+  const { strongestKept } = stages.levelNames()
   const withVerdict = (wanted: ReturnType<IsolationChecker['known']>) =>
     ISOLATION_NAMES.filter((name) => {
       const guarantee = guaranteeNamed(name.replace('repeatable-read', 'serializable'))
-      return checker.known(guarantee) === wanted
+      // Real time includes the order of sessions, also in a history that names none.
+      const isImplied = strongestKept.some((kept) => implies(guaranteeNamed(kept), guarantee))
+      return (isImplied ? 'kept' : checker.known(guarantee)) === wanted
     })
   return {
     verdict: 'unknown',
     ...(reason === undefined ? {} : { reason }),
     anomalies: stages.examples(checker.levels().weakestViolated),
-    strongestKept: stages.levelNames().strongestKept,
+    strongestKept,
     kept: withVerdict('kept'),
     broken: withVerdict('violated'),
     undecided: withVerdict(undefined),

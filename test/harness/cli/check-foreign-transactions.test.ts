@@ -43,6 +43,12 @@ describe('a bank history of Jepsen', () => {
     expect((await check(edn(...steps).replace(/(?<=\d )nil/, '0'), 'serializable')).exitCode).toBe(0)
   })
 
+  it('asks for the first balances with the names that its accounts have', async () => {
+    const file = edn(['transfer', '[7 {:from 0, :to 1, :amount 2}]'], ['read', '[7 nil]', '[7 {0 48, 1 52}]'])
+    const [, initial = ''] = /--initial '(.*)'/.exec((await check(file, 'serializable')).text) ?? []
+    expect((await check(file, 'serializable', '--initial', initial)).exitCode).toBe(0)
+  })
+
   it('gets a note on a negative balance', async () => {
     const overdrawn = edn(read('{0 9, 1 0}'), transfer(12), read('{0 -3, 1 12}'))
     expect(await check(overdrawn, 'serializable')).toEqual(says(0, 'T5 read a negative balance, -3 in account 0.'))
@@ -116,6 +122,13 @@ describe('a history that leaves something out', () => {
     expect(await check(completions(stale), 'strict-serializable')).toEqual(says(1, '(G-single-process)'))
     expect(await check(without('process', stale), 'strict-serializable')).toEqual(says(1, '(G-single-realtime)'))
     expect((await check(without('process', whole), 'strong-session-serializable')).exitCode).toBe(0)
+  })
+
+  it('is listed as keeping every level if it keeps real-time order without processes', async () => {
+    const path = join(temporaryFolder(), 'file')
+    writeFileSync(path, without('process', whole))
+    const { stdout } = await ordealHere(['check', path, '--json'])
+    expect(JSON.parse(stdout)).toMatchObject({ kept: expect.arrayContaining(['strict-serializable']), undecided: [] })
   })
 
   it('keeps the name without a suffix in the JSON', async () => {
