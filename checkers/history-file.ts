@@ -25,6 +25,7 @@ import { checkTextInWorkers, readHistoryText } from 'porcupine-ts/workers'
 import { UsageError } from '../harness/core/errors.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 
+export { shortened } from 'porcupine-ts'
 export { showProgress } from 'porcupine-ts/workers'
 
 /**
@@ -89,10 +90,12 @@ export function readFileText(path: string): string {
   return refusing(path, () => readHistoryText(path))
 }
 
+export type FileOperations = ReturnType<typeof operationsInText>
+
 /**
  * Parses the operations of a file without applying a model. Throws UsageError HISTORY_MALFORMED with the line number.
  */
-export function readFileOperations(path: string, text: string, format?: string): ReturnType<typeof operationsInText> {
+export function readFileOperations(path: string, text: string, format?: string): FileOperations {
   return refusing(path, () => operationsInText(text, formatOf(format)))
 }
 
@@ -122,7 +125,8 @@ export async function checkFileTextInWorkers(
   }
 }
 
-function refusing<Answer>(path: string, act: () => Answer): Answer {
+/** Calls `act`, and turns an input error of porcupine-ts into a UsageError that names the file. */
+export function refusing<Answer>(path: string, act: () => Answer): Answer {
   try {
     return act()
   } catch (error) {

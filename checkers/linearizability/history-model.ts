@@ -62,8 +62,8 @@ export type KeyHistory = {
   /** The key is undefined if the ops name none, which means that the history is about a single object. */
   readonly key: string | undefined
   readonly operations: readonly KeyOperation[]
-  /** The values that failed operations would have written. */
-  readonly failedValues: ReadonlySet<Scalar | null>
+  /** The values that failed operations would have written, each with the first such invocation. */
+  readonly failedValues: ReadonlyMap<Scalar | null, number>
 }
 
 export function problem(text: string): Translation & { readonly type: 'problem' } {

@@ -13,7 +13,7 @@ export type SplitHistory =
   | { readonly type: 'keys'; readonly keys: readonly KeyHistory[]; readonly operationsLeftOut: number }
   | { readonly type: 'problem'; readonly problem: string }
 
-type Growing = { key: string | undefined; operations: KeyOperation[]; failedValues: Set<Scalar | null> }
+type Growing = { key: string | undefined; operations: KeyOperation[]; failedValues: Map<Scalar | null, number> }
 
 /** Splits the history by key. Operations whose function is in `leftOut` are outside the model and are skipped. */
 export function splitHistory(history: History, model: HistoryModel, leftOut: ReadonlySet<string>): SplitHistory {
@@ -34,8 +34,10 @@ export function splitHistory(history: History, model: HistoryModel, leftOut: Rea
     if (translation.type === 'refused') continue
     const { input } = translation
     const keyHistory = keyOf(history, invocation, translation.key, byKey)
-    if (outcome === 'fail') keyHistory.failedValues.add(model.effect?.(input, undefined).writes?.value ?? null)
-    else if (outcome === 'info' || completion === undefined) keyHistory.operations.push({ input, call: invocation })
+    if (outcome === 'fail') {
+      const value = model.effect?.(input, undefined).writes?.value ?? null
+      if (!keyHistory.failedValues.has(value)) keyHistory.failedValues.set(value, invocation)
+    } else if (outcome === 'info' || completion === undefined) keyHistory.operations.push({ input, call: invocation })
     else keyHistory.operations.push({ input, output: translation.output, call: invocation, return: completion })
   }
   return { type: 'keys', keys: [...byKey.values()], operationsLeftOut }
@@ -59,7 +61,7 @@ function keyOf(
   const known = byKey.get(id)
   if (known !== undefined) return known
   const key = typeof id === 'string' ? id : id === NO_NAME ? undefined : columns.keys[id]
-  const fresh = { key, operations: [], failedValues: new Set<Scalar | null>() }
+  const fresh = { key, operations: [], failedValues: new Map<Scalar | null, number>() }
   byKey.set(id, fresh)
   return fresh
 }

@@ -75,7 +75,8 @@ function bytesFor({ sends, polls }: LogHistory): number {
   return BYTES_PER_SHOWN * shown + BYTES_PER_RECORD * (sends.length + Math.min(shown, end))
 }
 
-function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
+/** Applies every rule to one log. `ofOrder` replaces the rule for the order of polls, if the caller has its own. */
+export function odditiesOf(log: LogHistory, table: LogTable, ofOrder = pollOrder(log)): readonly Oddity[] {
   const found = [
     ...missedRecords(log, table),
     ...overwrittenRecords(log, table),
@@ -83,7 +84,7 @@ function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
     ...inconsistentOffsets(table),
     ...duplicates(table),
     ...unsentReads(log, table),
-    ...pollOrder(log),
+    ...ofOrder,
     ...sendOrder(log, table),
   ]
   const rank = (oddity: Oddity) => ODDITY_NAMES.indexOf(oddity.name)

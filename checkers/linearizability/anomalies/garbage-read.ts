@@ -14,7 +14,9 @@ export function garbageRead(suspect: Suspect): Finding | undefined {
   if (written.includes(value)) return undefined
   const opening = `${subject(keyHistory.key)}: ${operationText(history, failed)}`
   const alike = written.find((other) => other !== undefined && String(other) === String(value))
-  return keyHistory.failedValues.has(value)
+  // A write that began after the read had ended cannot be where the value came from.
+  const firstFailed = keyHistory.failedValues.get(value)
+  return firstFailed !== undefined && firstFailed < (failed.operation.return ?? Number.POSITIVE_INFINITY)
     ? {
         name: 'aborted-read',
         sentence: `${opening}, but the operations that would have written ${value} all failed`,

@@ -137,11 +137,16 @@ export function toldHistory(
     const problem = replayProblem(model, operations, outcome.order)
     if (problem !== undefined) throw new Error(`a legal order cannot be replayed: ${problem}`)
   }
+  // A drain is checked as several dequeues with the same place, and counts as the one operation that the file has.
+  const inFile = operations.filter((_, at) => {
+    const [before, own] = [history.invocations[at - 1], history.invocations[at]]
+    return at >= earlier && (before?.line !== own?.line || before?.column !== own?.column)
+  })
   return {
     model: shipped.name,
     format,
-    operations: operations.length - earlier,
-    crashed: operations.filter((operation) => operation.return === undefined).length,
+    operations: inFile.length,
+    crashed: inFile.filter((operation) => operation.return === undefined).length,
     keys: keys.length,
     steps: outcome.steps,
     ...(isByTime ? { orderedByTime: true } : {}),

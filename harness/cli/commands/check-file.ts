@@ -6,11 +6,12 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { checkFileText, checkFileTextInWorkers, formatOfFile, readFileText } from '../../../checkers/history-file.ts'
 import { MODELS } from '../../../checkers/linearizability/models/index.ts'
+import type { Budget } from '../../contracts/checker.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { print } from '../terminal/output.ts'
 import type { CheckOptions } from './check-options.ts'
-import { isOwnModel } from './check-options.ts'
+import { isOwnModel, timeLimitOf, withinTime } from './check-options.ts'
 
 /** This many bytes at the start of a file are enough to detect its format. */
 const START_BYTES = 1 << 16
@@ -22,9 +23,9 @@ const WORKERS_MAX = 256
  */
 export function isOwnHistory(path: string, { model, format, initial }: CheckOptions): boolean {
   const start = startOf(path)
-  // Leave the file to porcupine-ts if --initial is given, or if the first bytes show gzip or an encoding such as
-  // UTF-16.
-  if (initial !== undefined || start.startsWith('\u{1f}') || start.slice(0, 4).includes('\0')) return false
+  // Leave the file to porcupine-ts if --initial is given, or if the first bytes show anything but a JSON object in
+  // UTF-8, such as gzip, an archive or UTF-16.
+  if (initial !== undefined || !/^\s*(?:\{|$)/.test(start) || start.slice(0, 4).includes('\0')) return false
   if (formatOfFile(format, start) !== 'jsonl') return false
   return (
     model === undefined ||
@@ -33,18 +34,34 @@ export function isOwnHistory(path: string, { model, format, initial }: CheckOpti
   )
 }
 
+/** Judges the file as the options say, prints the answer and resolves with the exit code. */
+export async function checkWithModel(path: string, options: CheckOptions, budget: Budget): Promise<number> {
+  if (!isOwnHistory(path, options)) return checkFile(path, options)
+  const { checkOwnFile } = await import('./check-own-file.ts')
+  return checkOwnFile(path, options, withinTime(budget, options)) ?? checkFile(path, options)
+}
+
+export function textOf(path: string): string {
+  return reading(path, () => readFileText(path))
+}
+
 /**
  * Checks the file with porcupine-ts, prints the answer and resolves with the exit code. Rejects with UsageError if
  * `--checker` names any checker but linearizability.
  */
-export async function checkFile(
+async function checkFile(
   path: string,
-  { checker, workers, trustPlugins: _, plugin: __, verbose: ___, ...options }: CheckOptions,
+  { checker, workers, trustPlugins: _, plugin: __, verbose: ___, ...given }: CheckOptions,
 ): Promise<number> {
+  const options = { ...given, timeLimit: timeLimitOf(given) }
   if (checker?.some((name) => name !== 'linearizability') === true)
-    throw new UsageError('CHECKER_UNSUPPORTED', 'of this file only linearizability is judged', {
-      hint: 'Leave out --checker, or give a history of a register with one JSON op a line.',
-    })
+    throw new UsageError(
+      'CHECKER_UNSUPPORTED',
+      'of this file only linearizability is judged, or the guarantee of its workload',
+      {
+        hint: 'Leave out --checker, or give just one of total-queue, set-full and log, without --model.',
+      },
+    )
   if (isOwnModel(options.model))
     throw new UsageError(
       'FORMAT_OF_OWN_MODEL',
@@ -54,7 +71,7 @@ export async function checkFile(
       },
     )
   const threads = workers === undefined ? undefined : integer('workers', workers, 1, WORKERS_MAX)
-  const text = reading(path, () => readFileText(path))
+  const text = textOf(path)
   const { exitCode, output } =
     threads === undefined
       ? checkFileText(path, text, options)
@@ -77,7 +94,7 @@ function startOf(path: string): string {
   }
 }
 
-function reading<Value>(path: string, act: () => Value): Value {
+export function reading<Value>(path: string, act: () => Value): Value {
   try {
     return act()
   } catch (cause) {

@@ -6,29 +6,50 @@
 import { statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { UsageError } from '../../core/errors.ts'
+import { etcdFilesAt, isFolderOfTransactions, jepsenFileIn } from '../../execute/check/other-folders.ts'
 import { configFile } from '../../plugins/config-file.ts'
 import { HISTORY_FILE, isRun } from '../../run/store.ts'
-import { checkFile, isOwnHistory } from './check-file.ts'
-import { assertOptionNames, type CheckOptions, withinBudget } from './check-options.ts'
+import { checkWithModel, isOwnHistory, reading } from './check-file.ts'
+import { assertOptionNames, type CheckOptions, withinBudget, withinTime } from './check-options.ts'
 
 export async function check(given: string, options: CheckOptions): Promise<number> {
   const stats = statSync(given, { throwIfNoEntry: false })
   if (stats === undefined) throw new UsageError('NOT_FOUND', `there is no file ${given}`, { facts: { path: given } })
-  if (stats.isDirectory() || (basename(given) === HISTORY_FILE && isRun(dirname(given)))) {
-    const exitCode = await (await import('./check-run.ts')).checkStored(given, options)
-    if (exitCode !== undefined) return exitCode
+  const isFolder = stats.isDirectory()
+  const isOurs = isFolder ? isRun(given) : basename(given) === HISTORY_FILE && isRun(dirname(given))
+  const etcdFiles = isOurs ? [] : reading(given, () => etcdFilesAt(given))
+  if (etcdFiles.length > 0) {
+    const { checkEtcdReport } = await import('./check-workload.ts')
+    return withinBudget(given, options, async (budget) =>
+      checkEtcdReport(given, etcdFiles, options, withinTime(budget, options)),
+    )
   }
-  const { isolation } = options
-  if (isolation !== undefined) {
+  const inFolder = isFolder && !isOurs ? jepsenFileIn(given) : undefined
+  if (inFolder !== undefined) return checkOther(inFolder, options)
+  const isStored = isOurs || (isFolder && !(namesNoJudge(options) && isFolderOfTransactions(given)))
+  const exitCode = isStored ? await (await import('./check-run.ts')).checkStored(given, options) : undefined
+  return exitCode ?? checkOther(given, options, isFolder)
+}
+
+/** Checks what is not a stored run. A folder that gets here holds transactions. */
+async function checkOther(path: string, options: CheckOptions, isFolder = false): Promise<number> {
+  const { isolation, model, format = '', plugin = [] } = options
+  const hasOnlyTransactions = isFolder || /^(?:dbcop|cobra|plume|awdit)$/.test(format) || /\.bincode$/i.test(path)
+  if (isolation !== undefined || (hasOnlyTransactions && namesNoJudge(options))) {
     const { checkTransactions } = await import('./check-transactions.ts')
-    return withinBudget(given, options, async (budget) => checkTransactions(given, isolation, options, budget))
+    return withinBudget(path, options, async (budget) => checkTransactions(path, isolation, options, budget))
   }
   await loadAndAssertNames(options)
-  return withinBudget(given, options, async (budget) => {
-    if (!isOwnHistory(given, options)) return checkFile(given, options)
-    const { checkOwnFile } = await import('./check-own-file.ts')
-    return checkOwnFile(given, options, budget) ?? checkFile(given, options)
+  return withinBudget(path, options, async (budget) => {
+    // A plugin's checker may be meant to judge a file in ordeal's own format, and needs no model for that.
+    if (model !== undefined || (plugin.length > 0 && isOwnHistory(path, options)))
+      return checkWithModel(path, options, budget)
+    return (await import('./check-shown.ts')).checkAsShown(path, options, budget)
   })
+}
+
+function namesNoJudge({ model, checker }: CheckOptions): boolean {
+  return model === undefined && checker === undefined
 }
 
 async function loadAndAssertNames(options: CheckOptions): Promise<void> {

@@ -8,9 +8,12 @@ export function addCheck(program: Command, ended: Ended): void {
     .command('check')
     .summary('check a recorded history, also of other tools')
     .description('Checks a recorded history: the folder of a run, its history.jsonl, or a history of another tool.')
-    .argument('<history>', 'folder of a run, or a file')
+    .argument('<history>', 'folder of a run or of a Jepsen test, or a file')
     .option('--checker <name>', 'use only this checker; repeatable; see `ordeal list checkers`', collect)
-    .option('--model <name>', 'model that the history must match; see `ordeal list models`')
+    .option(
+      '--model <name>',
+      'model that the history must match (default: the one that the file shows); see `ordeal list models`',
+    )
     .option(
       '--isolation <level>',
       'level that transactions must keep, such as snapshot-isolation or strict-serializable',
@@ -24,7 +27,10 @@ export function addCheck(program: Command, ended: Ended): void {
     .option('--initial <value>', 'initial state of the model, such as 0; see `ordeal list models NAME`')
     .option('--steps <count>', 'stop the search after this many steps (default: 50M)')
     .option('--memory <size>', 'stop the search when it uses this much memory (default: 1GB)')
-    .option('--time-limit <time>', 'stop the search after this time, such as 30s (default: no limit)')
+    .option(
+      '--time-limit <time>',
+      'stop the search after this time, such as 30s (default: 50s for a file, unless --steps is given)',
+    )
     .option('--no-validate', 'skip re-validating the linearization that was found')
     .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
     .option('--verbose', 'for a run, also print the witness and all figures')

@@ -33,6 +33,8 @@ export type HistoryColumns = {
   readonly functions: readonly string[]
   readonly keys: readonly string[]
   readonly nodes: readonly string[]
+  /** In a history made from another tool's file, this says who made an op's operation and in which lines it is. */
+  readonly origin?: (index: number) => string
 }
 
 /** An operation is an invocation and its completion, if it has one. Both are given as indices of ops. */

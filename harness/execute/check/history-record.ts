@@ -5,6 +5,7 @@
 import { basename } from 'node:path'
 import { styleText } from 'node:util'
 import { compose } from '../../../checkers/compose.ts'
+import { shortened } from '../../../checkers/history-file.ts'
 import { CHECKERS, modelNamed } from '../../../checkers/index.ts'
 import { anomaliesOf, outcomeOf, reasonsOf, VERDICT_SYMBOL } from '../../../reports/run-sentences.ts'
 import { witnessLines } from '../../../reports/text/witness.ts'
@@ -70,8 +71,9 @@ export function historyFileText(path: string, record: RunRecord, history: Histor
     `${headline}  ${visibleLine(path)}: ${ok} operations ok, ${fail} fail, ${info} unknown`,
     ...anomalies.flatMap(({ checker, anomaly }) => [
       visibleLine(`Broken: ${checker}, by a ${anomaly.name}`),
-      visibleLine(`  ${anomaly.sentence}`),
-      ...witnessLines(record, history, anomaly).map(visibleLine),
+      visibleLine(`  ${shortened(anomaly.sentence)}`),
+      ...witnessLines(record, history, anomaly).map((line) => visibleLine(shortened(line))),
+      ...(anomaly.name === 'garbage-read' ? ['  If the value was there at first, say so by --initial.'] : []),
     ]),
     ...reasonsOf(record).map((reason) => visibleLine(`  - ${reason}`)),
     ...results,

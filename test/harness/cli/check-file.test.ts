@@ -133,7 +133,7 @@ describe('ordeal check of a file', () => {
     const path = fileOf(lines, 'h.jsonl')
     const { exitCode, stderr } = await ordealHere(['check', path, '--model', 'register'])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(reason)])
-    expect(await ordealHere(['check', path])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--model') })
+    expect(await ordealHere(['check', path])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(reason) })
   })
 
   it('skips a truncated last line and reports that, with numbered and with named clients', async () => {
@@ -209,7 +209,7 @@ describe('ordeal check of a file', () => {
     [['--model', 'stack', '--initial', '7'], STACK, 'HISTORY_MALFORMED', 'the first state of stack is a list'],
     [['--model', 'stack', '--format', 'edn'], STACK, 'UNKNOWN_FORMAT', 'unknown format'],
     [['--model', 'stak'], STACK, 'UNKNOWN_MODEL', "Did you mean 'stack'?"],
-    [[], STACK, 'MODEL_MISSING', '--model'],
+    [[], STACK.map((line) => line.replace(':pop', ':peek')), 'MODEL_MISSING', '--model'],
     [['--model', 'stack'], STACK.slice(1), 'HISTORY_MALFORMED', 'line 1: process 0 completes what it did not invoke'],
     [['--model', 'stack', '--format', 'jsonl'], STACK, 'HISTORY_MALFORMED', 'line 1: not JSON'],
     [['--model', 'stack', '--checker', 'stats'], STACK, 'CHECKER_UNSUPPORTED', 'only linearizability'],

@@ -1,0 +1,56 @@
+/** Gives the operations of a file to one of ordeal's checkers, as if a run had recorded them. */
+import type { Budget, Checker } from '../../harness/contracts/checker.ts'
+import { History } from '../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
+import type { Json } from '../../harness/core/json.ts'
+import { type FileAnomaly, type FileOperation, type Numbering, operationText, originOf } from './workload.ts'
+
+/** An operation of a file, with the function and the values that the checker expects. */
+export type Reworded = {
+  readonly of: FileOperation
+  readonly f: string
+  readonly asked: Json
+  readonly answered?: Json
+}
+
+export type Checked = {
+  readonly anomalies: readonly FileAnomaly[]
+  /** The reason why the checker has no verdict. */
+  readonly doubt: string | undefined
+}
+
+export function checkedBy(
+  checker: Checker,
+  operations: readonly Reworded[],
+  values: Numbering,
+  budget: Budget,
+): Checked {
+  // Each operation gets a process of its own, since a file's process may go on after an unknown outcome. A file does not
+  // say when an operation failed, and no checker asks.
+  const events = operations
+    .flatMap(({ of, f, asked, answered = asked }, nth) => {
+      const common = { of, f, process: nth }
+      const invocation = { ...common, type: 'invoke', value: asked, at: of.call } as const
+      if (of.outcome === 'info') return [invocation]
+      return [invocation, { ...common, type: of.outcome, value: answered, at: of.outcome === 'ok' ? of.end : of.call }]
+    })
+    .sort((a, b) => a.at - b.at || Number(b.type === 'invoke') - Number(a.type === 'invoke'))
+  const builder = new HistoryBuilder()
+  for (const [index, { of, f, process, type, value }] of events.entries())
+    builder.add({ index, time: index, process, type, f, value, ...(of.key === undefined ? {} : { key: of.key }) })
+  const operationAt = (index: number) => events[index]?.of as FileOperation
+  const history = new History({ ...builder.finish().columns, origin: (index) => originOf(operationAt(index)) })
+  const { anomalies, reason } = checker.check(
+    history,
+    { schema: {}, requestedFaults: [], expectsFinalPhase: false },
+    budget,
+  )
+  return {
+    anomalies: anomalies.map(({ name, sentence, ops }) => ({
+      name,
+      sentence: values.restore(sentence),
+      operations: [...new Set(ops.map(operationAt))].map(operationText),
+    })),
+    doubt: reason,
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Judges the linearizability of the operations in a report of etcd's robustness tests. Each client has a file
+ * client-N/operations.json with one JSON object for each operation, and all of them use the same clock.
+ */
+import { checkOperations, JsonReader, MalformedHistory, type Operation, type Value } from 'porcupine-ts'
+import type { Budget } from '../../harness/contracts/checker.ts'
+import { ETCD, type EtcdRequest, type EtcdResponse, type Step, type StepResult } from './etcd-model.ts'
+import { type FileVerdict, verdictOf } from './workload.ts'
+
+export type ReportFile = { readonly name: string; readonly text: string }
+type Recorded = Operation<EtcdRequest, EtcdResponse> & { readonly place: string }
+type Fields = { readonly [name: string]: Value }
+
+/** A violation shows this many of the operations before it. */
+const SHOWN = 4
+const RAN_OUT = { steps: '--steps', bytes: '--memory', aborted: '--time-limit', deadline: '--time-limit' } as const
+
+/** Returns true if a text begins as an operations.json does. */
+export function isEtcdReport(text: string): boolean {
+  return /^\s*\{\s*"ClientI[dD]"\s*:\s*\d+\s*,\s*"Input"/.test(text.slice(0, 200))
+}
+
+/**
+ * Judges the files together. `isWhole` means that they are known to be those of all clients. Throws MalformedHistory,
+ * whose reason names the file.
+ */
+export function judgeEtcdReport(
+  files: readonly ReportFile[],
+  isWhole: boolean,
+  budget: Budget,
+): FileVerdict & { readonly counts: string } {
+  const all = files.flatMap(operationsIn)
+  const operations = all.filter((each) => each !== undefined).sort((a, b) => a.call - b.call)
+  const answered = operations.filter(({ output }) => output !== undefined).length
+  const counts = `${answered} operations ok, ${operations.length - answered} unknown`
+  const notes = [
+    `Not judged: watches, and ${all.length - operations.length} reads of old revisions, compactions and defragmentations.`,
+  ]
+  const without = (reason: string) => ({ ...verdictOf([], reason, notes), counts })
+  if (answered === 0) return without('no operation was answered')
+  const writes = operations.filter(({ input, output }) => ETCD.isReadOnly?.(input, output) !== true).length
+  if (!isWhole && operations.some(({ output }) => (output?.revision ?? 0) > writes + 1))
+    return without(
+      "the revisions show writes that are not in this file; give the report's folder, which has those of all clients",
+    )
+  const outcome = checkOperations(ETCD, operations, budget)
+  if (outcome.type === 'undecided')
+    return without(`the search reached its limit; ${RAN_OUT[outcome.budget]} gives it more`)
+  if (outcome.type === 'linearizable') return { ...verdictOf([], undefined, notes), counts }
+  const shown = [...outcome.deepest.slice(-SHOWN), outcome.failed].map((index) => operations[index] as Recorded)
+  const anomaly = {
+    name: 'not-linearizable',
+    sentence: `no order explains the answer in ${shown.at(-1)?.place}; the longest legal order before it leads to ${outcome.deepestState}`,
+    operations: shown.map(({ place, input, output }) => `${place}: ${ETCD.describe(input, output)}`),
+  }
+  return { ...verdictOf([anomaly], undefined, notes), counts }
+}
+
+/** Returns the operations of one file, with undefined for each that linearizability says nothing about. */
+function operationsIn({ name, text }: ReportFile): readonly (Recorded | undefined)[] {
+  try {
+    return [...new JsonReader(text).items()].map(({ value, line }) => {
+      const { Input: input, Output: output, Call: call, Return: end } = fieldsOf(value)
+      if (input === undefined || output === undefined || typeof call !== 'number')
+        throw new MalformedHistory(line, 'not an operation with Input, Call, Output and Return')
+      const request = requestOf(fieldsOf(input), line)
+      const { Error: error, ClientError: refusal } = fieldsOf(output)
+      if (request === undefined) return undefined
+      const begun = { input: request, call, place: `${name} line ${line}` }
+      if (textOf(error) !== '' || textOf(refusal) !== '') return begun
+      if (typeof end !== 'number' || end < call)
+        throw new MalformedHistory(line, 'its Return is not a time after its Call')
+      // Times are whole nanoseconds, and an operation must take some time.
+      return { ...begun, output: responseOf(fieldsOf(output)), return: end + 0.5 }
+    })
+  } catch (error) {
+    throw error instanceof MalformedHistory ? new MalformedHistory(undefined, `${name}: ${error.message}`) : error
+  }
+}
+
+function requestOf(request: Fields, line: number): EtcdRequest | undefined {
+  const { Type: type, Range: range, Txn: txn, LeaseGrant: grant, LeaseRevoke: revoke } = request
+  if (type === 'compact' || type === 'defragment') return undefined
+  if (type === 'leaseGrant' || type === 'leaseRevoke')
+    return { type: type === 'leaseGrant' ? 'grant' : 'revoke', lease: textOf(fieldsOf(grant ?? revoke)['LeaseID']) }
+  if (type === 'range') {
+    if (numberOf(fieldsOf(range)['Revision']) !== 0) return undefined
+    return { type: 'txn', conditions: [], success: [rangeOf(fieldsOf(range), line)], failure: [] }
+  }
+  if (type !== 'txn')
+    throw new MalformedHistory(line, `a request of the type ${JSON.stringify(type ?? null)} is not known`)
+  const { Conditions: conditions, OperationsOnSuccess: success, OperationsOnFailure: failure } = fieldsOf(txn)
+  return {
+    type,
+    conditions: listOf(conditions).map(({ Key: key, ExpectedRevision: revision, ExpectedVersion: version }) => ({
+      key: textOf(key),
+      revision: numberOf(revision),
+      version: numberOf(version),
+    })),
+    success: listOf(success).map((step) => stepOf(step, line)),
+    failure: listOf(failure).map((step) => stepOf(step, line)),
+  }
+}
+
+function stepOf({ Type: type, Range: range, Put: put, Delete: deletion }: Fields, line: number): Step {
+  if (type === 'range-operation' && range !== undefined) return rangeOf(fieldsOf(range), line)
+  if (type === 'delete-operation' && deletion !== undefined)
+    return { type: 'delete', key: textOf(fieldsOf(deletion)['Key']) }
+  if (type !== 'put-operation' || put === undefined) throw otherLayout(line)
+  const { Key: key, Value: value, LeaseID: lease = 0 } = fieldsOf(put)
+  return { type: 'put', key: textOf(key), value: storedOf(value), lease: lease === 0 ? undefined : textOf(lease) }
+}
+
+function rangeOf({ Start: start, End: end, Limit: limit, Revision: _, ...others }: Fields, line: number): Step {
+  // An option that is not known here could change what the answer must be.
+  if (Object.values(others).some(Boolean)) throw otherLayout(line)
+  return { type: 'range', start: textOf(start), end: textOf(end), limit: numberOf(limit) }
+}
+
+function otherLayout(line: number): MalformedHistory {
+  return new MalformedHistory(
+    line,
+    "this request has a layout or an option that is not known; etcd's own validation reads it",
+  )
+}
+
+function responseOf({ Revision: revision, Range: range = null, Txn: txn }: Fields): EtcdResponse {
+  const { Failure: failure, Results: results } = fieldsOf(txn)
+  const steps = range === null ? listOf(results) : [fieldsOf(range)]
+  return { revision: numberOf(revision), hasFailed: failure === true, results: steps.map(resultOf) }
+}
+
+function resultOf({ KVs: found, Count: count, Deleted: deleted }: Fields): StepResult {
+  const entries = listOf(found).map(({ Key: key, Value: value, ModRevision: revision, Version: version }) => ({
+    key: textOf(key),
+    value: storedOf(value),
+    revision: numberOf(revision),
+    version: numberOf(version),
+  }))
+  return { entries, count: numberOf(count), deleted: numberOf(deleted) }
+}
+
+/** A report has the hash of a long value in its place. */
+function storedOf(stored: Value | undefined): string {
+  const { Value: value, Hash: hash } = fieldsOf(stored)
+  return numberOf(hash) === 0 ? JSON.stringify(textOf(value)) : `hash:${hash}`
+}
+
+// Go leaves out a field that is empty, or writes null for it.
+function fieldsOf(value: Value | undefined): Fields {
+  return typeof value === 'object' && value !== null ? (value as Fields) : {}
+}
+
+function listOf(value: Value | undefined): readonly Fields[] {
+  return Array.isArray(value) ? value.map(fieldsOf) : []
+}
+
+function textOf(value: Value | undefined): string {
+  return String(value ?? '')
+}
+
+function numberOf(value: Value | undefined): number {
+  return typeof value === 'number' ? value : 0
+}

@@ -1,0 +1,81 @@
+/**
+ * Judges Jepsen's set histories and Maelstrom's g-set and broadcast with the checker set-full. As in those tools, a read
+ * may lag behind, unless it is a final one.
+ */
+import type { Value } from 'porcupine-ts'
+import { setFull } from '../set-full/set-full.ts'
+import { ADD, READ } from '../set-full/set-history.ts'
+import { checkedBy, type Reworded } from './as-history.ts'
+import {
+  type FileAnomaly,
+  type FileOperation,
+  type FileWorkload,
+  isFinalRead,
+  Numbering,
+  notUnderstood,
+  operationText,
+  originOf,
+  verdictOf,
+} from './workload.ts'
+
+const REPORTED_MAX = 3
+
+export const SET_FILES: FileWorkload = {
+  name: setFull.name,
+  promise: 'every acknowledged element is read in the end, and no other element is',
+  functions: ['add', 'broadcast', 'read', 'final-read'],
+  judge(operations, budget) {
+    const values = new Numbering()
+    const reworded = operations.map((of): Reworded => {
+      if (isAdd(of)) return { of, f: ADD, asked: values.of(of.asked) }
+      return { of, f: READ, asked: null, answered: [0, elementsOf(of).map((element) => values.of(element))] }
+    })
+    const checked = checkedBy(setFull, reworded, values, budget)
+    const stale = checked.anomalies.find(({ name }) => name === 'stale-read')
+    const anomalies = checked.anomalies.filter(({ name }) => name !== 'stale-read')
+    const sets = [...Map.groupBy(operations, ({ key }) => key).values()]
+    return verdictOf(
+      anomalies.length > 0
+        ? anomalies
+        : sets.flatMap((set) => incompleteFinalReads(set, values)).slice(0, REPORTED_MAX),
+      // Once the checker has found a stale read, it no longer says whether every element was read.
+      checked.doubt ??
+        (sets.some(hasUnreadElements) ? 'some acknowledged elements were never read after they were added' : undefined),
+      stale === undefined
+        ? []
+        : [
+            'Some reads lagged behind, which is allowed here; --model set forbids it.',
+            `For example, ${stale.sentence}.`,
+          ],
+    )
+  },
+}
+
+function isAdd({ f }: FileOperation): boolean {
+  return f === 'add' || f === 'broadcast'
+}
+
+function elementsOf(read: FileOperation): readonly Value[] {
+  const elements = read.answered ?? []
+  if (!Array.isArray(elements)) throw notUnderstood(read, 'a list or set of elements')
+  return elements
+}
+
+function hasUnreadElements(set: readonly FileOperation[]): boolean {
+  const answered = set.filter(({ outcome }) => outcome === 'ok')
+  const lastRead = answered.findLast((each) => !isAdd(each))
+  const shown = new Set(lastRead === undefined ? [] : elementsOf(lastRead).map((each) => JSON.stringify(each)))
+  return answered.some((each) => isAdd(each) && !shown.has(JSON.stringify(each.asked)))
+}
+
+/** Each node gets a final read, so the last of them alone does not show that the nodes agree. */
+function incompleteFinalReads(set: readonly FileOperation[], values: Numbering): readonly FileAnomaly[] {
+  const lastOfEach = new Map(set.filter(isFinalRead).map((read) => [read.recorded.invocation.process, read]))
+  return [...lastOfEach.values()].flatMap((read) => {
+    const shown = new Set(elementsOf(read).map((element) => values.of(element)))
+    const add = set.find((each) => isAdd(each) && each.end < read.call && !shown.has(values.of(each.asked)))
+    if (add === undefined) return []
+    const sentence = `${JSON.stringify(add.asked)} was added by ${originOf(add)}, but the final read of ${originOf(read)} lacks it`
+    return [{ name: 'lost-element', sentence, operations: [add, read].map(operationText) }]
+  })
+}

@@ -1,0 +1,105 @@
+/**
+ * Defines what it takes to judge the file of a Jepsen or Maelstrom workload whose guarantee is not linearizability. The
+ * answers name operations by their lines, since that is how the reader finds them in the file.
+ */
+import { MalformedHistory, type PairedOperation, type Value } from 'porcupine-ts'
+import type { Budget } from '../../harness/contracts/checker.ts'
+import type { Verdict } from '../../harness/core/verdict.ts'
+
+/** An operation of a file, with its key taken out of its values. `call` and `end` order it among the others. */
+export type FileOperation = {
+  readonly f: string
+  readonly key: string | undefined
+  readonly asked: Value
+  readonly answered: Value | undefined
+  readonly outcome: 'ok' | 'fail' | 'info'
+  readonly call: number
+  /** This is infinite unless the outcome is ok. */
+  readonly end: number
+  readonly recorded: PairedOperation
+}
+
+export type FileAnomaly = { readonly name: string; readonly sentence: string; readonly operations: readonly string[] }
+
+export type FileVerdict = {
+  readonly verdict: Verdict
+  readonly reason?: string
+  readonly anomalies: readonly FileAnomaly[]
+  readonly notes: readonly string[]
+}
+
+export type FileWorkload = {
+  /** The name of the checker. */
+  readonly name: string
+  /** What is checked, as the end of a sentence. */
+  readonly promise: string
+  /** The functions that its files have. */
+  readonly functions: readonly string[]
+  /** Judges the operations, which are in order of invocation. Throws MalformedHistory. */
+  judge(operations: readonly FileOperation[], budget: Budget): FileVerdict
+}
+
+export function verdictOf(
+  anomalies: readonly FileAnomaly[],
+  doubt: string | undefined,
+  notes: readonly string[] = [],
+): FileVerdict {
+  if (anomalies.length > 0) return { verdict: 'invalid', anomalies, notes }
+  return doubt === undefined
+    ? { verdict: 'valid', anomalies, notes }
+    : { verdict: 'unknown', reason: doubt, anomalies, notes }
+}
+
+/** Describes an operation, for example as `process 3 (lines 7 to 9)`. */
+export function originOf({ recorded: { invocation, completion } }: FileOperation): string {
+  const { process, line } = invocation
+  const lines =
+    completion === undefined || completion.line === line ? `line ${line}` : `lines ${line} to ${completion.line}`
+  return `${String(process).startsWith('line ') ? 'a client' : `process ${process}`} (${lines})`
+}
+
+export function operationText(operation: FileOperation): string {
+  const { invocation, asked, answered = asked } = operation.recorded
+  return `${originOf(operation)}: ${operation.outcome} ${invocation.f} ${JSON.stringify(answered)}`
+}
+
+export function notUnderstood({ recorded }: FileOperation, expected: string): MalformedHistory {
+  const { invocation, completion = invocation } = recorded
+  return new MalformedHistory(
+    completion.line,
+    `the value of this ${invocation.f} is not ${expected}`,
+    completion.column,
+  )
+}
+
+/** The checkers take natural numbers. They keep their own value, and every other value gets a number above them all. */
+export class Numbering {
+  /** No test counts this far, so a number from here on stands for another value. */
+  static readonly FIRST = 10 ** 15
+  readonly #numbers = new Map<string, number>()
+  readonly #texts: string[] = []
+
+  of(value: Value): number {
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value < Numbering.FIRST) return value
+    const text = JSON.stringify(value)
+    return this.#numbers.get(text) ?? this.#add(text)
+  }
+
+  /** Puts the values back into a sentence that names them by their numbers. */
+  restore(sentence: string): string {
+    return sentence.replaceAll(/\b\d{16}\b/g, (digits) => this.#texts[Number(digits) - Numbering.FIRST] ?? digits)
+  }
+
+  #add(text: string): number {
+    const number = Numbering.FIRST + this.#texts.length
+    this.#texts.push(text)
+    this.#numbers.set(text, number)
+    return number
+  }
+}
+
+/** Returns true for an answered read that the test made after its faults had ended and the nodes had time to agree. */
+export function isFinalRead({ f, outcome, recorded: { invocation, completion } }: FileOperation): boolean {
+  const isMarked = invocation.isFinal === true || completion?.isFinal === true
+  return outcome === 'ok' && (f === 'final-read' || (f === 'read' && isMarked))
+}

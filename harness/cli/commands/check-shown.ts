@@ -1,0 +1,99 @@
+/** The part of `ordeal check` that works out from a file itself how to judge it, if no option names a model. */
+import { isDbcopText, textFormatOf } from 'isolation-ts'
+import { isEtcdReport } from '../../../checkers/files/etcd-report.ts'
+import { FILE_WORKLOADS, shownBy, takes } from '../../../checkers/files/judge-file.ts'
+import { type FileOperations, readFileOperations } from '../../../checkers/history-file.ts'
+import type { Budget } from '../../contracts/checker.ts'
+import { UsageError } from '../../core/errors.ts'
+import { print, printMessage } from '../terminal/output.ts'
+import { checkWithModel, isOwnHistory, textOf } from './check-file.ts'
+import { type CheckOptions, withinTime } from './check-options.ts'
+import { checkEtcdReport, checkWorkload } from './check-workload.ts'
+
+/** The first step of a transaction on lists or registers. A file of them can be too large to parse twice. */
+const FIRST_STEP = /(?::value\s|"value"\s*:|:txn\s)\s*\[\s*\[\s*"?:?(?:append|r|w)"?[\s,]/
+const START_CHARACTERS = 1 << 16
+
+/** Prints the answer and resolves with the exit code. */
+export async function checkAsShown(path: string, options: CheckOptions, budget: Budget): Promise<number> {
+  const { checker = [], format } = options
+  const isOwn = isOwnHistory(path, options)
+  const named = checker.length === 1 ? FILE_WORKLOADS.find(({ name }) => name === checker[0]) : undefined
+  const isModelWanted = checker.length > 0 || options.initial !== undefined || options.workers !== undefined
+  if (named === undefined && checker.some((name) => name !== 'linearizability'))
+    return checkWithModel(path, options, budget)
+  const text = unlessOwn(isOwn, () => textOf(path)) ?? ''
+  if (isEtcdReport(text)) return checkEtcdReport(path, [], options, withinTime(budget, options))
+  if (checker.length === 0 && isOfTransactions(text)) return surveyLevels(path, options, budget)
+  const read = unlessOwn(isOwn, () => readFileOperations(path, text, format))
+  if (read === undefined) return checkWithModel(path, options, budget)
+  if (named === undefined) return checkOperations(path, read, isModelWanted, options, budget)
+  return isOwn && !takes(named, read)
+    ? checkWithModel(path, options, budget)
+    : checkWorkload(path, named, read, options, budget)
+}
+
+async function surveyLevels(path: string, options: CheckOptions, budget: Budget): Promise<number> {
+  return (await import('./check-transactions.ts')).checkTransactions(path, undefined, options, budget)
+}
+
+async function checkOperations(
+  path: string,
+  read: FileOperations,
+  isModelWanted: boolean,
+  options: CheckOptions,
+  budget: Budget,
+): Promise<number> {
+  const shown = shownBy(read, isModelWanted)
+  // The note follows the answer, and stays out of JSON.
+  const noted = (exitCode: number, note: string) => {
+    if (options.json === true) printMessage(`note: ${note}`)
+    else print(`${note}\n`)
+    return exitCode
+  }
+  if (shown.type === 'transactions') return surveyLevels(path, options, budget)
+  if (shown.type === 'workload') {
+    const exitCode = checkWorkload(path, shown.workload, read, options, budget)
+    return noted(
+      exitCode,
+      `Chose ${shown.workload.name}, which fits the file's operations. --model or --checker chooses another.`,
+    )
+  }
+  if (shown.type === 'model') {
+    const exitCode = await checkWithModel(path, { ...options, model: shown.model }, budget)
+    return noted(exitCode, `Chose --model ${shown.model}, which fits the file's operations.`)
+  }
+  const hint = `Add one of: ${shown.candidates.join(', ')}`
+  if (shown.candidates.length === 0) return checkWithModel(path, options, budget)
+  if (isOwnHistory(path, options)) {
+    const exitCode = await unlessOwnIsMalformed(() => checkWithModel(path, options, budget))
+    if (exitCode !== undefined) return noted(exitCode, `The file fits several models. ${hint}`)
+  }
+  throw new UsageError('MODEL_MISSING', `${path} fits several models, and does not show which was promised`, { hint })
+}
+
+function isOfTransactions(text: string): boolean {
+  const start = text.slice(0, START_CHARACTERS)
+  return FIRST_STEP.test(start) || textFormatOf(start) !== undefined || isDbcopText(text)
+}
+
+/** A file that begins in ordeal's own format gets its refusal from the reader of that format. */
+function unlessOwn<Read>(isOwn: boolean, read: () => Read): Read | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (isOwn && isMalformed(error)) return undefined
+    throw error
+  }
+}
+
+async function unlessOwnIsMalformed(check: () => Promise<number>): Promise<number | undefined> {
+  return check().catch((error: unknown) => {
+    if (isMalformed(error)) return undefined
+    throw error
+  })
+}
+
+function isMalformed(error: unknown): boolean {
+  return error instanceof UsageError && error.code === 'HISTORY_MALFORMED'
+}
