@@ -5,6 +5,7 @@
 import { checkOperations, JsonReader, MalformedHistory, type Operation, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { ETCD, type EtcdRequest, type EtcdResponse, type Step, type StepResult } from './etcd-model.ts'
+import { etcdAnswering, revisionGoingBack } from './etcd-revisions.ts'
 import { type FileVerdict, verdictOf } from './workload.ts'
 
 export type ReportFile = { readonly name: string; readonly text: string }
@@ -43,17 +44,24 @@ export function judgeEtcdReport(
     return without(
       "the revisions show writes that are not in this file; give the report's folder, which has those of all clients",
     )
-  const outcome = checkOperations(ETCD, operations, budget)
+  const invalid = (name: string, sentence: string, shown: readonly Recorded[]) => {
+    const described = shown.map(({ place, input, output }) => `${place}: ${ETCD.describe(input, output)}`)
+    return { ...verdictOf([{ name, sentence, operations: described }], undefined, notes), counts }
+  }
+  const back = revisionGoingBack(operations)
+  if (back !== undefined)
+    return invalid(
+      'revision-goes-back',
+      'an operation began after another had ended, and was answered with a lower revision',
+      back,
+    )
+  const outcome = checkOperations(etcdAnswering(operations), operations, budget)
   if (outcome.type === 'undecided')
     return without(`the search reached its limit; ${RAN_OUT[outcome.budget]} gives it more`)
   if (outcome.type === 'linearizable') return { ...verdictOf([], undefined, notes), counts }
   const shown = [...outcome.deepest.slice(-SHOWN), outcome.failed].map((index) => operations[index] as Recorded)
-  const anomaly = {
-    name: 'not-linearizable',
-    sentence: `no order explains the answer in ${shown.at(-1)?.place}; the longest legal order before it leads to ${outcome.deepestState}`,
-    operations: shown.map(({ place, input, output }) => `${place}: ${ETCD.describe(input, output)}`),
-  }
-  return { ...verdictOf([anomaly], undefined, notes), counts }
+  const sentence = `no order explains the answer in ${shown.at(-1)?.place}; the longest legal order before it leads to ${outcome.deepestState}`
+  return invalid('not-linearizable', sentence, shown)
 }
 
 /** Returns the operations of one file, with undefined for each that linearizability says nothing about. */

@@ -202,6 +202,7 @@ describe('a report of the robustness tests of etcd', () => {
   const writes = operation(10, txn(putting('a')), done(2)) + operation(20, txn(putting('b')), done(3))
   const report = (reads) => folderOf({ 'client-1/operations.json': writes, 'client-2/operations.json': reads })
   const onRevision = (ExpectedRevision) => txn(putting('c'), [{ Key: 'k', ExpectedRevision }])
+  const timedOut = Array.from({ length: 40 }, (_, nth) => operation(nth, txn(putting(`v${nth}`)), { Error: 'timeout' }))
   const leased =
     operation(30, { Type: 'leaseGrant', LeaseGrant: { LeaseID: 7 } }, { Revision: 3 }) +
     operation(40, txn(putting('c', 7)), done(4)) +
@@ -215,6 +216,7 @@ describe('a report of the robustness tests of etcd', () => {
       operation(30, txn(putting('c')), { Error: 'timeout' }) + get(40, 4, 'c'),
       0,
     ],
+    ['many writes that timed out', timedOut.join('') + get(90, 4, 'v7'), 0],
     ['a comparison that rightly fails', operation(30, onRevision(2), done(3, true)), 0],
     ['a comparison that wrongly holds', operation(30, onRevision(2), done(4)), 1],
     ['a key that goes with its lease', leased + get(60, 5), 0],
