@@ -259,8 +259,9 @@ describe('ordeal check of a third-party history', () => {
     expect(exitCode).toBe(0)
   })
 
-  it('gives the verdict unknown, not valid, if no model is named', async () => {
-    expect((await ordealHere(['check', fileOf(STALE)])).exitCode).toBe(5)
+  it('gives the verdict unknown, not valid, if no model is named and the file shows none', async () => {
+    expect((await ordealHere(['check', fileOf(STALE.slice(4))])).exitCode).toBe(5)
+    expect((await ordealHere(['check', fileOf(STALE)])).exitCode).toBe(1)
   })
 
   it('judges the ops before a torn last line, and reports that line', async () => {
