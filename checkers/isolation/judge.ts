@@ -23,12 +23,14 @@ const QUICK_STEPS = 500_000
 const QUICK_STEPS_PER_OP = 100
 /**
  * The other levels do not change the verdict, so each gets only this multiple of the steps that the requested level
- * took, but at least a quick try. If nobody waits for the answer, each gets at least UNHURRIED_STEPS.
+ * took, but at first at least a quick try. If nobody waits for the answer, each gets at least UNHURRIED_STEPS.
  */
 const OTHER_LEVELS_FACTOR = 10
 const UNHURRIED_STEPS = 30_000_000
+/** So few steps take a fraction of a second. They get no time limit, so that a busy machine gives the same answer. */
+const UNTIMED_STEPS_MAX = 2_000_000
 /** Shrinking a history to an example gets at least this many steps. */
-const EXAMPLE_STEPS = 3_000_000
+const EXAMPLE_STEPS = 2_000_000
 /** An anomaly of a weaker level with more transactions than this gives way to a shorter one of the requested level. */
 const SHORT_PROOF_MAX = 12
 /** The time limits of the stages while a person waits. Those of one check add up to less than a minute. */
@@ -84,9 +86,7 @@ export function judgeTransactions(
     const known = outcome.reason === 'no-reads' ? { strongestKept: [], undecided: [] } : stages.levelNames()
     return { verdict, reason: UNDECIDED[outcome.reason], anomalies: [], ...known }
   }
-  const steps = Math.max(stages.spare, OTHER_LEVELS_FACTOR * outcome.steps)
-  const others = stages.budget(STAGE_MS.otherLevels, steps)
-  for (const other of checker.guarantees) checker.decide(other, others)
+  stages.decideOthers(OTHER_LEVELS_FACTOR * outcome.steps)
   const { weakestViolated } = checker.levels()
   if (verdict === 'valid') return { verdict, anomalies: stages.examples(weakestViolated), ...stages.levelNames() }
   const weakest = weakestViolated.filter((other) => implies(asked, other) && !implies(other, asked)).slice(0, 1)
@@ -148,7 +148,7 @@ class Stages {
 
   /** Starts a stage, and returns the budget for each check in it. */
   budget(ms: number, steps = this.whole.steps): Budget {
-    const signal = this.whole.signal ?? this.#waiting?.signalAfter?.(ms)
+    const signal = this.whole.signal ?? (steps > UNTIMED_STEPS_MAX ? this.#waiting?.signalAfter?.(ms) : undefined)
     return { ...this.whole, steps: Math.min(steps, this.whole.steps), ...(signal === undefined ? {} : { signal }) }
   }
 
@@ -164,6 +164,21 @@ class Stages {
     for (const weaker of checker.guarantees.toReversed())
       if (implies(asked, weaker) && !implies(weaker, asked)) checker.decide(weaker, quick)
     return checker.decide(asked, this.budget(STAGE_MS.search))
+  }
+
+  /**
+   * Gives each remaining level at least `steps`. A history that is hard at one level is usually hard at the next, so while
+   * a person waits, each level that stays undecided halves the spare steps of those that follow.
+   */
+  decideOthers(steps: number): void {
+    const { checker } = this
+    const least = Math.max(steps, QUICK_STEPS_PER_OP * checker.opCount)
+    let spare = this.spare
+    const budget = this.budget(STAGE_MS.otherLevels, Math.max(least, spare))
+    for (const other of checker.guarantees) {
+      const { verdict } = checker.decide(other, { ...budget, steps: Math.min(budget.steps, Math.max(least, spare)) })
+      if (verdict === 'undecided' && this.#waiting !== undefined) spare /= 2
+    }
   }
 
   /** Returns an anomaly for each of these violated guarantees, if a minimal one is found. */

@@ -42,7 +42,7 @@ describe('judgeTransactions', () => {
 
   it('ends a search at its time limit, as unknown with the levels that are kept', () => {
     const limits: number[] = []
-    const signalAfter = (ms: number) => ({ aborted: limits.push(ms) > 1 })
+    const signalAfter = (ms: number) => ({ aborted: limits.push(ms) > 0 })
     const judgement = judgeTransactions(HARD, SESSIONS, DEFAULT_BUDGET, null, { signalAfter })
     expect(judgement).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('--time-limit') })
     expect(judgement.strongestKept).not.toEqual([])

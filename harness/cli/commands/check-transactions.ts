@@ -112,7 +112,7 @@ function details(
   { verdict, reason, anomalies, strongestKept, undecided }: Judgement,
 ): readonly string[] {
   const levels = [
-    `Strongest levels kept: ${strongestKept.join(', ') || 'none'}.`,
+    `Strongest levels kept: ${strongestKept.join(', ') || (undecided.length === 0 ? 'none' : 'none of those decided')}.`,
     ...(undecided.length === 0 ? [] : [`Not decided: ${undecided.join(', ')}.`]),
   ]
   if (verdict === 'unknown') return [`No verdict: ${reason}.`, ...levels.slice(strongestKept.length === 0 ? 1 : 0)]
