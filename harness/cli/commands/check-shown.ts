@@ -77,12 +77,12 @@ function isOfTransactions(text: string): boolean {
   return FIRST_STEP.test(start) || textFormatOf(start) !== undefined || isDbcopText(text)
 }
 
-/** A file that begins in ordeal's own format gets its refusal from the reader of that format. */
+/** If the very first line of what looks like ordeal's own format is wrong, the reader of that format says why. */
 function unlessOwn<Read>(isOwn: boolean, read: () => Read): Read | undefined {
   try {
     return read()
   } catch (error) {
-    if (isOwn && isMalformed(error)) return undefined
+    if (isOwn && isMalformed(error) && (error.facts['line'] ?? 1) === 1) return undefined
     throw error
   }
 }
@@ -94,6 +94,6 @@ async function unlessOwnIsMalformed(check: () => Promise<number>): Promise<numbe
   })
 }
 
-function isMalformed(error: unknown): boolean {
+function isMalformed(error: unknown): error is UsageError {
   return error instanceof UsageError && error.code === 'HISTORY_MALFORMED'
 }
