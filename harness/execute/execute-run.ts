@@ -107,7 +107,7 @@ async function faultsOf(
 }
 
 /** Copies the user's files into the run's folder, and returns the copies that its plan.yaml needs for their families. */
-export function keepFiles(
+function keepFiles(
   store: RunStore,
   { nemeses, plugins, planFiles = [], familyFiles = [] }: RunPlan,
 ): readonly string[] {

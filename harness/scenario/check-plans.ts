@@ -1,6 +1,6 @@
 /** Rehearses the plans of a scenario, and refuses what could never work on its cluster, before that cluster starts. */
 import { cut } from '../../nemesis/cut.ts'
-import { faultFamily } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES, faultFamily } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { Mistake } from '../conductor/plan/mistake.ts'
 import { rehearse } from '../conductor/plan/rehearse.ts'
@@ -59,13 +59,13 @@ export function rehearsePlans(scenario: Scenario, plans: readonly FaultPlan[], o
 
 /** A TypeScript plan may give a family as an object, which is known only once the plan has come to that step. */
 function familyOf(type: string, plans: readonly FaultPlan[], own: readonly FaultFamily[]): FaultFamily {
-  if (type === cut.type) return cut
   if (own.some((family) => family.type === type)) return faultFamily(type, own)
   for (const plan of plans) {
     const given = isPlan(plan) ? plan.families.find((family) => family.type === type) : undefined
     if (given !== undefined) return familyOfPlan(given, plan.name)
   }
-  return faultFamily(type, own)
+  // A user's family may be called `cut`, and the plans that its runs write must find it.
+  return type === cut.type && !FAULT_FAMILIES.some((family) => family.type === type) ? cut : faultFamily(type, own)
 }
 
 function checkUses({ name, uses = [] }: FaultPlan, family: (type: string) => FaultFamily): void {
