@@ -15,3 +15,11 @@ export function nodeNames(count: number): readonly string[] {
 export function internalized(text: string): string {
   return Object.keys({ [text]: true })[0] as string
 }
+
+/** Returns the names of a scenario's nodes. Containers that the user started keep their own names. */
+export function nodesOfScenario(scenario: {
+  readonly nodes: number
+  readonly attached?: { readonly containers?: readonly string[] | undefined } | undefined
+}): readonly string[] {
+  return scenario.attached?.containers ?? nodeNames(scenario.nodes)
+}

@@ -11,7 +11,7 @@ import { workloadFor } from '../contracts/workload.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
-import { nodeNames } from '../core/node-names.ts'
+import { nodesOfScenario } from '../core/node-names.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../core/plan/step.ts'
 import { placeText, triggerText } from '../core/plan/text.ts'
@@ -49,10 +49,10 @@ export function rehearsePlans(scenario: Scenario, plans: readonly FaultPlan[], o
     if (why === undefined) return known
     throw new Mistake(`'${type}' is not possible on ${system.name} here: ${why}`, IMPOSSIBLE_HINT)
   }
-  const { nodes, roles, seed } = scenario
+  const { roles, seed } = scenario
   const { hasLeader } = leaderFactsIn(scenario)
   for (const plan of plans) checkUses(plan, family)
-  const rehearsal = rehearse(plans, { nodes: nodeNames(nodes), roles, hasLeader, seed, family })
+  const rehearsal = rehearse(plans, { nodes: nodesOfScenario(scenario), roles, hasLeader, seed, family })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, scenario)
   return { ...rehearsal, families: rehearsal.families.map(family) }
 }

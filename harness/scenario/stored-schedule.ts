@@ -11,7 +11,7 @@ import { HarnessError, messageOf, UsageError } from '../core/errors.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import { parseSchedule, SCHEDULE_HINT } from '../core/faults/schedule-file.ts'
 import { unknownName } from '../core/nearest.ts'
-import { nodeNames } from '../core/node-names.ts'
+import { nodesOfScenario } from '../core/node-names.ts'
 import { parametersOf } from '../core/plan/parameters.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
@@ -72,7 +72,7 @@ function checkFault(planned: PlannedFault, scenario: Scenario, own: readonly Fau
   try {
     const family = faultFamily(planned.fault.type, own)
     checkPlace(planned, family, scenario)
-    checkParameters(planned, family, nodeNames(scenario.nodes))
+    checkParameters(planned, family, nodesOfScenario(scenario))
   } catch (error) {
     const hint = (error instanceof UsageError && error.hint) || SCHEDULE_HINT
     throw new UsageError('SCHEDULE_FORMAT', `entry ${planned.id + 1}: ${messageOf(error)}`, { hint })
@@ -87,7 +87,7 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
   const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(scenario).hasLeader }
   if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
     throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)
-  const names = nodeNames(scenario.nodes)
+  const names = nodesOfScenario(scenario)
   const stranger = nodes.find((node) => !names.includes(node))
   if (stranger !== undefined) throw unknownName('SCHEDULE_FORMAT', 'node', stranger, names)
 }

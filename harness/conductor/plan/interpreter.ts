@@ -218,7 +218,12 @@ export class Interpreter {
     if (event === undefined) return undefined
     this.#eventCount += 1
     const times = { plannedNs: event.timeNs, beganNs: host.nowNs(), doneNs: host.nowNs() }
-    this.#log.add(scope.originOf(step), { did: 'trigger', text: triggerText(trigger), nodes: [event.node], ...times })
+    this.#log.add(scope.originOf(step), {
+      did: 'trigger',
+      text: event.text ?? triggerText(trigger),
+      nodes: [event.node],
+      ...times,
+    })
     return event
   }
 

@@ -1,5 +1,6 @@
 /** Resolves the nodes that a step names, at the moment when the step begins. */
 import { isRole, type PlannedFault } from '../../core/faults/fault.ts'
+import { nodeNames } from '../../core/node-names.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
 import { nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
@@ -74,7 +75,11 @@ export function chooseEach(
 function isDrawn(choice: NodeChoice, context: Pick<ChoiceContext, 'names' | 'nodes'>): boolean {
   if (typeof choice !== 'string')
     return 'role' in choice ? isDrawn(choice.role, context) : choice.some((each) => isDrawn(each, context))
-  return context.names.get(choice) === undefined && ![...context.nodes, 'leader', 'followers', 'all'].includes(choice)
+  return (
+    context.names.get(choice) === undefined &&
+    nodeCalled(choice, context.nodes) === undefined &&
+    !['leader', 'followers', 'all'].includes(choice)
+  )
 }
 
 /** Returns every node that a word may mean. A heal and a trigger take all of them, where a fault would draw. */
@@ -82,10 +87,16 @@ export function candidatesOf(word: string, context: ChoiceContext): readonly str
   return poolOf(word, context).among
 }
 
+/** `n2` is the second node even if it has another name, so that one plan fits a user's own containers too. */
+export function nodeCalled(word: string, nodes: readonly string[]): string | undefined {
+  return nodes.includes(word) ? word : nodes[nodeNames(nodes.length).indexOf(word)]
+}
+
 function poolOf(word: string, { nodes, roles, names, leader, random }: ChoiceContext): Pool {
   const named = names.get(word)
   if (named !== undefined) return { among: named, count: 'all' }
-  if (nodes.includes(word)) return { among: [word], count: 'all' }
+  const node = nodeCalled(word, nodes)
+  if (node !== undefined) return { among: [node], count: 'all' }
   const half = Math.floor(nodes.length / 2)
   switch (word) {
     case 'leader':

@@ -9,9 +9,11 @@ import { triggerText } from '../../core/plan/text.ts'
 import { nodesWithRole, type Roles } from '../../core/roles.ts'
 import type { Host, Task } from '../ask.ts'
 import { Mistake } from './mistake.ts'
+import { nodeCalled } from './node-choice.ts'
 import type { Bell } from './waiting.ts'
 
-export type Fired = { readonly node: string; readonly timeNs: number }
+/** `text` describes the event if the trigger's own words would not be true of it. */
+export type Fired = { readonly node: string; readonly timeNs: number; readonly text?: string }
 
 /** The events that a waiting step accepts. `used` is its scope's count for each trigger, which `next` advances. */
 export type Wanted = {
@@ -33,7 +35,7 @@ export type FaultsInForce = () => readonly { readonly hit: readonly string[]; re
 
 /** A trigger keeps between this many and twice as many of its latest events. */
 const EVENTS_KEPT = 1_000
-/** The same node counts as a new leader if nobody led for this long in between. A shorter gap may be one lost answer. */
+/** The same node fires the trigger again if nobody led for this long, whether it was re-elected or only resumed. A shorter gap may be one lost answer. */
 const LEADERLESS_NS = 500_000_000
 
 type Queue = { readonly trigger: Trigger; readonly events: Fired[]; dropped: number; matches: number }
@@ -112,7 +114,8 @@ export class Triggers implements EventSource {
   #mayBeAt(node: string, words: readonly string[] | undefined): boolean {
     const { nodes } = this.#host
     const mayMean = (word: string): boolean => {
-      const meant = nodes.includes(word) ? [word] : nodesWithRole(nodes, this.#roles, word)
+      const named = nodeCalled(word, nodes)
+      const meant = named === undefined ? nodesWithRole(nodes, this.#roles, word) : [named]
       return meant.length === 0 || meant.includes(node)
     }
     return words?.some(mayMean) !== false
@@ -135,7 +138,8 @@ export class Triggers implements EventSource {
       else {
         if (leader !== this.leaders.at(-1)?.node) this.leaders.push({ node: leader, timeNs })
         const gapNs = timeNs - (leaderlessSinceNs ?? timeNs)
-        if (leader !== queue.events.at(-1)?.node || gapNs >= LEADERLESS_NS) this.#add(queue, { node: leader, timeNs })
+        if (leader !== queue.events.at(-1)?.node) this.#add(queue, { node: leader, timeNs })
+        else if (gapNs >= LEADERLESS_NS) this.#add(queue, { node: leader, timeNs, text: 'the same leader again' })
         else if (leaderlessSinceNs !== undefined) this.#bell.ring()
         leaderlessSinceNs = undefined
       }

@@ -7,7 +7,7 @@ import { systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { nodeNames } from '../../core/node-names.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { planText } from '../../core/plan/write.ts'
 import { scenarioName } from '../../core/replay-command.ts'
@@ -78,7 +78,7 @@ export async function readFailedRun(folder: string, options: FailedRunOptions): 
 }
 
 function shapeOf({ scenario, own }: RunPlan): ClusterShape {
-  const nodes = nodeNames(scenario.nodes)
+  const nodes = nodesOfScenario(scenario)
   return {
     nodes,
     kindOf: (node) => scenario.roles?.[nodes.indexOf(node)]?.role,

@@ -15,7 +15,8 @@ const MODULES = join(APP, 'node_modules')
 
 /** The guide's first two TypeScript blocks are the tests to run. */
 const PAGE = readFileSync(join(ROOT, 'docs/guide/using-vitest.md'), 'utf8')
-const [FIRST_TEST = '', HISTORY_TEST = ''] = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
+const [FIRST_TEST = '', ...LATER_TESTS] = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
+const HISTORY_TEST = LATER_TESTS.find((code) => code.includes('toBeLinearizable')) ?? ''
 
 function run(command: string, args: readonly string[], cwd: string, env = process.env): string {
   return execFileSync(command, args, { cwd, encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'pipe'] })

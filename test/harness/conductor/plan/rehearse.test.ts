@@ -50,6 +50,11 @@ describe('a rehearsal', () => {
     expect(mistakeOf(steps)).toBe('no mistake')
   })
 
+  it("finds a user's containers by their names and by their places", () => {
+    const { steps } = rehearsed([{ kill: 'shop_kv_1' }, { pause: 'n2' }], { nodes: ['shop_kv_1', 'shop_kv_2'] })
+    expect(steps.map(({ nodes }) => nodes)).toEqual([['shop_kv_1'], ['shop_kv_2']])
+  })
+
   it('ends although a step repeats forever', () => {
     expect(rehearsed([{ kill: 'one', for: '1s', times: 'forever' }])).toMatchObject({ lengthNs: 0, isEndless: true })
   })

@@ -23,7 +23,12 @@ describe('the trigger for a new leader', () => {
 
   it('takes the same node again after a time without a leader, but not after one lost answer', async () => {
     const leaders = { 0: 'n1', 4000: undefined, 4050: 'n1', 6000: undefined, 7000: 'n1' }
-    expect(pauses(await staged([{ ...hunt, times: 2 }], { leaders }))).toEqual(['200 pause n1', '7200 pause n1'])
+    const run = await staged([{ ...hunt, times: 2 }], { leaders })
+    expect(pauses(run)).toEqual(['200 pause n1', '7200 pause n1'])
+    expect(run.steps.flatMap(({ did, text }) => (did === 'trigger' ? text : []))).toEqual([
+      'a new leader',
+      'the same leader again',
+    ])
   })
 })
 
