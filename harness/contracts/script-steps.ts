@@ -7,12 +7,13 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ClientRequest, Completion } from './client.ts'
-import { type Condition, NotReached, type ScriptAnswer, type ScriptCommand } from './script.ts'
+import { type Condition, NotReached, type ScriptAnswer } from './script.ts'
+import { checkedStep, type Step } from './script-calls.ts'
 
 /** The key of the register that scripts write and read. */
 export const SCRIPT_KEY = 'k'
 
-export type Step<Result> = Generator<ScriptCommand, Result, ScriptAnswer>
+export type { Step }
 
 export type Finished = { readonly operation: number; readonly completion: Completion }
 
@@ -21,10 +22,12 @@ export type Finished = { readonly operation: number; readonly completion: Comple
  * @example
  * const operation = yield* steps.begin('n1', { f: 'write', key: 'k', value: 1 }, 5_000)
  */
-export function* begin(node: string, request: ClientRequest, deadlineMs: number): Step<number> {
-  const { operation } = yield { do: 'begin', node, request, deadlineMs }
-  if (operation === undefined) throw new NotReached(`the operation on ${node} was not begun`)
-  return operation
+export function begin(node: string, request: ClientRequest, deadlineMs: number): Step<number> {
+  return checkedStep(begin, { nodes: [node], deadlineMs }, function* (): Step<number> {
+    const { operation } = yield { do: 'begin', node, request, deadlineMs }
+    if (operation === undefined) throw new NotReached(`the operation on ${node} was not begun`)
+    return operation
+  })
 }
 
 /**
@@ -34,10 +37,12 @@ export function* begin(node: string, request: ClientRequest, deadlineMs: number)
  * yield* steps.kill('n1')
  * const { type } = yield* steps.finish(operation) // 'ok', 'fail' or 'info'
  */
-export function* finish(operation: number): Step<Completion> {
-  const { completion } = yield { do: 'await', operation }
-  if (completion === undefined) throw new NotReached(`operation ${operation} was not completed`)
-  return completion
+export function finish(operation: number): Step<Completion> {
+  return checkedStep(finish, {}, function* (): Step<Completion> {
+    const { completion } = yield { do: 'await', operation }
+    if (completion === undefined) throw new NotReached(`operation ${operation} was not completed`)
+    return completion
+  })
 }
 
 /**
@@ -45,9 +50,11 @@ export function* finish(operation: number): Step<Completion> {
  * @example
  * const { completion } = yield* steps.invoke('n2', { f: 'read', key: 'k', value: null }, 2_000)
  */
-export function* invoke(node: string, request: ClientRequest, deadlineMs: number): Step<Finished> {
-  const operation = yield* begin(node, request, deadlineMs)
-  return { operation, completion: yield* finish(operation) }
+export function invoke(node: string, request: ClientRequest, deadlineMs: number): Step<Finished> {
+  return checkedStep(invoke, { nodes: [node], deadlineMs }, function* () {
+    const operation = yield* begin(node, request, deadlineMs)
+    return { operation, completion: yield* finish(operation) }
+  })
 }
 
 /**
@@ -56,12 +63,14 @@ export function* invoke(node: string, request: ClientRequest, deadlineMs: number
  * const { operation } = yield* steps.succeed('n1', { f: 'write', key: 'k', value: 1 }, 5_000)
  * tell.operation('first write', operation)
  */
-export function* succeed(node: string, request: ClientRequest, deadlineMs: number): Step<Finished> {
-  const finished = yield* invoke(node, request, deadlineMs)
-  const { type, error } = finished.completion
-  if (type !== 'ok')
-    throw new NotReached(`${request.f} at ${node} ended ${type}: ${error?.message ?? 'no reason given'}`)
-  return finished
+export function succeed(node: string, request: ClientRequest, deadlineMs: number): Step<Finished> {
+  return checkedStep(succeed, { nodes: [node], deadlineMs }, function* () {
+    const finished = yield* invoke(node, request, deadlineMs)
+    const { type, error } = finished.completion
+    if (type !== 'ok')
+      throw new NotReached(`${request.f} at ${node} ended ${type}: ${error?.message ?? 'no reason given'}`)
+    return finished
+  })
 }
 
 /**
@@ -69,8 +78,10 @@ export function* succeed(node: string, request: ClientRequest, deadlineMs: numbe
  * @example
  * tell.moment('killed', yield* steps.kill('n1', 'n2'), 'n1 and n2 are killed.')
  */
-export function* kill(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'kill', nodes }, `kill of ${nodes.join(', ')}`)
+export function kill(...nodes: readonly string[]): Step<number> {
+  return checkedStep(kill, { nodes }, function* () {
+    return required(yield { do: 'kill', nodes }, `kill of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -79,8 +90,10 @@ export function* kill(...nodes: readonly string[]): Step<number> {
  * @example
  * yield* steps.powerOff('n1', 'n2', 'n3')
  */
-export function* powerOff(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'power', nodes }, `power loss of ${nodes.join(', ')}`)
+export function powerOff(...nodes: readonly string[]): Step<number> {
+  return checkedStep(powerOff, { nodes }, function* () {
+    return required(yield { do: 'power', nodes }, `power loss of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -88,8 +101,10 @@ export function* powerOff(...nodes: readonly string[]): Step<number> {
  * @example
  * yield* steps.pause('n1')
  */
-export function* pause(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'pause', nodes }, `pause of ${nodes.join(', ')}`)
+export function pause(...nodes: readonly string[]): Step<number> {
+  return checkedStep(pause, { nodes }, function* () {
+    return required(yield { do: 'pause', nodes }, `pause of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -99,8 +114,10 @@ export function* pause(...nodes: readonly string[]): Step<number> {
  * yield* steps.sleep(3_000)
  * yield* steps.resume('n1')
  */
-export function* resume(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'resume', nodes }, `resuming of ${nodes.join(', ')}`)
+export function resume(...nodes: readonly string[]): Step<number> {
+  return checkedStep(resume, { nodes }, function* () {
+    return required(yield { do: 'resume', nodes }, `resuming of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -109,8 +126,10 @@ export function* resume(...nodes: readonly string[]): Step<number> {
  * @example
  * yield* steps.clockRate(-500_000, 'n1') // n1's clock now runs at half speed.
  */
-export function* clockRate(ratePpm: number, ...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'clock', nodes, ratePpm }, `clock rate of ${nodes.join(', ')}`)
+export function clockRate(ratePpm: number, ...nodes: readonly string[]): Step<number> {
+  return checkedStep(clockRate, { nodes }, function* () {
+    return required(yield { do: 'clock', nodes, ratePpm }, `clock rate of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -119,8 +138,10 @@ export function* clockRate(ratePpm: number, ...nodes: readonly string[]): Step<n
  * yield* steps.start('n1')
  * yield* steps.ready(['n1'], 30_000)
  */
-export function* start(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'start', nodes }, `start of ${nodes.join(', ')}`)
+export function start(...nodes: readonly string[]): Step<number> {
+  return checkedStep(start, { nodes }, function* () {
+    return required(yield { do: 'start', nodes }, `start of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -129,8 +150,10 @@ export function* start(...nodes: readonly string[]): Step<number> {
  * @example
  * yield* steps.remove('n3')
  */
-export function* remove(...nodes: readonly string[]): Step<number> {
-  return required(yield { do: 'remove', nodes }, `removal of ${nodes.join(', ')}`)
+export function remove(...nodes: readonly string[]): Step<number> {
+  return checkedStep(remove, { nodes }, function* () {
+    return required(yield { do: 'remove', nodes }, `removal of ${nodes.join(', ')}`)
+  })
 }
 
 /**
@@ -140,8 +163,10 @@ export function* remove(...nodes: readonly string[]): Step<number> {
  * yield* steps.cut({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] }) // This isolates n1.
  * yield* steps.cut({}) // This heals the network.
  */
-export function* cut(grudge: Grudge): Step<number> {
-  return required(yield { do: 'cut', grudge }, 'the cut')
+export function cut(grudge: Grudge): Step<number> {
+  return checkedStep(cut, { nodes: Object.entries(grudge).flat(2) }, function* () {
+    return required(yield { do: 'cut', grudge }, 'the cut')
+  })
 }
 
 /**
@@ -151,8 +176,10 @@ export function* cut(grudge: Grudge): Step<number> {
  * yield* steps.rules({ from: ['n1'], to: ['n3'], action: { do: 'hold' } })
  * yield* steps.rules() // This releases the held messages.
  */
-export function* rules(...rules: readonly MessageRule[]): Step<number> {
-  return required(yield { do: 'rules', rules }, 'the message rules')
+export function rules(...list: readonly MessageRule[]): Step<number> {
+  return checkedStep(rules, {}, function* () {
+    return required(yield { do: 'rules', rules: list }, 'the message rules')
+  })
 }
 
 /**
@@ -160,8 +187,10 @@ export function* rules(...rules: readonly MessageRule[]): Step<number> {
  * @example
  * yield* steps.sleep(500)
  */
-export function* sleep(ms: number): Step<void> {
-  yield { do: 'sleep', ms }
+export function sleep(ms: number): Step<void> {
+  return checkedStep(sleep, { ms }, function* () {
+    yield { do: 'sleep', ms }
+  })
 }
 
 /**
@@ -169,8 +198,10 @@ export function* sleep(ms: number): Step<void> {
  * @example
  * const sinceNs = yield* steps.now()
  */
-export function* now(): Step<number> {
-  return (yield { do: 'sleep', ms: 0 }).timeNs
+export function now(): Step<number> {
+  return checkedStep(now, {}, function* () {
+    return (yield { do: 'sleep', ms: 0 }).timeNs
+  })
 }
 
 /**
@@ -179,10 +210,12 @@ export function* now(): Step<number> {
  * @example
  * const { node: leader, term } = yield* steps.leaderAmong(['n1', 'n2', 'n3'], 0, 15_000)
  */
-export function* leaderAmong(among: readonly string[], termAbove: number, deadlineMs: number): Step<NodeStatus> {
-  const { leader } = yield* waitFor({ is: 'leader', among, termAbove }, deadlineMs)
-  if (leader === undefined) throw new NotReached('the leader was not named')
-  return leader
+export function leaderAmong(among: readonly string[], termAbove: number, deadlineMs: number): Step<NodeStatus> {
+  return checkedStep(leaderAmong, { nodes: among, deadlineMs }, function* () {
+    const { leader } = yield* waitFor({ is: 'leader', among, termAbove }, deadlineMs)
+    if (leader === undefined) throw new NotReached('the leader was not named')
+    return leader
+  })
 }
 
 /**
@@ -191,10 +224,12 @@ export function* leaderAmong(among: readonly string[], termAbove: number, deadli
  * @example
  * yield* steps.messages([{ type: 'append', to: ['n2'] }, { type: 'append', to: ['n3'] }], 5_000)
  */
-export function* messages(all: readonly MessagePattern[], deadlineMs: number): Step<readonly TraceRecord[]> {
-  const { records } = yield* waitFor({ is: 'messages', all }, deadlineMs)
-  if (records === undefined) throw new NotReached('the messages were not named')
-  return records
+export function messages(all: readonly MessagePattern[], deadlineMs: number): Step<readonly TraceRecord[]> {
+  return checkedStep(messages, { deadlineMs }, function* () {
+    const { records } = yield* waitFor({ is: 'messages', all }, deadlineMs)
+    if (records === undefined) throw new NotReached('the messages were not named')
+    return records
+  })
 }
 
 /**
@@ -204,10 +239,12 @@ export function* messages(all: readonly MessagePattern[], deadlineMs: number): S
  * const sinceNs = yield* steps.now()
  * const record = yield* steps.message({ type: 'append', from: ['n1'], withEntries: true, sinceNs }, 5_000)
  */
-export function* message(pattern: MessagePattern, deadlineMs: number): Step<TraceRecord> {
-  const [record] = yield* messages([pattern], deadlineMs)
-  if (record === undefined) throw new NotReached('the message was not named')
-  return record
+export function message(pattern: MessagePattern, deadlineMs: number): Step<TraceRecord> {
+  return checkedStep(message, { deadlineMs }, function* () {
+    const [record] = yield* messages([pattern], deadlineMs)
+    if (record === undefined) throw new NotReached('the message was not named')
+    return record
+  })
 }
 
 /**
@@ -215,8 +252,10 @@ export function* message(pattern: MessagePattern, deadlineMs: number): Step<Trac
  * @example
  * yield* steps.ready(['n1', 'n2', 'n3'], 30_000)
  */
-export function* ready(nodes: readonly string[], deadlineMs: number): Step<void> {
-  yield* waitFor({ is: 'ready', nodes }, deadlineMs)
+export function ready(nodes: readonly string[], deadlineMs: number): Step<void> {
+  return checkedStep(ready, { nodes, deadlineMs }, function* () {
+    yield* waitFor({ is: 'ready', nodes }, deadlineMs)
+  })
 }
 
 /**
@@ -226,8 +265,10 @@ export function* ready(nodes: readonly string[], deadlineMs: number): Step<void>
  * const { lastIndex } = yield* steps.statusOf('n1')
  * yield* steps.caughtUp(['n1', 'n2', 'n3'], lastIndex, 5_000)
  */
-export function* caughtUp(nodes: readonly string[], indexAtLeast: number, deadlineMs: number): Step<void> {
-  yield* waitFor({ is: 'caught-up', nodes, indexAtLeast }, deadlineMs)
+export function caughtUp(nodes: readonly string[], indexAtLeast: number, deadlineMs: number): Step<void> {
+  return checkedStep(caughtUp, { nodes, deadlineMs }, function* () {
+    yield* waitFor({ is: 'caught-up', nodes, indexAtLeast }, deadlineMs)
+  })
 }
 
 /**
@@ -235,11 +276,13 @@ export function* caughtUp(nodes: readonly string[], indexAtLeast: number, deadli
  * @example
  * const { term, lastIndex } = yield* steps.statusOf('n1')
  */
-export function* statusOf(node: string): Step<NodeStatus> {
-  const { statuses } = yield { do: 'status' }
-  const status = statuses?.find((each) => each.node === node)
-  if (status === undefined) throw new NotReached(`${node} does not say how it stands`)
-  return status
+export function statusOf(node: string): Step<NodeStatus> {
+  return checkedStep(statusOf, { nodes: [node] }, function* (): Step<NodeStatus> {
+    const { statuses } = yield { do: 'status' }
+    const status = statuses?.find((each) => each.node === node)
+    if (status === undefined) throw new NotReached(`${node} does not say how it stands`)
+    return status
+  })
 }
 
 function* waitFor(condition: Condition, deadlineMs: number): Step<NonNullable<ScriptAnswer['met']>> {

@@ -65,7 +65,7 @@ export function formOf(plan: ScriptPlan, attempts: readonly Tries[]): FormAttemp
 export function formsTable(forms: readonly FormAttempts[], colour: boolean): string {
   const width = Math.max(...forms.map(({ plan }) => nameOf(plan).length))
   return forms
-    .map(({ plan, results }) => {
+    .map(({ plan, results, shown }) => {
       const { plays: total, held, violated, reached, medianSeconds } = countsOf(results)
       const [code, symbol] = violated > 0 ? ['1;31', '✗'] : held === total ? ['1;32', '✓'] : ['1;33', '?']
       const outcome =
@@ -75,7 +75,8 @@ export function formsTable(forms: readonly FormAttempts[], colour: boolean): str
             ? `reached ${reached}/${total}`
             : `held ${held}/${total}`
       const head = `${painted(colour, code, `${symbol} ${outcome}`)}${' '.repeat(Math.max(1, 20 - outcome.length))}`
-      return `${head}${nameOf(plan).padEnd(width)}  ${medianSeconds.toFixed(1)} s\n`
+      const row = `${head}${nameOf(plan).padEnd(width)}  ${medianSeconds.toFixed(1)} s`
+      return `${[row, ...warningLines(shown).flatMap(folded)].join('\n')}\n`
     })
     .join('')
 }
@@ -104,7 +105,7 @@ export function formText(
   const { scenario, form, system, version, image, nodes, seed } = plan
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
-  const remarks = [...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
+  const remarks = [...warningLines(shown), ...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
   const lines = [
     `${paint('1', `${scenario}:${form}`)}  ${[system, version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(code, result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
@@ -112,6 +113,11 @@ export function formText(
     ...(shown === undefined ? [] : attemptLines(shown, paint, mostLines - remarks.length)),
   ]
   return `${lines.join('\n')}\n`
+}
+
+function warningLines(shown: KeptTry | undefined): readonly string[] {
+  const warnings = shown?.record.warnings ?? []
+  return warnings.slice(0, REASONS_SHOWN).map((warning) => `  warning: ${clipped(visibleLine(warning), 300)}`)
 }
 
 /** Explains why more attempts can be violated than reached. */

@@ -3,10 +3,19 @@ import type { Place } from './step.ts'
 
 /** Returns the file and line from which the running function `callee` was called, relative to the working folder if it lies there. */
 export function callerOf(callee: (...given: never[]) => unknown): Place | undefined {
+  return lazyCallerOf(callee)()
+}
+
+/** Does the same, but formats the stack only when the place is needed, because that is the slow part. */
+export function lazyCallerOf(callee: (...given: never[]) => unknown): () => Place | undefined {
   const trace: { stack?: string } = {}
   Error.captureStackTrace(trace, callee)
+  return () => firstPlaceIn(String(trace.stack))
+}
+
+function firstPlaceIn(stack: string): Place | undefined {
   // A frame is 'at NAME (FILE:LINE:COLUMN)' or 'at FILE:LINE:COLUMN'. Those of built-in functions, such as map, have no line.
-  const [, named, bare, line] = /^ *at (?:[^(/\n]* \((.+)|(.+)):(\d+):\d+\)?$/m.exec(String(trace.stack)) ?? []
+  const [, named, bare, line] = /^ *at (?:[^(/\n]* \((.+)|(.+)):(\d+):\d+\)?$/m.exec(stack) ?? []
   const where = named ?? bare
   if (where === undefined) return undefined
   const file = where.startsWith('file:') ? decodeURIComponent(new URL(where).pathname) : where

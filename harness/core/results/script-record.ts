@@ -68,6 +68,8 @@ export type ScriptRecord = {
   readonly outcome: ScenarioOutcome
   /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string
+  /** The likely mistakes in the script, such as a step without `yield*`. They do not change the verdict. */
+  readonly warnings?: readonly string[]
   /**
    * The verdict is invalid if the guarantee was violated or a checker rejects the clients' history. Otherwise it is
    * valid if the guarantee held, and unknown in all other cases.

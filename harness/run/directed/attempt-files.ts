@@ -27,6 +27,8 @@ export type AttemptFacts = {
   readonly leftOut: readonly string[]
   /** The reason why the script stopped early. It is absent if the script ran to its end. */
   readonly stopped?: string
+  /** The likely mistakes in the script, such as a step without `yield*`. They do not change the verdict. */
+  readonly warnings?: readonly string[]
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
 }

@@ -21,6 +21,7 @@ import {
   type Script,
   type ScriptContext,
 } from '../../contracts/script.ts'
+import { notingUnused, type UnusedSteps, unusedWarnings } from '../../contracts/script-calls.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import {
   caughtUp,
@@ -35,7 +36,7 @@ import {
   succeed,
 } from '../../contracts/script-steps.ts'
 import type { Op } from '../../core/history/op.ts'
-import { schemaProblem } from '../../core/history/op-schema.ts'
+import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
 import type { ScriptPlan } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
@@ -65,6 +66,7 @@ export type AttemptTrace = {
   readonly notes: ScriptNotes
   /** Why the script, the healing or the final reads stopped early, with one line for each that did. */
   readonly reasons: readonly string[]
+  readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
 }
 
@@ -92,7 +94,9 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   conductor.phase('main')
   onStep?.('the script')
   load?.start()
-  yield* runPhase('the script', conductor.runWithSteps(checkedScript(() => scenario.script(context))), reasons)
+  const unused: UnusedSteps = new Map()
+  const script = checkedScript(() => scenario.script(context))
+  yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused)), reasons)
   yield* verbs.stop()
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
@@ -100,9 +104,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   conductor.phase('recovery')
   onStep?.('healing')
   // A workload without registers leaves it to the system to say when its nodes answer.
-  const canRead =
-    load === undefined ||
-    (schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined)
+  const canRead = load === undefined || hasRegisters(schema)
   const isHealed = yield* runPhase(
     'healing',
     heal(conductor, messages !== undefined, canRead || object !== undefined),
@@ -114,14 +116,16 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   if (isHealed) {
     onStep?.('the closing reads')
     if (load !== undefined) yield* load.finalReads()
-    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], {
-      nodes: verbs.commands.members,
-      form: plan.form,
-      tell,
-    })
+    const known = { nodes: verbs.commands.members, form: plan.form, tell }
+    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], known)
     yield* runPhase('the closing reads', conductor.run(closing), reasons)
   }
-  return { notes, reasons, conductor }
+  // An attempt that stopped early may not have come to the steps that it had prepared.
+  return { notes, reasons, warnings: reasons.length === 0 ? unusedWarnings(unused) : [], conductor }
+}
+
+function hasRegisters(schema: OpSchema): boolean {
+  return schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined
 }
 
 /** Returns the fault families that the scenario declares in `uses`. Throws UsageError UNKNOWN_NEMESIS. */

@@ -68,7 +68,7 @@ async function runOnCluster(
   // No seed repeats an attempt in containers, so any will do that differs from one attempt to the next.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const running = runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, conductor } = await runtime.run(running).finally(() => runtime.close())
+  const { notes, reasons, warnings, conductor } = await runtime.run(running).finally(() => runtime.close())
   // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
   // stopped.
   const stopped = [...reasons, ...(cluster.limitsReached?.() ?? [])].join('; ')
@@ -83,6 +83,7 @@ async function runOnCluster(
     timings: { startMs, scriptMs, evidenceMs: nowNs() / 1e6 - scriptMs },
     leftOut,
     ...(stopped === '' ? {} : { stopped }),
+    ...(warnings.length === 0 ? {} : { warnings }),
     story: notes,
   }
 }

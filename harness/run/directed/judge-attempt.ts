@@ -43,7 +43,7 @@ export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAtte
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, plan, details, evidence } = judged
-  const { story: notes, stopped, startedAt, versions, replay, timings } = details
+  const { story: notes, stopped, warnings, startedAt, versions, replay, timings } = details
   const { outcome, verdict, facts, results } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   // A workload's appends would crowd out the elections, unless the script has named the entry that matters.
@@ -57,6 +57,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     startedAt,
     outcome,
     ...(stopped === undefined ? {} : { stopped }),
+    ...(warnings === undefined ? {} : { warnings }),
     verdict,
     facts,
     story: notes,

@@ -43,7 +43,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const seed = Random.stream(plan.seed ?? 0, `script ${plan.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, conductor } = runtime.run(
+  const { notes, reasons, warnings, conductor } = runtime.run(
     runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op) }),
   )
   runtime.close()
@@ -61,6 +61,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
       leftOut: [],
       ...(reasons.length === 0 ? {} : { stopped: reasons.join('; ') }),
       ...(failures.length === 0 ? {} : { failures }),
+      ...(warnings.length === 0 ? {} : { warnings }),
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },

@@ -48,7 +48,7 @@ function headlineOf({ outcome, verdict, facts }: ScriptRecord): readonly [headli
 }
 
 export function scriptBanner(record: ScriptRecord): Markup {
-  const { plan, verdict, upstream, stopped } = record
+  const { plan, verdict, upstream, stopped, warnings } = record
   const settings = chosenSettings({ ...plan, ...plan.load }).map((setting) => [
     ' ',
     tag('setting', clipped(setting, 60)),
@@ -62,6 +62,7 @@ export function scriptBanner(record: ScriptRecord): Markup {
     meaning !== '' && html`<p class="lead">${meaning}</p>`,
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
+    warnings !== undefined && html`<p class="lead">Warning: ${clipped(warnings.join(' '), 800)}</p>`,
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,

@@ -8,6 +8,7 @@ import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
 import { pause } from '../../../../nemesis/pause.ts'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
+import { guaranteesText } from '../../../../reports/text/guarantees.ts'
 import { systemNamed } from '../../../../systems/index.ts'
 
 const system = systemNamed('raft-kv')
@@ -252,5 +253,58 @@ describe('a workload in the background', () => {
 
   it('does not hold if the script ends before the workload has done anything', () => {
     expect(attempt(({ t }) => t.kill('n1'), { load: 'register' }).record.outcome).toBe('not reached')
+  })
+})
+
+describe('a mistake in the use of a step', () => {
+  const WRITE = { f: 'write', key: 'k', value: 1 }
+
+  it('gives one warning with the line if yield* is missing, in the terminal and on the page', () => {
+    const { record, history } = attempt(function* (context) {
+      for (const node of context.nodes) steps.invoke(node, WRITE, 500)
+      yield* failover(context)
+    })
+    const warning = /verbs-and-load\.test\.ts:\d+: steps\.invoke was called but never executed/
+    expect(record.warnings).toEqual([expect.stringMatching(warning)])
+    expect(record.outcome).toBe('held')
+    expect(guaranteesText(record.plan, [[{ record, folder: 'x' }]], false).replace(/\s+/g, ' ')).toMatch(warning)
+    expect(scriptReport(record, history)).toMatch(warning)
+  })
+
+  it('gives no warning for a step that is executed later, even by the closing script', () => {
+    let last: Script
+    const script = function* (context) {
+      const later = steps.kill('n1')
+      last = steps.sleep(1)
+      yield* write(context)
+      yield* later
+    }
+    const object = { checkers: [], ready: { f: 'read', key: 'ready', value: null }, closing: () => last }
+    const { record, faults } = attempt(script, { object })
+    expect([record.warnings, faults]).toEqual([undefined, ['applied kill n1']])
+  })
+
+  it.each([
+    [(old) => steps.invoke(old.node, WRITE), /test\.ts:\d+: steps\.invoke needs a deadline .* got undefined/, '5_000'],
+    [(old) => steps.ready([old.node], '5s'), /steps\.ready needs a deadline .* got '5s'/, '5_000'],
+    [() => steps.sleep('1s'), /steps\.sleep needs a time/, '5_000'],
+    [(old) => steps.succeed(old, WRITE, 500), /steps\.succeed needs .* the result of a verb/, '.node'],
+    [(old) => steps.kill(old), /steps\.kill needs .* the result of a verb/, '.node'],
+    [(old) => steps.ready(old, 500), /steps\.ready needs .* the result of a verb/, '.nodes'],
+    [(old) => steps.cut({ [old]: ['n1'] }), /steps\.cut needs .* an object/, '.node'],
+    [
+      function* () {
+        yield steps.sleep(1)
+      },
+      /steps\.sleep follows a `yield` without a star/,
+      'yield*',
+    ],
+  ])('is a breach that names its cause and its cure: %#', (step, message, hint) => {
+    const run = () =>
+      attempt(function* ({ t }) {
+        yield* step(yield* t.choose('leader'))
+      })
+    expect(run).toThrow(message)
+    expect(run).toThrow(expect.objectContaining({ code: 'SCRIPT_BREACH', hint: expect.stringContaining(hint) }))
   })
 })
