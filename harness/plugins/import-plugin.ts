@@ -7,7 +7,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import * as nodeModule from 'node:module'
 import { dirname, join, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { isPlan } from '../contracts/plan.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
+import { quoted } from '../core/replay-command.ts'
 import { inFolder } from './define-system.ts'
 
 /** A user's code, as it was when it was loaded. */
@@ -74,7 +76,7 @@ function hook(): void {
 
 /**
  * Imports a plugin and returns its default export. `at` is the location of a stored copy to load instead of `path`.
- * Rejects with UsageError PLUGIN_MISSING, or with PluginError PLUGIN_NOT_LOADED or PLUGIN_NO_DEFAULT unless `errors`
+ * Rejects with UsageError PLUGIN_MISSING or PLUGIN_NAMES, or with PluginError PLUGIN_NOT_LOADED or PLUGIN_NO_DEFAULT unless `errors`
  * gives other codes.
  */
 export async function importPlugin(
@@ -83,7 +85,17 @@ export async function importPlugin(
   errors = ERRORS,
 ): Promise<UserCode & { readonly exported: unknown }> {
   const { module, ...code } = await importModule(path, at, errors)
+  refusePlan(module, path)
   return { ...code, exported: defaultExport(module, path, at ?? fileOf(path), errors) }
+}
+
+/** A plugin may export plans by name beside its default export, so only a file without another default is refused. */
+function refusePlan(module: Module, path: string): void {
+  const parts = module['default'] === undefined ? Object.values(module) : [module['default']].flat()
+  if (!parts.some(isPlan)) return
+  throw new UsageError('PLUGIN_NAMES', `${path} is a plan of faults, not a directed scenario or another plugin`, {
+    hint: `Run it with: ordeal run --nemesis ${quoted(path)}`,
+  })
 }
 
 export type Module = { readonly [name: string]: unknown }

@@ -14,6 +14,7 @@ import { PORT_NAMES } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
+import { quoted } from '../core/replay-command.ts'
 import { defaultExport, importModule, isScript, type Module } from './import-plugin.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 
@@ -178,6 +179,10 @@ const familySchema = v.looseObject({
 function familiesIn(path: string, exported: unknown): readonly FaultFamily[] {
   const isList = Array.isArray(exported)
   return (isList ? exported : [exported]).map((family: unknown, i) => {
+    if (typeof family === 'object' && family !== null && 'script' in family && !isFamily(family))
+      throw new PluginError('NEMESIS_SHAPE', `${path} is a directed scenario, not a plan or a fault family`, {
+        hint: `Run it with: ordeal guarantees ${quoted(path)}`,
+      })
     check(familySchema, family, `${path}${isList ? `, family ${i + 1}` : ''}`)
     return guarded(family as FaultFamily, path)
   })

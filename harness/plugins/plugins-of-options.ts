@@ -3,9 +3,11 @@
  * NAME`.
  */
 import { UsageError } from '../core/errors.ts'
+import { quoted } from '../core/replay-command.ts'
 import { readConfig } from './config.ts'
 import { fileWithWord, isPluginPath } from './import-plugin.ts'
 import { type LoadedPlugin, loadPlugins } from './load-plugins.ts'
+import { isPlanFile } from './plan-file.ts'
 
 export type PluginOptions = {
   readonly plugin?: readonly string[]
@@ -55,6 +57,11 @@ export async function loadNamedScripts<Options extends PluginOptions>(
   args: readonly string[],
   typed: Options,
 ): Promise<{ readonly names: readonly string[]; readonly options: Options }> {
+  const data = args.find(isPlanFile)
+  if (data !== undefined)
+    throw new UsageError('PLUGIN_NAMES', `${data} is a YAML or JSON file, but a directed scenario is a script`, {
+      hint: `Run a plan of faults with \`ordeal run --nemesis ${quoted(data)}\`, and a suite with \`ordeal suite ${quoted(data)}\`.`,
+    })
   const files = args.flatMap((word) => fileWithWord(word)?.from ?? [])
   const { options, plugins } = await loadNamed({ ...typed, plugin: [...(typed.plugin ?? []), ...files] })
   const names = args.flatMap((word) => {

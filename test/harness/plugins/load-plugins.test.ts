@@ -180,3 +180,20 @@ describe('a plugin', () => {
     expect((await here(['report', 'runs/latest'])).exitCode).toBe(0)
   })
 })
+
+describe('a file that is given to the wrong command', () => {
+  const PLAN = "import { plan } from 'ordeal'\nconst mine = plan(function* (t) { yield* t.kill('one') })\n"
+
+  it.each([
+    ['run --nemesis', 'a.ts', 'export default { *script() {} }', 'is a directed scenario', 'ordeal guarantees'],
+    ['guarantees', 'a.yaml', '- { kill: one }', 'is a YAML or JSON file', 'ordeal run --nemesis'],
+    ['guarantees', 'a.ts', `${PLAN}export default mine`, 'is a plan of faults', 'ordeal run --nemesis'],
+    ['guarantees', 'a.ts', `${PLAN}export { mine }`, 'is a plan of faults', 'ordeal run --nemesis'],
+  ])('is refused with the command that takes it: %s %s (%#)', async (command, name, text, what, right) => {
+    const folder = folderWith({ [name]: text })
+    const file = join(folder, name)
+    const { stderr } = await ordeal([...command.split(' '), file, '--system', 'raft-kv', '--out', folder])
+    expect(stderr).toContain(`${file} ${what}`)
+    expect(stderr).toContain(`${right} ${file}`)
+  })
+})
