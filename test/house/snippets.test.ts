@@ -90,3 +90,15 @@ describe('the simulator commands of a tutorial', () => {
     }
   })
 })
+
+describe('docs/guide/test-your-own-system.md', () => {
+  const page = PAGES.find(({ path }) => path === 'docs/guide/test-your-own-system.md') as Page
+
+  it('has a plan that needs no leader and no names of nodes', async () => {
+    const plan = codeBlocks(page).find(({ code }) => code.startsWith('# faults.yaml'))
+    const file = join(temporaryFolder(), 'faults.yaml')
+    writeFileSync(file, plan?.code ?? '')
+    const { exitCode, stdout } = await ordealHere(['run', '--system', 'raft-kv', '--nemesis', file, '--dry-run'])
+    expect([exitCode, stdout.match(/(isolate|kill|pause) one/g)]).toEqual([0, ['isolate one', 'kill one', 'pause one']])
+  })
+})
