@@ -62,7 +62,7 @@ function rivalLeaders(nodes: readonly NodeNow[]): string {
   return leaders.length < 2 ? '' : ` ${leaders.join(' and ')} acted as leaders at the same time.`
 }
 
-function isCommitted(committed: CommittedEntries, { term, index }: EntryId): boolean {
+export function isCommitted(committed: CommittedEntries, { term, index }: EntryId): boolean {
   const known = committed.at(index)
   return known?.id.term === term && !known.onlyApplied
 }

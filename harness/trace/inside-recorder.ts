@@ -136,7 +136,7 @@ export class InsideRecorder implements SimObserver {
       fromNs,
       toNs: violationNs,
     })
-    const gist = summaryOf(until, this.#focus)
+    const gist = summaryOf(until, this.#focus, this.#eventLog.committed)
     return {
       nodes: nodes.map((node) => ({ node, spans: this.#spans.get(node)?.finish(Math.max(endNs, 0)) ?? [] })),
       endNs,

@@ -3,6 +3,8 @@
  * explains it best.
  */
 import type { EntryId } from '../core/raft/message.ts'
+import { isCommitted } from './answers.ts'
+import type { CommittedEntries } from './committed-entries.ts'
 import { findingText, type InsideFocus } from './focus.ts'
 import { idText, type Note } from './note.ts'
 
@@ -29,13 +31,27 @@ export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
  * early, it picks the one that was later lost. It falls back on a monitor's finding, and then on an event that is legal
  * but suspicious ('odd').
  */
-export function summaryOf(notes: readonly Note[], { findings }: InsideFocus): string | undefined {
-  const wrong = notes.filter(({ weight }) => weight === 'wrong')
+export function summaryOf(
+  notes: readonly Note[],
+  { findings }: InsideFocus,
+  committed: CommittedEntries,
+): string | undefined {
+  const wrong = withoutHarmlessAnswers(
+    notes.filter(({ weight }) => weight === 'wrong'),
+    committed,
+  )
   const [subject] = subjectsOf(wrong)
   const first = subject === undefined ? wrong[0] : wrong.find((note) => isAbout(note, subject))
   if (first !== undefined) return first.sentence
   const [finding] = findings
   return finding === undefined ? notes.find(({ weight }) => weight === 'odd')?.sentence : findingText(finding)
+}
+
+/** An early answer whose entry was committed after all explains less than one whose entry never was. */
+function withoutHarmlessAnswers(wrong: readonly Note[], committed: CommittedEntries): readonly Note[] {
+  const answers = wrong.filter(({ kind, entries }) => kind === 'operation' && entries.length > 0)
+  const harmless = answers.filter(({ entries }) => entries.some((id) => isCommitted(committed, id)))
+  return harmless.length === answers.length ? wrong : wrong.filter((note) => !harmless.includes(note))
 }
 
 function isAbout({ entries }: Note, id: EntryId): boolean {

@@ -85,6 +85,19 @@ describe('the one-sentence summary of a trace', () => {
     expect(trace.gist).toMatch(/^n1 applied \(1, 4\) c/)
   })
 
+  it('concerns the early answer whose entry was lost, not a later one whose entry was committed after all', () => {
+    const trace = recorded(
+      900,
+      (cluster) => {
+        begun(cluster).at(100).append('n1', 'b')
+        cluster.at(300).elect('n2', 2, ['n3']).append('n2', 'c')
+        cluster.at(400).replicate('n2', ['n3'], 3).commit(['n2'], 3)
+      },
+      { operations: [write('n1', 90, 110, 'b'), write('n2', 290, 310, 'c')] },
+    )
+    expect(trace.gist).toMatch(/committed \(1, 3\): it was in the log of n1 alone/)
+  })
+
   it('is the finding of a monitor if the logs show nothing wrong', () => {
     const finding = { checker: 'durability', timeNs: 50 * MS, nodes: ['n2'], indexes: [], sentence: 'n2 voted twice' }
     const trace = recorded(50, begun, { findings: [finding] })
