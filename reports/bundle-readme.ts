@@ -54,7 +54,7 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
         'report.html shows all of it; any browser opens it, and it loads nothing.',
       ],
     },
-    { title: 'How to run it again', lines: [again, 'or, from anywhere:', record.replay] },
+    { title: 'How to run it again', lines: [again, `or, from ${placeOfReplay(record, own)}:`, record.replay] },
     { title: 'Files', lines: fileLines(files) },
   ])
 }
@@ -81,6 +81,14 @@ export function attemptReadme(record: ScriptRecord, files: readonly string[]): s
     { title: 'How to run it again', lines: [record.replay] },
     { title: 'Files', lines: fileLines(files) },
   ])
+}
+
+/** A command that names a folder, a file or a command of the user's depends on the working folder. */
+function placeOfReplay({ replay, scenario }: RunRecord, ownFiles: readonly string[]): string {
+  const { plans = [], plugins = [], attached } = scenario
+  const isSelfContained =
+    replay.includes(' --system ') && plans.length + plugins.length + ownFiles.length === 0 && attached === undefined
+  return isSelfContained ? 'anywhere' : 'the folder where it was first run'
 }
 
 function ownFamilies(own: readonly string[], areKept: boolean): string {

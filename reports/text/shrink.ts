@@ -29,8 +29,8 @@ export function shrinkText(
 
 /** Describes the size of a plan, such as '2 faults in 4.2 s'. */
 export function planSizeText({ faults, timeNs }: PlanSize): string {
-  const time = `${(timeNs / 1e9).toFixed(1)} s`
-  return faults === 0 ? `${time} without faults` : `${counted(faults, 'fault')} in ${time}`
+  const time = (timeNs / 1e9).toFixed(1)
+  return faults === 0 ? `a run of ${Number(time)} s without faults` : `${counted(faults, 'fault')} in ${time} s`
 }
 
 /** Says how often the plan showed the anomaly. */

@@ -14,7 +14,14 @@ const MOST_LATE = 3
  * left out.
  */
 export function stepLines(steps: readonly StepRecord[], width: number, height: number): readonly string[] {
-  const wanted = [...new Set([...lateSteps(steps).slice(0, MOST_LATE), ...steps.slice(0, height)])]
+  // A heal makes no sense to the reader without the fault that it ends.
+  const late = lateSteps(steps)
+    .slice(0, MOST_LATE)
+    .flatMap((step) => [
+      steps.find(({ did, fault }) => step.did === 'heal' && did === 'inject' && fault === step.fault) ?? step,
+      step,
+    ])
+  const wanted = [...new Set([...late, ...steps.slice(0, height)])]
   for (let number = Math.min(wanted.length, height); number > 0; number--) {
     const shown = new Set(wanted.slice(0, number))
     const rest = steps.length - number

@@ -12,6 +12,16 @@ describe('the README of a bundle', () => {
     expectGolden('bundle-readme.txt', runReadme(record, history, 'ordeal run .', FILES))
   })
 
+  it.each([
+    ['a folder', {}, 'ordeal run runs/a'],
+    ['a plan', { plans: [{ name: 'a', from: './a.yaml' }] }, 'ordeal run --system etcd --nemesis ./a.yaml'],
+    ['a plugin', { plugins: ['./a.ts'] }, 'ordeal run --plugin ./a.ts --system a'],
+  ])('does not say that a command that names %s works from anywhere', (_, fields, replay) => {
+    const { record, history } = invalidRun()
+    const changed = { ...record, replay, scenario: { ...record.scenario, ...fields } }
+    expect(runReadme(changed, history, 'ordeal run .', FILES)).toContain(`where it was first run:\n  ${replay}`)
+  })
+
   it('contains none of the control characters in the data of the run', () => {
     const { record, history } = hostileRun()
     const text = runReadme(record, history, 'ordeal run .', FILES)

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { htmlReport } from '../../reports/html/page.ts'
 import { junitReport } from '../../reports/junit.ts'
 import { textReport } from '../../reports/text/run.ts'
+import { stepLines } from '../../reports/text/steps.ts'
 import { writeReports } from '../../reports/write.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { longPlanRun, missedPlanRun, planFault, planRun, planStep } from '../support/sample-plans.ts'
@@ -103,4 +104,13 @@ describe('the pointers to plan.yaml and to ordeal shrink', () => {
     for (const text of [...written(invalidRun(), false), terminal(invalidRun())])
       expect(text).not.toContain('plan.yaml')
   })
+})
+
+it('shows no heal without its fault in a shortened table of steps', () => {
+  const steps = [0, 1, 2, 3, 4].flatMap((fault) => [
+    planStep(1, 'inject', 'pause', [`n${fault}`], 2 * fault, 0, { fault }),
+    planStep(1, 'heal', 'heal pause', [`n${fault}`], 2 * fault + 1, 10 * fault, { fault }),
+  ])
+  const shown = stepLines(steps, 80, 6).flatMap((line) => /:1 (.*)/.exec(line)?.[1] ?? [])
+  expect(shown).toEqual(['pause (n3)', 'heal pause (n3)', 'pause (n4)', 'heal pause (n4)'])
 })

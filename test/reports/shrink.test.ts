@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { shrunkComment, shrunkPlanText } from '../../reports/text/shrink.ts'
+import { planSizeText, shrunkComment, shrunkPlanText } from '../../reports/text/shrink.ts'
 
 const RESULT = {
   original: 'runs/a',
@@ -34,4 +34,8 @@ describe('the text of a shrunk plan', () => {
   it('does not call the original plan shrunk', () => {
     expect(shrunkPlanText({ ...RESULT, after: RESULT.before })).toMatch(/^The plan still has 16 faults in 60\.0 s\n/)
   })
+})
+
+it('calls a plan without faults a run', () => {
+  expect(planSizeText({ faults: 0, timeNs: 15e9 })).toBe('a run of 15 s without faults')
 })

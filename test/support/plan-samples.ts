@@ -110,6 +110,7 @@ export const WRONG_STEPS = [
   ['{ kill: n1, background: yes }', 'true or false'],
   ['{ kill: n1, as: leader }', 'cannot be a name'],
   ['{ kill: n1, flap: 1s }', "'flap' needs 'for'"],
+  ['{ flap: [n1, n2], every: 100ms }', '{ cut: [n1, n2], flap: 100ms, for: 5s }'],
   ['{ kill: n1, by: 1s }', "'by' cannot go with 'kill'"],
   ['{ kill: n1, when: exit, every: 1s }', "'every' cannot go with 'when'"],
   ['{ steps: [], for: 1s }', 'use `during`'],

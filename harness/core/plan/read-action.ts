@@ -42,6 +42,13 @@ export function verbOf(step: Written, vocabulary: Vocabulary): string | undefine
         'Write two steps. To run them at once, put them under `parallel`.',
       )
   if (verb !== undefined) return verb
+  if (step.has('flap') && !/^[\d.]/.test(String(step.at('flap').value)))
+    throw step
+      .at('flap')
+      .mistake(
+        "'flap' is no verb; it goes beside a fault and takes a time",
+        'To make a link flap, write `{ cut: [n1, n2], flap: 100ms, for: 5s }`.',
+      )
   const stranger = step.keys.find((key) => !STEP_KEYS.includes(key))
   const all = [...vocabulary.families, ...ACTIONS]
   if (stranger !== undefined) throw step.at(stranger).unknown('verb or key', stranger, all, [...all, ...STEP_KEYS])
