@@ -153,6 +153,38 @@ const SIMULATOR = [
   ],
 ]
 
+const shrunk = ([{ faults, steps, seconds, failedAgain, of }]) =>
+  `from ${faults} faults to ${steps} in ${n(seconds)} s; the result failed again in ${failedAgain} of ${of} runs`
+
+const PLANS = [
+  [
+    'three etcd nodes under load: the delay within which 95 % of the steps were in force',
+    'plan-timing',
+    ([{ steps }]) =>
+      Object.entries({
+        cuts: 'cuts',
+        heals: 'heals',
+        pauses: 'pauses',
+        kills: 'kills',
+        logTriggers: 'cuts after a line in the log',
+      })
+        .map(([kind, name]) => `${name} ${n(steps[kind].inForceMs.p95)} ms`)
+        .join('; '),
+  ],
+  [
+    'a link that flaps every 100 ms for 5 s',
+    'plan-timing',
+    ([{ flap }]) => `${n(flap.seconds, 2)} s; packet counters show ${flap.counters.cuts} of ${flap.count} cuts`,
+  ],
+  [
+    'simulated runs of 30 s whose written plan gives the same history, byte for byte',
+    'written-plans',
+    ([{ rows }]) => `${total(rows, 'same')} of ${total(rows, 'runs')}`,
+  ],
+  ['shrinking a stale read on etcd with `reads=serializable`', 'shrink-etcd', shrunk],
+  ['shrinking lost records on Kafka with `acks=1`', 'shrink-kafka', shrunk],
+]
+
 const FAULTS = [
   [
     '100 ms of delay on one directed link of three nodes',
@@ -317,6 +349,7 @@ export const SECTIONS = {
   'Directed scenarios': DIRECTED_SCENARIOS,
   Simulator: SIMULATOR,
   Faults: FAULTS,
+  'Plans of faults': PLANS,
   'Installation and shared hosts': INSTALLATION,
   'Histories and reports': HISTORIES,
   'porcupine-ts': PORCUPINE,
