@@ -1,6 +1,6 @@
 /** Rehearses the plans of a scenario, and refuses what could never work on its cluster, before that cluster starts. */
 import { cut } from '../../nemesis/cut.ts'
-import { faultFamily } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES, faultFamily } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { Mistake } from '../conductor/plan/mistake.ts'
 import { rehearse } from '../conductor/plan/rehearse.ts'
@@ -11,7 +11,7 @@ import { workloadFor } from '../contracts/workload.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
-import { nodeNames } from '../core/node-names.ts'
+import { nodesOfScenario } from '../core/node-names.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../core/plan/step.ts'
 import { placeText, triggerText } from '../core/plan/text.ts'
@@ -49,23 +49,23 @@ export function rehearsePlans(scenario: Scenario, plans: readonly FaultPlan[], o
     if (why === undefined) return known
     throw new Mistake(`'${type}' is not possible on ${system.name} here: ${why}`, IMPOSSIBLE_HINT)
   }
-  const { nodes, roles, seed } = scenario
+  const { roles, seed } = scenario
   const { hasLeader } = leaderFactsIn(scenario)
   for (const plan of plans) checkUses(plan, family)
-  const rehearsal = rehearse(plans, { nodes: nodeNames(nodes), roles, hasLeader, seed, family })
+  const rehearsal = rehearse(plans, { nodes: nodesOfScenario(scenario), roles, hasLeader, seed, family })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, scenario)
   return { ...rehearsal, families: rehearsal.families.map(family) }
 }
 
 /** A TypeScript plan may give a family as an object, which is known only once the plan has come to that step. */
 function familyOf(type: string, plans: readonly FaultPlan[], own: readonly FaultFamily[]): FaultFamily {
-  if (type === cut.type) return cut
   if (own.some((family) => family.type === type)) return faultFamily(type, own)
   for (const plan of plans) {
     const given = isPlan(plan) ? plan.families.find((family) => family.type === type) : undefined
     if (given !== undefined) return familyOfPlan(given, plan.name)
   }
-  return faultFamily(type, own)
+  // A user's family may be called `cut`, and the plans that its runs write must find it.
+  return type === cut.type && !FAULT_FAMILIES.some((family) => family.type === type) ? cut : faultFamily(type, own)
 }
 
 function checkUses({ name, uses = [] }: FaultPlan, family: (type: string) => FaultFamily): void {

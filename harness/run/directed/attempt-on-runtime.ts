@@ -21,6 +21,7 @@ import {
   type Script,
   type ScriptContext,
 } from '../../contracts/script.ts'
+import { notingUnused, type UnusedSteps, unusedWarnings } from '../../contracts/script-calls.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import {
   caughtUp,
@@ -35,7 +36,7 @@ import {
   succeed,
 } from '../../contracts/script-steps.ts'
 import type { Op } from '../../core/history/op.ts'
-import { schemaProblem } from '../../core/history/op-schema.ts'
+import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
 import type { ScriptPlan } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
@@ -71,6 +72,7 @@ export type AttemptTrace = {
   /** Why the script, the healing or the final reads stopped early, with one line for each that did. */
   readonly reasons: readonly string[]
   readonly isScriptDone: boolean
+  readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
 }
 
@@ -98,11 +100,9 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   conductor.phase('main')
   onStep?.('the script')
   load?.start()
-  const isScriptDone = yield* runPhase(
-    'the script',
-    conductor.runWithSteps(checkedScript(() => scenario.script(context))),
-    reasons,
-  )
+  const unused: UnusedSteps = new Map()
+  const script = checkedScript(() => scenario.script(context))
+  const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused)), reasons)
   yield* verbs.stop()
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
@@ -110,9 +110,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   conductor.phase('recovery')
   onStep?.('healing')
   // A workload without registers leaves it to the system to say when its nodes answer.
-  const canRead =
-    load === undefined ||
-    (schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined)
+  const canRead = load === undefined || hasRegisters(schema)
   const isHealed = yield* runPhase(
     'healing',
     heal(conductor, messages !== undefined, canRead || object !== undefined),
@@ -132,7 +130,12 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     })
     yield* runPhase('the closing reads', conductor.run(closing), reasons)
   }
-  return { notes, reasons, isScriptDone, conductor }
+  // An attempt that stopped early may not have come to the steps that it had prepared.
+  return { notes, reasons, isScriptDone, warnings: reasons.length === 0 ? unusedWarnings(unused) : [], conductor }
+}
+
+function hasRegisters(schema: OpSchema): boolean {
+  return schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined
 }
 
 /** Returns the fault families that the scenario declares in `uses`. Throws UsageError UNKNOWN_NEMESIS. */

@@ -45,7 +45,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const builder = new HistoryBuilder()
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, isScriptDone, conductor } = runtime.run(
+  const { notes, reasons, isScriptDone, warnings, conductor } = runtime.run(
     runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op), areLogsContradictory }),
   )
   runtime.close()
@@ -65,6 +65,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
         ? {}
         : { stopped: reasons.join('; '), ...(isScriptDone && { stoppedAfterScript: true }) }),
       ...(failures.length === 0 ? {} : { failures }),
+      ...(warnings.length === 0 ? {} : { warnings }),
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
