@@ -53,7 +53,7 @@ export function readTransactions(given: string, format = 'auto', initial?: Initi
     hasOtherLevels: true as const,
   })
   if (format === 'cobra' || (format === 'auto' && statSync(path).isDirectory()))
-    return registers(readCobra(cobraLogs(given)))
+    return registers(readCobra(cobraLogs(given), null))
   // dbcop's binary format begins with a small 64-bit integer, so it has a zero byte where its text formats have none.
   if (format === 'dbcop' ? bytesOf(path)[7] === 0 : format === 'auto' && /\.bincode$/i.test(path))
     return registers(readDbcop(bytesOf(path)))

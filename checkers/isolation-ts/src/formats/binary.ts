@@ -36,16 +36,19 @@ export function readDbcop(bytes: Uint8Array): RegisterFile {
 }
 
 /**
- * Reads Cobra's logs, one for each session, keyed by file name. The id of a write serves as its value, and the initial
- * value is null.
+ * Reads Cobra's logs, one for each session, keyed by file name. The id of a write serves as its value. A read that saw no
+ * write gets the value `initial`, which by default is Cobra's own mark.
  */
-export function readCobra(logs: { readonly [name: string]: Uint8Array }): RegisterFile {
-  const history = Object.entries(logs).flatMap(([name, bytes]) => readCobraLog(name, bytes))
-  const note = 'Transactions and values are named after their ids in the logs. A read of null saw the initial value.'
-  return { history, initial: null, notes: [note] }
+export function readCobra(
+  logs: { readonly [name: string]: Uint8Array },
+  initial: number | null = COBRA_INITIAL,
+): RegisterFile {
+  const history = Object.entries(logs).flatMap(([name, bytes]) => readCobraLog(name, bytes, initial))
+  const note = `Transactions and values are named after their ids in the logs. A read of ${initial} saw the initial value.`
+  return { history, initial, notes: [note] }
 }
 
-function readCobraLog(session: string, bytes: Uint8Array): History {
+function readCobraLog(session: string, bytes: Uint8Array, initial: number | null): History {
   const input = new Input(bytes, false, `Cobra's log ${session}`)
   const history: Transaction[] = []
   let ops: Operation[] | undefined
@@ -69,7 +72,7 @@ function readCobraLog(session: string, bytes: Uint8Array): History {
     else if (tag === 'R' || tag === 'W') {
       if (tag === 'R') input.integer() // Skips the id of the writing transaction.
       const write = input.integer()
-      const value = write === COBRA_MISSING || write === COBRA_INITIAL ? null : write
+      const value = write === COBRA_MISSING || write === COBRA_INITIAL ? initial : write
       ops.push([tag === 'R' ? 'r' : 'w', input.integer(), value])
     } else throw input.malformed('expected one of the records S, R, W, C and A')
     input.integer() // Skips the transaction's id or the value's hash.
