@@ -76,7 +76,7 @@ function bytesFor({ sends, polls }: LogHistory): number {
 }
 
 /** Applies every rule to one log. `ofOrder` replaces the rule for the order of polls, if the caller has its own. */
-function odditiesOf(log: LogHistory, table: LogTable, ofOrder = pollOrder(log)): readonly Oddity[] {
+export function odditiesOf(log: LogHistory, table: LogTable, ofOrder = pollOrder(log)): readonly Oddity[] {
   const found = [
     ...missedRecords(log, table),
     ...overwrittenRecords(log, table),
