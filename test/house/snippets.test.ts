@@ -61,14 +61,14 @@ describe('the history in docs/guide/checking-a-history.md', () => {
   const page = PAGES.find(({ path }) => path === 'docs/guide/checking-a-history.md') as Page
   const [history] = codeBlocks(page).filter(({ language }) => language === 'jsonl')
 
-  it('is invalid with a model and unknown without one, as the page says', async () => {
+  it('is invalid with a model, and also with the one that ordeal chooses, as the page says', async () => {
     const file = join(temporaryFolder(), 'history.jsonl')
     writeFileSync(file, history?.code ?? '')
     const { exitCode, stdout } = await ordealHere(['check', file, '--model', 'cas-register'])
     expect(stdout).toContain('INVALID')
     expect(stdout).toContain('stale-read')
     expect(exitCode).toBe(1)
-    expect((await ordealHere(['check', file])).exitCode).toBe(5)
+    expect((await ordealHere(['check', file])).exitCode).toBe(1)
   })
 })
 
