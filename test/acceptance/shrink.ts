@@ -49,6 +49,6 @@ function shrinks(args, anomaly) {
 }
 
 export const CASES = {
-  'shrink-etcd': shrinks('--system etcd --set reads=serializable', 'stale-read'),
-  'shrink-kafka': shrinks('--system kafka --workload log --set acks=1', 'lost-write'),
+  'plan-shrink-etcd': shrinks('--system etcd --set reads=serializable', 'stale-read'),
+  'plan-shrink-kafka': shrinks('--system kafka --workload log --set acks=1', 'lost-write'),
 }

@@ -13,5 +13,5 @@ export const commitOldTermByCount: Bug = {
   settings: { batch: '1' },
   script: { scenario: 'old-term-entry-overwritten', form: 'figure-8d' },
   fires: ['leader-completeness', 'state-machine-safety'],
-  mayFire: ['commit-monotone', 'linearizability'],
+  mayFire: ['raft-log', 'commit-monotone', 'linearizability'],
 }

@@ -11,5 +11,5 @@ export const logBeforeFsync: Bug = {
   rules: { syncs: (what) => what !== 'entries', leaderHolds: (_stableIndex, lastIndex) => lastIndex },
   script: { nodes: 3, play: powerAfterAcknowledgement },
   fires: ['linearizability', 'leader-completeness', 'durability'],
-  mayFire: ['commit-monotone', 'state-machine-safety'],
+  mayFire: ['raft-log', 'commit-monotone', 'state-machine-safety'],
 }

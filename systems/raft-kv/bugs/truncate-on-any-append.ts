@@ -11,5 +11,5 @@ export const truncateOnAnyAppend: Bug = {
   rules: { withEntries: (log, prevIndex, entries) => log.truncatedFrom(prevIndex + 1).append(entries) },
   script: { nodes: 3, play: lateShortAppend },
   fires: ['linearizability', 'leader-completeness', 'durability'],
-  mayFire: ['commit-monotone', 'state-machine-safety'],
+  mayFire: ['raft-log', 'commit-monotone', 'state-machine-safety'],
 }

@@ -10,5 +10,5 @@ export const voteWithoutLogCheck: Bug = {
   rules: { isUpToDate: () => true },
   script: { scenario: 'leader-crash-after-commit', form: 'full' },
   fires: ['linearizability', 'leader-completeness'],
-  mayFire: ['commit-monotone', 'state-machine-safety'],
+  mayFire: ['raft-log', 'commit-monotone', 'state-machine-safety'],
 }

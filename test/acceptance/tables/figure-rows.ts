@@ -181,8 +181,8 @@ const PLANS = [
     'written-plans',
     ([{ rows }]) => `${total(rows, 'same')} of ${total(rows, 'runs')}`,
   ],
-  ['shrinking a stale read on etcd with `reads=serializable`', 'shrink-etcd', shrunk],
-  ['shrinking lost records on Kafka with `acks=1`', 'shrink-kafka', shrunk],
+  ['shrinking a stale read on etcd with `reads=serializable`', 'plan-shrink-etcd', shrunk],
+  ['shrinking lost records on Kafka with `acks=1`', 'plan-shrink-kafka', shrunk],
 ]
 
 const FAULTS = [

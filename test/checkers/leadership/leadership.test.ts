@@ -205,7 +205,10 @@ it.each(['etcd', 'store-lease', 'zookeeper', 'consul', 'dynamodb'])(
     const { election, promises } = systemNamed(name)
     const early = [leads('n1', 0, 1, { validMs: 100 }), leads('n2', 99, 2)]
     for (const family of ['wall-jump', 'wall-drift', 'wall-strobe', 'pause']) {
-      const isOpen = promises.some(({ promised, faults }) => promised === 'unspecified' && faults.includes(family))
+      // A row that also lists kills leaves the lease open under every fault, so it makes none of them an excuse.
+      const isOpen = promises.some(
+        ({ promised, faults }) => promised === 'unspecified' && faults.includes(family) && !faults.includes('kill'),
+      )
       const faultAt = (at: number) => judged([...early, fault(at, family, 'planned')], election?.({}))
       expect(faultAt(98)[isOpen ? 'allowed' : 'broken'], family).toEqual(['lease-ended-early'])
       expect(faultAt(100).broken, family).toEqual(['lease-ended-early'])
