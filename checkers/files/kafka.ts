@@ -4,7 +4,7 @@
  */
 import type { Value } from 'porcupine-ts'
 import { logChecker, odditiesOf } from '../log/log.ts'
-import type { LogHistory, Poll, Send } from '../log/log-history.ts'
+import { isNatural, type LogHistory, type Poll, type Send } from '../log/log-history.ts'
 import { type LogTable, logTable } from '../log/log-table.ts'
 import type { Oddity } from '../log/oddity.ts'
 import {
@@ -124,7 +124,7 @@ class Logs {
   #send(operation: FileOperation, invocation: number, { id }: Consumer, key: string, sent: Value): void {
     const { outcome } = operation
     const [offset, value] = Array.isArray(sent) && sent.length === 2 ? sent : [null, sent]
-    if (offset !== null && !isOffset(offset)) throw notUnderstood(operation, STEPS)
+    if (offset !== null && !isNatural(offset)) throw notUnderstood(operation, STEPS)
     this.#log(key).sends.push({
       value: this.#values.of(value),
       invocation,
@@ -145,7 +145,7 @@ class Logs {
   ): void {
     if (
       !Array.isArray(records) ||
-      !records.every((each) => Array.isArray(each) && each.length === 2 && isOffset(each[0]))
+      !records.every((each) => Array.isArray(each) && each.length === 2 && isNatural(each[0]))
     )
       throw notUnderstood(operation, STEPS)
     const log = this.#log(key)
@@ -187,8 +187,4 @@ class Logs {
     this.byKey.set(name, log)
     return log
   }
-}
-
-function isOffset(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0
 }

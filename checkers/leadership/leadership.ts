@@ -40,7 +40,8 @@ function check(history: History, run: RunFacts): CheckResult {
   const [unfenced, fenced] = [staleEffects(writes, false), staleEffects(writes, true)]
   const [stale] = isUnfenced ? unfenced : fenced
   const late = missedBound(history, claims, election.electsWithinMs)
-  const faults = [...requestedFaults, ...familiesIn(history)]
+  const isExclusive =
+    exclusiveUnder && [...requestedFaults, ...familiesIn(history)].every((fault) => exclusiveUnder.includes(fault))
   const skewed = firstClockFault(history, election.leaseMayEndUnder)
   const beforeSkew = claims.filter(({ completed }) => completed < skewed)
   const early = leaseEndedEarly(beforeSkew, tokenName)
@@ -51,7 +52,7 @@ function check(history: History, run: RunFacts): CheckResult {
     [tokenWentBack(tenures, tokenName) ?? tokenUsedAgain(claims, tokenName), hasUniqueTokens],
     [early ?? leaseEndedEarly(claims, tokenName), early !== undefined],
     [stale && staleEffectFinding(stale, tokenName, !isUnfenced), isUnfenced || hasUniqueTokens],
-    [overlap(tenures, tokenName), exclusiveUnder && faults.every((fault) => exclusiveUnder.includes(fault))],
+    [overlap(tenures, tokenName), isExclusive],
     [isBoundExact && late, true],
   ] as const
   const anomalies = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && isRuledOut ? [anomaly] : []))

@@ -119,7 +119,7 @@ function isSeek(value: Json | undefined): value is Poll['asked'] {
   return value === 'next' || value === 'beginning' || value === 'after-crash'
 }
 
-function isNatural(value: Json | undefined): value is number {
+export function isNatural(value: unknown): value is number {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
 }
 

@@ -1,6 +1,7 @@
 /** Injects, measures and heals one fault, and records that in the history. Random schedules and plans share these steps. */
 import type { AppliedFault, FaultFamily, FaultStep } from '../contracts/nemesis.ts'
 import type { Measurement, PortStep } from '../contracts/ports.ts'
+import type { AppliedDetail } from '../core/faults/applied-detail.ts'
 import type { FaultPhase } from '../core/faults/fault.ts'
 import type { Json } from '../core/json.ts'
 import type { Ask, Task } from './ask.ts'
@@ -78,7 +79,7 @@ export function appliedDetail(
   beganNs: number,
   chosen: readonly string[],
   hit: readonly string[],
-): { readonly [name: string]: Json } | null {
+): AppliedDetail | null {
   const waits = steps.some((step) => !('port' in step) && step.do !== 'measure')
   const differs = chosen.join() !== hit.join()
   return waits || differs ? { ...(waits && { beganNs }), ...(differs && { chosen }) } : null

@@ -136,7 +136,7 @@ const scenarioSchema = v.strictObject({
   rate: v.pipe(v.number(), v.minValue(0.001)),
   /** The length of the main phase, in which clients and the nemesis run before everything is healed. */
   timeMs: positiveInteger,
-  /** If set, `timeMs` is only the least length, and the main phase goes on until shortly after the last plan has ended. */
+  /** If set, `timeMs` is only the minimum, and the main phase lasts until shortly after the last plan has ended. */
   untilPlansEnd: v.optional(v.literal(true)),
   /** A step of a plan may begin this much too late before the run is unknown. It replaces the tolerance of every plan. */
   toleranceMs: v.optional(positiveInteger),

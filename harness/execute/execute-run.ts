@@ -14,7 +14,6 @@ import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/trust.ts'
-import { leaderFactsOf } from '../run/election-of.ts'
 import { statusText } from '../run/progress.ts'
 import { runFacts } from '../run/run-facts.ts'
 import type { RunParts, RunRuntime } from '../run/run-scenario.ts'
@@ -23,7 +22,7 @@ import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
 import { tryToStart } from '../runtime/sim/cluster.ts'
 import { type RuntimeOptions, removeDeadRuns, startContainers } from '../runtime/start.ts'
-import { rehearsePlans } from '../scenario/check-plans.ts'
+import { leaderFactsIn, rehearsePlans } from '../scenario/check-plans.ts'
 import { possibleFamilies, possiblePart, tryWhatIsNeeded } from '../scenario/possible-families.ts'
 import type { RunPlan } from '../scenario/run-plan.ts'
 import { keepPlanDigest } from '../scenario/stored-plan.ts'
@@ -117,11 +116,7 @@ function keepFiles(
 }
 
 function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions): RunRuntime {
-  const { hasLeader, hasHolders } = leaderFactsOf(
-    scenario,
-    workloadNamed(scenario.workload),
-    system.leader !== undefined,
-  )
+  const { hasLeader, hasHolders } = leaderFactsIn(scenario)
   if (system.runtime === 'containers') {
     return {
       kind: 'containers',

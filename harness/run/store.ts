@@ -28,6 +28,7 @@ export const HISTORY_FILE = 'history.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 export const SCHEDULE_FILE = 'schedule.json'
 export const PLAN_FILE = 'plan.yaml'
+export const SHRUNK_FILE = 'shrunk.yaml'
 export const RECORD_FILE = 'record.json'
 
 /** A batch of ops is written once it has this many characters. */

@@ -1,5 +1,6 @@
 /** Writes the faults of a finished run as a plan, with their times and the nodes that they hit. */
 import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
+import { readAppliedDetail } from '../core/faults/applied-detail.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import { type History, NEMESIS } from '../core/history/history.ts'
 import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
@@ -32,7 +33,7 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
     const atNs = round(scheduled?.atNs ?? ops.planned.time)
     const healedNs =
       scheduled === undefined ? (heals.get(fault) ?? ops.healed?.time) : scheduled.atNs + scheduled.durationNs
-    const { flapNs } = fieldsOf(ops.applied) as { readonly flapNs?: number }
+    const { flapNs } = readAppliedDetail(fieldsOf(ops.applied))
     const endNs = healedNs ?? (flapNs === undefined ? undefined : timeNs)
     const lasting = {
       ...(endNs !== undefined && { forNs: Math.max(round(endNs) - atNs, grainNs) }),
@@ -67,7 +68,7 @@ function actionOf({ planned, applied }: Ops): Action & { readonly do: 'fault' | 
     }
     return { do: 'cut', from: choiceOf(from), to: choiceOf(to), isOneWay: oneWay }
   }
-  const { chosen = applied?.value.nodes ?? [] } = fieldsOf(applied) as { readonly chosen?: readonly string[] }
+  const { chosen = applied?.value.nodes ?? [] } = readAppliedDetail(fieldsOf(applied))
   return {
     do: 'fault',
     family: planned.f,

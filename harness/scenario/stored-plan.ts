@@ -10,7 +10,7 @@ import { usersFamilies } from '../plugins/load-nemeses.ts'
 import { loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrust, requireTrustedFile, requireTrustedInside } from '../plugins/trust.ts'
-import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE } from '../run/store.ts'
+import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store.ts'
 import { inFile, readScenario } from '../run/store-reader.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
@@ -20,7 +20,6 @@ import { type RunPlan, runPlanOf } from './run-plan.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
 const DIGEST_FILE = 'plan.sha256'
-const SHRUNK_FILE = 'shrunk.yaml'
 
 /** Notes the digest of the plan that the run wrote, so that an edit of it is noticed later. */
 export function keepPlanDigest(store: Pick<RunStore, 'directory' | 'writeText'>): void {
@@ -40,7 +39,7 @@ export function isPlanEdited(directory: string): boolean {
 }
 
 /**
- * Unless `trustPlugins` is set, it refuses to execute code that came from another machine. `onMessage` is told if the
+ * Unless `trustPlugins` is set, it refuses to execute code that came from another machine. It calls `onMessage` if the
  * faults come from a file that differs from the scenario. A caller that brings its own faults turns `obeysEdits` off.
  */
 export async function planStoredRun(

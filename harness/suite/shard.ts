@@ -42,7 +42,7 @@ function parseShard(text: string, source: string): Shard {
   })
 }
 
-/** `warn` is told when the variables number this job, but do not show that the other jobs run the rest of this suite. */
+/** It calls `warn` if the CI variables give this job a number, but do not show that the other jobs run the rest of this suite. */
 export function shardOf(
   option: string | undefined,
   variables: { readonly [name: string]: string | undefined },

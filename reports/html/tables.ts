@@ -2,7 +2,7 @@
  * Builds three sections of a run's page: the result of each checker, the operations by function, and what was tested.
  */
 
-import { nodeNames } from '../../harness/core/node-names.ts'
+import { nodesOfScenario } from '../../harness/core/node-names.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
@@ -173,6 +173,6 @@ export function tested(record: RunRecord): Markup {
  */
 function nodesText({ nodes, roles, attached }: Scenario): string {
   if (roles === undefined) return count(nodes)
-  const names = attached?.containers ?? nodeNames(nodes)
+  const names = nodesOfScenario({ nodes, attached })
   return `${count(nodes)}: ${clipped(roles.map(({ role }, i) => `${names[i]} ${role}`).join(', '), 400)}`
 }

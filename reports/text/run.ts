@@ -73,13 +73,12 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const diagnosis = diagnosisOf(record, history)
   const head = headline(record, diagnosis, paint)
   const paths = pathLines(record, options, paint)
+  if (options.verbose === true)
+    return `${[...head, ...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)].join('\n')}\n`
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
   const short = shortLines([...shortRows(record, history, diagnosis), ...planFileRows(record, options)], room, paint)
-  const body =
-    options.verbose === true
-      ? [...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)]
-      : [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint), ...paths]
+  const body = [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint), ...paths]
   return `${[...head, ...body].join('\n')}\n`
 }
 

@@ -3,8 +3,8 @@ import type { ContainerSystem, NodeAddress } from '../../harness/contracts/conta
 import { leaderFinder } from './find-leader.ts'
 
 /**
- * Returns a system's `leader`. Only nodes that clients call are asked. Without terms, a node's own claim cannot be told
- * from that of a deposed leader, so there is no leader without a majority.
+ * Returns a system's `leader`. Only nodes that clients call are asked. Without terms, a node's own claim looks the same
+ * as that of a deposed leader, so there is no leader without a majority.
  */
 export function leaderOfMajority(
   ask: (node: NodeAddress, deadlineMs: number) => Promise<string | undefined>,

@@ -43,8 +43,10 @@ export type Stage = {
   readonly isRehearsal: boolean
 }
 
-/** A step at the moment when its action is due. */
+/** `dueNs` is the time at which the step's action should begin. */
 export type Due = { readonly step: PlanStep; readonly scope: Scope; readonly dueNs: number }
+
+type ScopedContext = ChoiceContext & { readonly names: Scope }
 
 type Chosen = {
   readonly sides: readonly (readonly string[])[]
@@ -52,7 +54,7 @@ type Chosen = {
   readonly waitedNs: number
 }
 
-export function contextOf({ host, roles, faults, random }: Stage, names: Scope, leader?: string): ChoiceContext {
+export function contextOf({ host, roles, faults, random }: Stage, names: Scope, leader?: string): ScopedContext {
   const faulty = [
     ...faults.active.flatMap(({ hit }) => hit),
     ...faults.scheduled().flatMap(({ applied }) => applied.hit),
@@ -198,7 +200,7 @@ export function* heal(stage: Stage, what: NodeChoice, due: Due): Task<readonly s
   const dueNs = due.dueNs + waitedNs
   const context = contextOf(stage, scope, leader)
   const own = faults.active.filter(({ origin }) => origin.plan === scope.plan.name)
-  const meant = new Set(faultsMeant(stage, what, own, { ...context, names: scope }))
+  const meant = new Set(faultsMeant(stage, what, own, context))
   if (isByRole && meant.size === 0 && !(stage.isRehearsal && what !== 'leader'))
     throw new Missed(
       `'${actionText(step.action)}' found no fault on such a node`,
@@ -215,7 +217,7 @@ function faultsMeant(
   stage: Stage,
   what: NodeChoice,
   own: readonly ActiveFault[],
-  context: ChoiceContext & { names: Scope },
+  context: ScopedContext,
 ): readonly ActiveFault[] {
   const on = (nodes: readonly string[] = []) => own.filter(({ hit }) => hit.some((node) => nodes.includes(node)))
   if (typeof what !== 'string')

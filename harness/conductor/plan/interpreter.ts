@@ -155,7 +155,7 @@ export class Interpreter {
     return outcome
   }
 
-  /** Returns the largest number of rounds. A rehearsal executes only the first rounds of a step that could go on without end. */
+  /** Returns the largest number of rounds. A rehearsal executes only the first rounds of a step that could repeat without end. */
   #roundsOf({ times, duringNs, when }: PlanStep): number {
     if (typeof times === 'number') return times
     if (times === undefined && duringNs === undefined) return 1
@@ -173,7 +173,7 @@ export class Interpreter {
     yield* bell.until(isOver, atNs)
     const reachedNs = host.nowNs()
     const lastNs = reachedNs + (duringNs ?? NEVER)
-    // A step that goes on for a time or forever has done its job if it fired once.
+    // A step with `during` or `forever` needs only one event.
     const needed = typeof times === 'number' && duringNs === undefined ? times : 1
     const withinNs = step.withinNs ?? duringNs ?? (scope.isEndless ? NEVER : WITHIN_NS)
     const rounds = new Branches(this.#stage, scope)

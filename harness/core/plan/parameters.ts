@@ -47,9 +47,10 @@ export function parametersOf(family: Planner): ReadonlyMap<string, readonly Json
     family.plan(random, target).parameters,
     family.planLasting?.(random, target).parameters ?? {},
   ])
-  const found = new Map<string, Json[]>()
+  const values = new Map<string, Set<Json>>()
   for (const [name, value] of [...draws, family.planDefaults?.({}) ?? {}].flatMap(Object.entries))
-    found.set(name, [...new Set([...(found.get(name) ?? []), value])])
+    values.set(name, (values.get(name) ?? new Set<Json>()).add(value))
+  const found = new Map([...values].map(([name, each]) => [name, [...each]]))
   examples.set(family, found)
   return found
 }

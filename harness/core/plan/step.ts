@@ -131,7 +131,7 @@ export type FaultPlan = {
 export const TOLERANCE_NS = 2_000_000_000
 /** A step waits this long for its trigger or its role, unless it gives `within`. */
 export const WITHIN_NS = 30_000_000_000
-/** If nothing fixes the length of the run, the clients go on for this long after the last plan has ended. */
+/** If nothing fixes the length of the run, the clients keep working for this long after the last plan has ended. */
 export const SETTLE_NS = 5_000_000_000
 /** A run executes at most this many steps, so that a loop that never stops ends. */
 export const STEPS_MAX = 100_000

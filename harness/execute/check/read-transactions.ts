@@ -55,8 +55,10 @@ export function readTransactions(given: string, format = 'auto', initial?: Initi
   if (format === 'cobra' || (format === 'auto' && statSync(path).isDirectory()))
     return registers(readCobra(cobraLogs(given), null))
   // dbcop's binary format begins with a small 64-bit integer, so it has a zero byte where its text formats have none.
-  if (format === 'dbcop' ? bytesOf(path)[7] === 0 : format === 'auto' && /\.bincode$/i.test(path))
-    return registers(readDbcop(bytesOf(path)))
+  if (format === 'dbcop' || (format === 'auto' && /\.bincode$/i.test(path))) {
+    const bytes = bytesOf(path)
+    if (format === 'auto' || bytes[7] === 0) return registers(readDbcop(bytes))
+  }
   const streamed = format === 'auto' || format === 'jepsen-edn' ? streamedEdn(path) : undefined
   if (streamed !== undefined) return { history: streamed, initial: initial ?? null, notes: [NAMED_BY_LINE] }
   const text = readFileText(path)

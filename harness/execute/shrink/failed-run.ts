@@ -16,7 +16,7 @@ import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
 import { runFacts } from '../../run/run-facts.ts'
-import { PLAN_FILE } from '../../run/store.ts'
+import { PLAN_FILE, SHRUNK_FILE } from '../../run/store.ts'
 import { readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
 import { writtenPlan } from '../../run/written-plan.ts'
 import type { RunPlan } from '../../scenario/run-plan.ts'
@@ -28,7 +28,6 @@ import type { Witnesses } from './suspects.ts'
 import { compareSize, nodesOf, type Timeline, timelineOf } from './timeline.ts'
 
 const NAME = 'shrunk'
-export const SHRUNK_FILE = 'shrunk.yaml'
 
 export type FailedRun = {
   readonly directory: string

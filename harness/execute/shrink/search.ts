@@ -5,8 +5,8 @@
  * 1. It tries a few short guesses. One that proves reliable saves all tries of the long original.
  * 2. Otherwise it measures how often the original shows the anomaly, and asks no more than that of smaller timelines.
  * 3. It removes and shortens faults (passes.ts), and repeats each try until the test in rate-test.ts decides.
- * 4. It runs the result afresh. The tries that chose it flatter it, because among many candidates some are lucky. If the
- *    fresh tries reject it, the search goes on from the timeline before.
+ * 4. It runs the result afresh. The tries that chose it overestimate its rate, because some candidates are lucky. If the
+ *    fresh tries reject it, the search resumes from the previous timeline.
  */
 import type { Tally } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'

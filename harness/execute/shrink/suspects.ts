@@ -17,6 +17,7 @@ const GROUP_SIZES = [2, 3, 5]
 
 /** Gives each fault its suspicion. Operations after the main phase are ignored, because they only reveal what was lost before. */
 export function withSuspicion(timeline: Timeline, witnesses: Witnesses): Timeline {
+  const inMain = inMainPhase(timeline, witnesses)
   const suspicionOf = (fault: TimedFault) => {
     const nodes = nodesOf(fault.action)
     const hitsLeader = nodes.includes(fault.led?.leader ?? '')
@@ -24,9 +25,7 @@ export function withSuspicion(timeline: Timeline, witnesses: Witnesses): Timelin
       const distanceNs = Math.max(0, fault.atNs - timeNs, timeNs - endOf(fault))
       return (hitsLeader || nodes.includes(node) ? 2 : 1) / (1 + distanceNs / NEAR_NS)
     }
-    const scores = inMainPhase(timeline, witnesses).flatMap((moments) =>
-      moments.map((each) => nearness(each) / moments.length),
-    )
+    const scores = inMain.flatMap((moments) => moments.map((each) => nearness(each) / moments.length))
     // Without any witness, the faults on the leader come first.
     return scores.reduce((sum, score) => sum + score, hitsLeader ? 0.01 : 0)
   }

@@ -44,7 +44,7 @@ export class InTurn {
   }
 }
 
-/** Waits for all the work before it throws the first error, so that nothing is still under way when the caller goes on. */
+/** Waits for all the work before it throws the first error, so that nothing is still running when the caller continues. */
 export async function allDone(work: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason
 }

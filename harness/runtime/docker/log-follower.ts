@@ -68,7 +68,7 @@ export class LogFollower {
     void this.#readWhileRunning(this.#reading.signal)
   }
 
-  /** A line that is unfinished at this time does not go on in the server's next life. */
+  /** A line that is unfinished at this time is not continued after the server restarts. */
   noteExit(atMs: number): void {
     this.#exitedAtMs = atMs
   }

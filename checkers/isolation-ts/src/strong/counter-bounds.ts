@@ -32,11 +32,12 @@ export function timelineOf(history: History, order: OutOfBounds['order']): Timel
 /** Returns a refutation by the first read of a counter that is outside its bounds, if there is one. */
 export function counterOutOfBounds({ indexed, ambiguous }: Observation, guarantee: Guarantee): Refutation | undefined {
   const { level, sessionOrder, realTime } = guarantee
-  const reads = ambiguous.filter(({ key }) => key.kind === 'counter')
   const timelines = [
     ...(sessionOrder && isAtLeast(level, 'read-atomic') ? [timelineOf(indexed.history, 'session')] : []),
     ...(realTime && isAtLeast(level, 'prefix') ? [timelineOf(indexed.history, 'real-time')] : []),
   ]
+  if (timelines.length === 0) return undefined
+  const reads = ambiguous.filter(({ key }) => key.kind === 'counter')
   const found: OutOfBounds[] = []
   for (const ofKey of Map.groupBy(reads, ({ key }) => key).values()) {
     const { key, candidates } = ofKey[0] as AmbiguousRead

@@ -29,7 +29,7 @@ const WAITS_MS = [0, 2, 5, 10, 25, 50, 100, 200, 400, 400]
 
 const NO_COUNTERS: Counters = { dropped: new Map(), arrived: new Map() }
 
-/** Each node has its own turns, so that one whose helper is restarting delays no change at the others. */
+/** Each node has its own queue of changes, so that a helper that is restarting does not delay the other nodes. */
 type Ruled = {
   readonly node: LinkNode
   readonly turns: InTurn
