@@ -1,14 +1,12 @@
-/** Cases that repeat a directed scenario on a broker ten times. runs.ts lists the fields of their results. */
+/** Cases that repeat a directed scenario on a broker. runs.ts lists the fields of their results. */
 import { median, rounded } from '../../bench/numbers.ts'
 import { recorded } from '../support/records.ts'
 
-const REPEATS = 10
-
 /** Returns a function that runs the repeats on its first call only, so that two cases can share them. */
-export function repeated(scenario, system, args = '') {
+export function repeated(scenario, system, args = '', times = 10) {
   let run
   return (out) => {
-    run ??= recorded(`guarantees ${scenario} --system ${system}${args} --repeat ${REPEATS}`, out)
+    run ??= recorded(`guarantees ${scenario} --system ${system}${args} --repeat ${times}`, out)
     return run
   }
 }
@@ -17,7 +15,7 @@ export function repeated(scenario, system, args = '') {
 export function survives(repeats, more = () => ({})) {
   return (out) => {
     const figures = { shows: 'survives', ...outcomes(repeats(out), more) }
-    return { figures, met: figures.held === REPEATS }
+    return { figures, met: figures.repeats > 0 && figures.held === figures.repeats }
   }
 }
 

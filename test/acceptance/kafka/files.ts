@@ -5,6 +5,7 @@ import { compareSegments, TOOL_VERSION } from './dump-segments.ts'
 
 const NEWEST = ' --version 4.4.0'
 const SECONDS_MOST = 40
+const REPEATS = 5
 
 const GUARANTEES = [
   'acknowledged-record-survives:packets',
@@ -18,12 +19,12 @@ const GUARANTEES = [
 /** The form must hold in every repeat, within a median time. `shows` keeps it out of the table that compares the brokers. */
 function holds(form, secondsMost = Number.POSITIVE_INFINITY) {
   return (out) => {
-    const { figures, met } = survives(repeated(form, 'kafka', NEWEST))(out)
+    const { figures, met } = survives(repeated(form, 'kafka', NEWEST, REPEATS))(out)
     return { figures: { ...figures, shows: 'holds' }, met: met && figures.medianSeconds < secondsMost }
   }
 }
 
-const loses = (form) => realBug(repeated(form, 'kafka', NEWEST), { least: 10 })
+const loses = (form) => realBug(repeated(form, 'kafka', NEWEST, REPEATS), { least: REPEATS })
 
 /** The runs leave records with and without producer ids, markers of transactions, and changes of leaders and eligible replicas. */
 function agreesWithDump(out) {

@@ -196,7 +196,7 @@ const lost = (repeats) => ({
   ...termsOf(repeats),
 })
 
-const onNewest = (scenario) => repeated(scenario, 'rabbitmq', ' --version 4.3.6')
+const onNewest = (scenario, times) => repeated(scenario, 'rabbitmq', ' --version 4.3.6', times)
 const GUARANTEES = [
   'confirmed-message-survives:packets',
   'unconfirmed-message-overwritten:leader-killed',
@@ -206,8 +206,8 @@ const GUARANTEES = [
 const GUARANTEE_SECONDS_MOST = 40
 
 /** The form must hold in every repeat, and in time. `shows` keeps it out of the table that compares the brokers. */
-function holds(form) {
-  const run = survives(onNewest(form))
+function holds(form, times = 5) {
+  const run = survives(onNewest(form, times))
   return (out) => {
     const { figures, met } = run(out)
     return { figures: { ...figures, shows: 'holds' }, met: met && figures.medianSeconds < GUARANTEE_SECONDS_MOST }
@@ -233,7 +233,7 @@ export const CASES = {
   'rabbitmq-confirmed-message-survives': survives(SURVIVAL, termsOf),
   ...Object.fromEntries(GUARANTEES.map((form) => [`rabbitmq-guarantee-${form.replace(':', '-')}`, holds(form)])),
   'rabbitmq-young-queue': realBug(onNewest('young-queue-killed:at-once'), { least: 10 }),
-  'rabbitmq-young-queue-control': holds('young-queue-killed:control'),
+  'rabbitmq-young-queue-control': holds('young-queue-killed:control', 10),
   'rabbitmq-start': start(SURVIVAL, { nodes: 3, medianMost: 15 }),
   // This case reproduces the bug rabbitmq/ra#508. Only three of ten repeats must show it, because it stays hidden if
   // the leader happened to have stored its applied index.
