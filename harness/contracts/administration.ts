@@ -35,11 +35,16 @@ export interface Membership {
 }
 
 export interface Versioning {
-  /** Returns the version that the node's server reports. This must work without a quorum. */
+  /** Returns the version that the node's server reports. The next node is restarted only after this has succeeded. */
   versionOf(node: string): Promise<string>
   /**
    * Prepares a cluster whose nodes all run version `from` for the first restart on version `to`. Rejects until that
    * restart is safe.
    */
   prepare(from: string, to: string): Promise<void>
+  /**
+   * Switches on what the new version offers, once all nodes run it, and resolves with a description of that. If this method is
+   * present, the nodes never return to the first version.
+   */
+  finalize?(): Promise<string>
 }

@@ -235,7 +235,7 @@ export type ContainerSystem = SystemFacts & {
    * Returns the interface for reading the nodes' versions and preparing a version change, which enables the fault
    * `upgrade`.
    */
-  versioning?(plan: ClusterPlan): Promise<Versioning>
+  versioning?(plan: ClusterPlan, exec: Exec): Promise<Versioning>
   /**
    * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterPlan.peerAddresses`).
    */

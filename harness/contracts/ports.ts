@@ -138,7 +138,7 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  *   make these nodes the members, until it succeeds or the fault sends `end`. These requests bypass the network that
  *   faults cut.
  * - version: `next` restarts, on the other version, the first of these nodes that the rolling upgrade or downgrade has
- *   not reached. After `end` the version stays.
+ *   not reached, or finalizes the upgrade. After `end` the version stays.
  * - exec: `run` runs the command as root for each node whose server is running, in a temporary container that shares
  *   the server's process and network namespaces. The server is process 1 there. The family must undo the command's
  *   effects. A failing command ends the run.
@@ -209,7 +209,7 @@ export type PortStep =
  * - rate: these links carry no more than this rate.
  * - clock: the nodes' clocks run at this rate, or have jumped as this fault requested.
  * - admin: the leader accepted this fault's request.
- * - version: the node that this fault restarted reports the other version.
+ * - version: the node that this fault restarted reports the other version, or the cluster accepted the finalization.
  * - disk: the disk fault with this number is or was in force on these nodes.
  * - exec: the command, run like an `exec` step, exits with 0 for each node. Its output becomes the measurement's
  *   detail.

@@ -34,7 +34,7 @@ export function checkUpgrade(
   if (families.some(({ type }) => type === 'members'))
     throw refusal(
       'the nemeses upgrade and members exclude each other',
-      'A cluster that removes its last old member completes the upgrade, and that node cannot join again. Use two runs.',
+      'Use two runs. A cluster such as etcd completes an upgrade when it removes its last old member, which then cannot join again.',
     )
 }
 

@@ -2,6 +2,7 @@
  * Lets the nemesis change a cluster's members and upgrade its nodes, if the system supports that. These are the fault
  * ports `admin` and `version`.
  */
+import type { Exec } from '../../../contracts/administration.ts'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterPlan, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'
@@ -42,11 +43,10 @@ export class Administrator {
     upgrade: Upgrade | undefined,
   ): Promise<AsyncCluster> {
     const { plan, nodes } = started
+    const exec: Exec = (node, command) => execIn(nodeNamed(nodes, node).server, command)
     const membership =
-      system.hasMembership?.(plan.settings) === false
-        ? undefined
-        : await system.membership?.(plan, (node, command) => execIn(nodeNamed(nodes, node).server, command))
-    const versioning = upgrade && (await system.versioning?.(plan))
+      system.hasMembership?.(plan.settings) === false ? undefined : await system.membership?.(plan, exec)
+    const versioning = upgrade && (await system.versioning?.(plan, exec))
     if (membership === undefined && versioning === undefined) return cluster
     const { signal } = this.#over
     const servers = new ServerContainers(nodes, serverOf(system, started, upgrade), signal)

@@ -1,6 +1,6 @@
 /**
  * Implements the version port on containers as a rolling upgrade. Each step restarts one node on the other version and
- * keeps its data. Once all nodes run that version, further steps roll them back.
+ * keeps its data. Once all nodes run that version, further steps roll them back, unless the system finalizes the upgrade.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Versioning } from '../../../contracts/administration.ts'
@@ -23,6 +23,8 @@ export class VersionPort {
   #done: string[] = []
   /** The most recently restarted node, until it has reported its new version. */
   #unconfirmed: string | undefined
+  /** What the system has switched on, once it has finalized the upgrade. */
+  #finalized: string | undefined
 
   constructor(nodes: readonly string[], direction: Direction, cluster: Versioning, servers: Servers, timing: Timing) {
     this.#nodes = nodes
@@ -46,7 +48,10 @@ export class VersionPort {
   async #next(order: readonly string[]): Promise<Measurement> {
     // Confirm the previous restart first, so that a version that does not start cannot take down one node after
     // another.
-    const obstacle = (await this.#confirm()) ?? (await this.#prepare())
+    const unconfirmed = await this.#confirm()
+    if (unconfirmed !== undefined) return { holds: false, detail: unconfirmed }
+    if (this.#done.length === this.#nodes.length && this.#cluster.finalize !== undefined) return this.#finalize()
+    const obstacle = await this.#prepare()
     if (obstacle !== undefined) return { holds: false, detail: obstacle }
     const { from, to } = this.#direction
     for (const node of order.filter((each) => !this.#done.includes(each))) {
@@ -58,6 +63,16 @@ export class VersionPort {
       return { holds: error === undefined, detail: { node, from, to, versions, ...(error !== undefined && { error }) } }
     }
     return { holds: false, detail: `other faults have hit every node that runs ${from}` }
+  }
+
+  async #finalize(): Promise<Measurement> {
+    const { to } = this.#direction
+    if (this.#finalized !== undefined) return { holds: false, detail: `the upgrade to ${to} is already complete` }
+    const error = await this.#retry(async () => {
+      this.#finalized = await this.#cluster.finalize?.()
+    })
+    if (error !== undefined) return { holds: false, detail: `the upgrade to ${to} could not be finalized: ${error}` }
+    return { holds: true, detail: { to, finalized: this.#finalized ?? null } }
   }
 
   /**

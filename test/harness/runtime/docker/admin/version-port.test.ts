@@ -45,3 +45,17 @@ it('a rolling upgrade does not begin while a node is down or the cluster is not 
 it('a rolling upgrade stops at a node that does not report the new version', async () => {
   expect(await steps(2, { versionOf: async () => 'old' })).toEqual({ log: 'prepare new, n1 new', confirmed: 0 })
 })
+
+it('an upgrade that the system finalizes is finalized once, and no node goes back', async () => {
+  let calls = 0
+  const finalize = async () => (++calls === 1 ? Promise.reject(new Error('no quorum')) : 'everything')
+  expect(await steps(6, { finalize })).toEqual({ log: 'prepare new, n1 new, n2 new', confirmed: 3 })
+  expect(calls).toBe(2)
+})
+
+it('an upgrade is not finalized before the last node reports the new version', async () => {
+  let calls = 0
+  const versionOf = async (node) => (node === 'n1' ? 'new' : 'old')
+  await steps(4, { versionOf, finalize: async () => String(++calls) })
+  expect(calls).toBe(0)
+})
