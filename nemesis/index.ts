@@ -11,6 +11,7 @@ import { clockJump } from './clock-jump.ts'
 import { cpu } from './cpu.ts'
 import { cut } from './cut.ts'
 import { disk } from './disk.ts'
+import { gracefulStop } from './graceful-stop.ts'
 import { kill } from './kill.ts'
 import { lyingDisk } from './lying-disk.ts'
 import { members } from './members.ts'
@@ -59,7 +60,11 @@ export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   lyingDisk,
   bitFlip,
   upgrade,
+  gracefulStop,
 ]
+
+/** A user's family may take the name of one of these, because it may have had that name before ordeal did. */
+export const REPLACEABLE_FAMILIES: readonly FaultFamily[] = [gracefulStop]
 
 /** The built-in families, followed by those that plugins have added. */
 export const FAULT_FAMILIES: readonly FaultFamily[] = [...BUILT_IN_FAMILIES]
@@ -85,7 +90,7 @@ export function familyOfRun(type: string, requests: readonly NemesisRequest[]): 
  */
 export function faultFamily(type: string, own: readonly FaultFamily[] = []): FaultFamily {
   const families = [...FAULT_FAMILIES, ...own]
-  const family = families.find((candidate) => candidate.type === type)
+  const family = families.findLast((candidate) => candidate.type === type)
   if (family !== undefined) return family
   const valid = families.map((candidate) => candidate.type)
   throw unknownName('UNKNOWN_NEMESIS', 'nemesis', type, valid)

@@ -7,8 +7,8 @@
  *                        n3  up .................... [dead ...until healed]
  *
  * Every kill and restart is measured, and the last kill stays in force until the fault is healed. A storm imitates a
- * supervisor that restarts a crashing server. A rolling restart imitates an operator's upgrade, although operators
- * would use SIGTERM.
+ * supervisor that restarts a crashing server. A rolling restart imitates an impatient operator, who kills
+ * each server instead of stopping it gracefully.
  */
 
 import type { FaultStep } from '../harness/contracts/nemesis.ts'

@@ -58,6 +58,8 @@ export type Verbs = {
 
   /** Kills the servers (SIGKILL). Healing restarts them on their data. */
   kill(nodes: Nodes, options?: FaultOptions): Verb
+  /** Asks the servers to shut down (SIGTERM), and waits until they have. Healing restarts them on their data. */
+  gracefulStop(nodes: Nodes, options?: FaultOptions): Verb
   /** Freezes the servers (SIGSTOP). */
   pause(nodes: Nodes, options?: FaultOptions): Verb
   /** Kills the servers, and drops some of their unsynced data. */

@@ -78,6 +78,7 @@ export const PORTS = {
   disk: { containers: 'never', simulator: 'always', takesNodesOut: true },
   admin: { containers: 'optional', simulator: 'optional' },
   version: { containers: 'optional', simulator: 'never' },
+  shutdown: { containers: 'always', simulator: 'never', takesNodesOut: true, usesServer: true },
   exec: { containers: 'always', simulator: 'never', attached: true, usesServer: true },
 } as const satisfies { readonly [port in PortName]: PortFacts }
 
@@ -139,6 +140,8 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  *   faults cut.
  * - version: `next` restarts, on the other version, the first of these nodes that the rolling upgrade or downgrade has
  *   not reached, or finalizes the upgrade. After `end` the version stays.
+ * - shutdown: `request` sends each server its image's stop signal, which is usually SIGTERM, and waits until it has ended.
+ *   A server that takes too long is killed.
  * - exec: `run` runs the command as root for each node whose server is running, in a temporary container that shares
  *   the server's process and network namespaces. The server is process 1 there. The family must undo the command's
  *   effects. A failing command ends the run.
@@ -155,6 +158,7 @@ export type PortStep =
       readonly do: 'kill' | 'power' | 'start' | 'pause' | 'resume'
       readonly nodes: readonly string[]
     }
+  | { readonly port: 'shutdown'; readonly do: 'request'; readonly nodes: readonly string[] }
   | { readonly port: 'links'; readonly do: 'drop'; readonly fault: number; readonly grudge: Grudge }
   | { readonly port: 'links'; readonly do: 'restore'; readonly fault: number }
   | { readonly port: 'messages'; readonly do: 'rules'; readonly rules: readonly MessageRule[] }
@@ -203,6 +207,7 @@ export type PortStep =
 /**
  * A check that measures whether a fault is in force. By port, it holds if:
  * - process: each of the nodes is in this state.
+ * - shutdown: each of the servers has ended without being killed.
  * - links: every directed link of the grudge is cut, and every link that no active fault cuts is open.
  * - messages: exactly these rules are in force.
  * - quality: these links have this quality, or a worse one because of another fault.
@@ -217,6 +222,7 @@ export type PortStep =
 export type PortCheck =
   | { readonly port: 'exec'; readonly nodes: readonly string[]; readonly command: readonly string[] }
   | { readonly port: 'process'; readonly nodes: readonly string[]; readonly state: 'dead' | 'running' | 'paused' }
+  | { readonly port: 'shutdown'; readonly nodes: readonly string[] }
   | { readonly port: 'links'; readonly grudge: Grudge }
   | { readonly port: 'messages'; readonly rules: readonly MessageRule[] }
   | QualityCheck

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import { FAULT_FAMILIES, rememberFile } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES, REPLACEABLE_FAMILIES, rememberFile } from '../../nemesis/index.ts'
 import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { PORT_NAMES } from '../contracts/ports.ts'
@@ -115,7 +115,8 @@ const ofPlugins = new Map<string, readonly FaultFamily[]>()
 export function addFamily(part: unknown, from: string): void {
   const families = familiesIn(from, part)
   refuseTwice(families)
-  ;(FAULT_FAMILIES as FaultFamily[]).push(...families)
+  const kept = FAULT_FAMILIES.filter((known) => !families.some(({ type }) => type === known.type))
+  ;(FAULT_FAMILIES as FaultFamily[]).splice(0, FAULT_FAMILIES.length, ...kept, ...families)
   ofPlugins.set(resolve(from), [...(ofPlugins.get(resolve(from)) ?? []), ...families])
 }
 
@@ -125,7 +126,8 @@ export function usersFamilies(own: OwnNemeses): readonly FaultFamily[] {
 }
 
 function refuseTwice(fresh: readonly FaultFamily[]): void {
-  const types = [...FAULT_FAMILIES, ...fresh].map(({ type }) => type)
+  const fixed = FAULT_FAMILIES.filter((family) => !REPLACEABLE_FAMILIES.includes(family))
+  const types = [...fixed, ...fresh].map(({ type }) => type)
   const twice = types.find((type, i) => types.indexOf(type) !== i)
   if (twice === undefined) return
   throw new PluginError('NEMESIS_TWICE', `there are two fault families of the type '${twice}'`, {

@@ -27,8 +27,9 @@ export function allFamilies(
     if (lack !== undefined) return lack
     // On containers, leave out faults that administer the cluster, such as membership changes. A real cluster may
     // refuse them for many seconds, so in a short run they might never be in force, which would make the verdict
-    // unknown.
-    if (system.runtime === 'containers' && isAdministration(family)) return 'runs on containers only when it is named'
+    // unknown. So would a graceful stop of a server that ignores SIGTERM.
+    const isPlanned = isAdministration(family) || family.needs.includes('shutdown')
+    if (system.runtime === 'containers' && isPlanned) return 'runs on containers only when it is named'
     const canHit = nodes >= (family.minNodes ?? 1) && family.targets.some((target) => isPossibleTarget(target, cluster))
     if (!canHit) return `can hit nothing in a cluster of ${nodes}`
     const isPromised =

@@ -46,7 +46,7 @@ export const promises: readonly PromiseRow[] = [
   {
     guarantee: 'confirmed messages are delivered (no loss)',
     settings: ['queue-type=classic', 'messages=transient'],
-    faults: ['kill', 'restart-storm', 'rolling-restart'],
+    faults: ['kill', 'restart-storm', 'rolling-restart', 'graceful-stop'],
     promised: 'not promised',
     citation: `${DOCS}/classic-queues and ${DOCS}/persistence-conf: a transient message does not survive the end of its node`,
   },

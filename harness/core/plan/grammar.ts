@@ -104,4 +104,5 @@ export const BUILT_IN_VERBS = [
   'lying-disk',
   'bit-flip',
   'upgrade',
+  'graceful-stop',
 ] as const

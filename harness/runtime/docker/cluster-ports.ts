@@ -25,6 +25,7 @@ import type { Grudges } from './ports/grudges.ts'
 import { type LinkNode, LinksPort } from './ports/links-port.ts'
 import type { ProcessPort } from './ports/process-port.ts'
 import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
+import { ShutdownPort } from './ports/shutdown-port.ts'
 import { BadLinks } from './quality/bad-links.ts'
 import type { WallClockPort } from './wall-clock/wall-clock-port.ts'
 
@@ -95,6 +96,7 @@ export async function clusterPorts(
     clients,
     connections: clients,
     cpu: new CpuPort(nodes),
+    shutdown: new ShutdownPort(nodes),
     exec: new ExecPort(nodes),
   }
   const names = proxy === undefined ? CONTAINER_PORTS : PROXIED_PORTS

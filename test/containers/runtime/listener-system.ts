@@ -15,7 +15,7 @@ const PORT = 7000
 
 /** The program opens its sockets before it prints 'start', because tests wait for that line. */
 const PROGRAM = `
-use IO::Socket::INET; $| = 1;
+use IO::Socket::INET; $| = 1; $SIG{TERM} = sub { exit 0 };
 open(my $starts, '+>>', '/data/starts') or die $!; print $starts "x"; close $starts;
 my $socket = IO::Socket::INET->new(Proto => 'udp', LocalPort => ${PORT}) or die $!;
 my $taken = IO::Socket::INET->new(LocalPort => ${PORT}, Listen => 4000, ReuseAddr => 1) or die $!;

@@ -26,6 +26,16 @@ describe('a fault family of a plugin', () => {
     },
   )
 
+  it.each([[['graceful-stop', '--plugin', './nap.mjs']], [['./nap.mjs']]])(
+    'keeps the name graceful-stop, which ordeal took later, with %j',
+    async (args) => {
+      const cwd = temporaryFolder()
+      writeFileSync(join(cwd, 'nap.mjs'), family().replaceAll("'nap'", "'graceful-stop'"))
+      // The simulator cannot inject the built-in family, so only the user's can make this run valid.
+      expect(await ordeal([...RUN, ...args], { cwd })).toMatchObject({ exitCode: 0 })
+    },
+  )
+
   it('can be loaded from a package', async () => {
     const cwd = temporaryFolder()
     mkdirSync(join(cwd, 'node_modules/naps'), { recursive: true })
