@@ -52,6 +52,12 @@ export const options = {
     values: ['fast', 'slow'],
     default: 'fast',
   },
+  upgrade: {
+    summary:
+      'what the nemesis upgrade does once all nodes run the new version: raise the features for good, or roll the nodes back',
+    values: ['finalize', 'roll-back'],
+    default: 'finalize',
+  },
   checkpoints: {
     summary: 'how often a node stores its high watermarks; usual: every 5 s, as Kafka has it; often: every 100 ms',
     values: ['usual', 'often'],

@@ -14,7 +14,7 @@ const UNCLEAN = `${REPLICATION}, "Unclean leader election: What if they all die?
 const DURABILITY = `${REPLICATION}, "Availability and Durability Guarantees"`
 
 /** These faults leave at least one in-sync replica alive with an intact disk. */
-const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS]
+const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'transfer', 'members', 'upgrade']
 
 const SAFE = ['acks=all', 'min-insync-replicas=majority', 'unclean-election=off']
 

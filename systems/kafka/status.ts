@@ -13,7 +13,7 @@ import { PARTITION } from './session.ts'
 /** This log is used only for readiness probes, never by a workload. */
 export const READY_LOG = 'ordeal-ready'
 /** The function `leader` reports the leader of this log. */
-const FIRST_LOG = 'k0'
+export const FIRST_LOG = 'k0'
 const METADATA_LOG = '__cluster_metadata'
 
 /**

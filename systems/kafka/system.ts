@@ -85,6 +85,8 @@ export const kafka: ContainerSystem = {
   failsOver: ({ settings, nodes }) =>
     nodes >= 3 && (settings['leader'] === 'controller' || settings['replication'] !== '1'),
   features: async (node, deadlineMs) => (await import('./status.ts')).features(node, deadlineMs),
+  membership: async ({ nodes }) => new (await import('./admin/membership.ts')).Reassignments(nodes),
+  versioning: async (plan, exec) => (await import('./admin/versioning.ts')).versioning(plan, exec),
   checkedClient: async () => (await import('./checked-client.ts')).kafkaClient,
   clientImage: (settings) => (settings['client'] === 'java' ? JAVA_CLIENT : undefined),
   open: ({ address }, settings, cluster) =>
@@ -97,6 +99,7 @@ function refuses(combination: Combination): Refusal | undefined {
   const { version, settings, nodes } = combination
   return (
     ofVersion(version) ??
+    ofUpgrade(combination) ??
     ofProducer(settings) ??
     ofSteps(combination) ??
     (nodes === undefined ? undefined : replicationRefusal(settings, nodes))
@@ -109,6 +112,15 @@ function ofVersion(version: string | undefined): Refusal | undefined {
   return {
     message: `ordeal cannot start Kafka ${version}: it runs Kafka without ZooKeeper (KRaft), which is supported from 3.3 on`,
     hint: `Take ${FIRST_IMAGE}.0 or a later version, for which Apache publishes an image.`,
+  }
+}
+
+/** A new cluster has the metadata version of its own minor release, which no earlier one can read. */
+function ofUpgrade({ version = '', upgradeTo }: Combination): Refusal | undefined {
+  if (!isBefore(upgradeTo, version.split('.').slice(0, 2).join('.'))) return undefined
+  return {
+    message: `Kafka ${upgradeTo} cannot read the metadata of a cluster that began on ${version}`,
+    hint: `To test the way back, begin on the older version: --version ${upgradeTo} --upgrade-to ${version} --set upgrade=roll-back`,
   }
 }
 
