@@ -12,6 +12,7 @@ import { wallClock } from '../brokers/wall-clocks.ts'
 import { bySeed, resultOf } from '../support/records.ts'
 import { FILE_CASES } from './files.ts'
 import { largeCalmFile, largeFile, largeHistory } from './large-history.ts'
+import { PLANNED_CASES } from './planned.ts'
 import { TRANSACTION_CASES } from './transactions.ts'
 
 const ACKNOWLEDGED = 15_000
@@ -94,6 +95,7 @@ export const CASES = {
   'kafka-acknowledged-record-survives': survives(SURVIVAL),
   ...FILE_CASES,
   ...TRANSACTION_CASES,
+  ...PLANNED_CASES,
   ...bySeed('kafka-wall', skewed),
   'kafka-recovery': recovery({
     args: `${LOG} --nemesis kill:leader --time 110s --seed 1`,

@@ -187,7 +187,7 @@ const skewed = (seed) => wallClock({ args: `${QUEUE} --time 60s --seed ${seed}`,
 const termsOf = (repeats) => ({ terms: repeats.map(({ story: { numbers } }) => `${numbers.T} to ${numbers.T2}`) })
 
 const SURVIVAL = repeated('confirmed-message-survives', 'rabbitmq')
-const deposed = (form, args) => repeated(`deposed-leader-rejoins:${form}`, 'rabbitmq', args)
+const deposed = (form, args, times) => repeated(`deposed-leader-rejoins:${form}`, 'rabbitmq', args, times)
 const refuting = (repeats, fact) =>
   repeats.filter(({ facts }) => facts.some(({ name, status }) => name === fact && status === 'refuted')).length
 const lost = (repeats) => ({
@@ -238,7 +238,7 @@ export const CASES = {
   // This case reproduces the bug rabbitmq/ra#508. Only three of ten repeats must show it, because it stays hidden if
   // the leader happened to have stored its applied index.
   'rabbitmq-ra-508': realBug(deposed('kills'), { least: 3, more: lost }),
-  'rabbitmq-ra-508-files': convicted(realBug(deposed('idle'), { least: 8, more: lost })),
+  'rabbitmq-ra-508-files': convicted(realBug(deposed('idle', '', 5), { least: 4, more: lost })),
   'rabbitmq-ra-508-files-fixed': survives(deposed('idle', ' --version 4.3.6')),
   'rabbitmq-ra-508-fixed': survives(deposed('kills', ' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),

@@ -2,23 +2,9 @@
  * The rows of the table in docs/measured/README.md, by section. A row has a description, the cases behind it (named as for
  * `npm run acceptance`), and a function that phrases the figure from the stored results of those cases.
  */
-import { rounded, sum } from '../../bench/numbers.ts'
-
-/** Formats a number with at most this many decimals, and with spaces between thousands. */
-const n = (value, decimals = 0) => rounded(value, decimals).toLocaleString('en-US').replaceAll(',', ' ')
-const values = (results, field) => results.map((result) => result[field])
-const total = (results, field) => n(sum(values(results, field)))
-const most = (results, field, decimals) => n(Math.max(...values(results, field)), decimals)
-const count = (results, isCounted) => `${results.filter(isCounted).length} of ${results.length}`
-const valid = (results) => `valid in ${count(results, ({ verdict }) => verdict === 'valid')} runs`
-const named = (rows, name) => rows.find((row) => row.name === name)
-const cost = ({ seconds, megabytes }) => `${n(seconds, 1)} s, ${n(megabytes)} MB`
-const percentOver = (ratio) => `${n(100 * (ratio - 1), 1)} %`
-
-function span(numbers, decimals) {
-  const [low, high] = [n(Math.min(...numbers), decimals), n(Math.max(...numbers), decimals)]
-  return low === high ? low : `${low} to ${high}`
-}
+import { sum } from '../../bench/numbers.ts'
+import { BROKERS } from './broker-rows.ts'
+import { cost, count, most, n, named, percentOver, span, total, valid, values } from './phrases.ts'
 
 const failoversAndRate = ([{ failovers, shares }]) =>
   `${span(failovers)} failovers; ${span(shares.map((share) => 100 * share))} % of the successes of a run without faults`
@@ -374,6 +360,7 @@ const ISOLATION = [
 export const SECTIONS = {
   'Real clusters': REAL_CLUSTERS,
   'Directed scenarios': DIRECTED_SCENARIOS,
+  'Kafka and RabbitMQ': BROKERS,
   Simulator: SIMULATOR,
   Faults: FAULTS,
   'Plans of faults': PLANS,
