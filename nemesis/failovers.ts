@@ -10,7 +10,7 @@ import type { Schedule } from '../harness/core/results/record.ts'
 import type { FaultRequest } from './schedule.ts'
 
 /** These families silence a node for as long as they last. Under the others, a leader may rightly remain the leader. */
-const FAMILIES: readonly string[] = ['kill', 'pause', 'partition']
+const FAMILIES: readonly string[] = ['kill', 'pause', 'partition', 'graceful-stop']
 
 /** A fault on the leader may last this much longer than planned. MongoDB elects after 10 s, and Patroni after 30 s. */
 const FAILOVER_WAIT_NS = 30_000_000_000

@@ -11,12 +11,11 @@ export const gracefulStop: BuiltInFamily = {
   summary: 'asks server processes to shut down (SIGTERM) and restarts them on their data',
   group: 'crash',
   effects: ['stops-node'],
-  sentence: '{nodes} {was} asked to shut down',
-  isInstant: true,
+  sentence: '{nodes} {was} shutting down or stopped',
   needs: ['shutdown', 'process'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'graceful-stop', target, parameters: {} }),
-  // The kill finds the servers gone. It tells those who keep track of dead nodes, such as an upgrade, that these are down.
+  // The kill ends a paused server. It also tells those who keep track of dead nodes, such as an upgrade, that these are down.
   apply: ({ hit }) => [
     { port: 'shutdown', do: 'request', nodes: hit },
     { port: 'process', do: 'kill', nodes: hit },

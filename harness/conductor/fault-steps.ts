@@ -80,7 +80,7 @@ export function appliedDetail(
   chosen: readonly string[],
   hit: readonly string[],
 ): AppliedDetail | null {
-  const waits = steps.some((step) => !('port' in step) && step.do !== 'measure')
+  const waits = steps.some((step) => ('port' in step ? step.port === 'shutdown' : step.do !== 'measure'))
   const differs = chosen.join() !== hit.join()
   return waits || differs ? { ...(waits && { beganNs }), ...(differs && { chosen }) } : null
 }

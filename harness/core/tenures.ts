@@ -65,11 +65,13 @@ export function* claimsAfterStops(history: History, claims: readonly Answer<Clai
   for (const claim of claims) {
     for (; index < claim.completed; index++) {
       const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
-      if (op === undefined || !isFaultOp(op) || (op.f !== 'kill' && op.f !== 'pause')) continue
+      if (op === undefined || !isFaultOp(op)) continue
+      const stop = op.f === 'graceful-stop' ? 'kill' : op.f
+      if (stop !== 'kill' && stop !== 'pause') continue
       // Mark a node as stopped when a kill or pause is applied, and again when a pause is healed. Neither record alone
       // is enough: a real node can answer before the heal is recorded, and a simulated one after the pause is recorded.
-      if (op.value.phase === 'applied' || (op.value.phase === 'healed' && op.f === 'pause'))
-        for (const node of op.value.nodes) stops.set(node, op.f)
+      if (op.value.phase === 'applied' || (op.value.phase === 'healed' && stop === 'pause'))
+        for (const node of op.value.nodes) stops.set(node, stop)
     }
     yield { claim, stop: stops.get(claim.node) }
     stops.delete(claim.node)

@@ -50,7 +50,7 @@ const PORTS_BY_RUNTIME = [
     `${codes(CONTAINER_PORTS)}, and \`wall-clock\` and, for systems that tolerate it, \`clock\` where ordeal may patch processes`,
   ],
   ['containers with a peer proxy between them', codes(PROXIED_PORTS)],
-  ['containers of etcd, in addition', codes(['admin', 'version'])],
+  ['containers of etcd, Kafka and RabbitMQ, in addition', codes(['admin', 'version'])],
   ['the simulator, with raft-kv', codes(simPortNames(raftKv))],
 ]
 

@@ -13,7 +13,7 @@ function figuresOf(args, out) {
 
 /** All three nodes must have been upgraded, and the features raised. */
 const upgrade = (seed) => (out) => {
-  const args = '--version 3.9.1 --upgrade-to 4.4.0 --workload log --nemesis upgrade --time 90s'
+  const args = '--version 3.9.1 --upgrade-to 4.4.0 --workload log --nemesis upgrade --time 60s'
   const figures = figuresOf(`${args} --seed ${seed}`, out)
   const ops = readJsonLines(join(out, 'runs/latest/history.jsonl')).filter(({ f }) => f === 'upgrade')
   const [, finalized] = /"finalized":"(.+?)"/.exec(JSON.stringify(ops)) ?? []

@@ -51,7 +51,7 @@ export const BROKERS = [
     ([{ cpuSeconds, megabytes }]) => cost({ seconds: cpuSeconds, megabytes }),
   ],
   [
-    'a rolling upgrade from Kafka 3.9.1 to 4.4.0, 90 s',
+    'a rolling upgrade from Kafka 3.9.1 to 4.4.0, 60 s',
     'kafka-upgrade-*',
     (results) => `${valid(results)}; finalized in ${count(results, ({ finalized }) => finalized !== undefined)}`,
   ],

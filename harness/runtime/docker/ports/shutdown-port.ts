@@ -13,32 +13,42 @@ const KILLED = 137
 
 export class ShutdownPort {
   readonly #nodes: readonly DockerNode[]
+  /** For each node, the start time of the last server that got a request. It tells a shutdown from an earlier or later crash. */
+  readonly #asked = new Map<string, string>()
 
   constructor(nodes: readonly DockerNode[]) {
     this.#nodes = nodes
   }
 
   async perform({ nodes }: StepOf<'shutdown'>): Promise<void> {
-    await allDone(nodes.map((name) => stop(nodeNamed(this.#nodes, name))))
+    await allDone(nodes.map((name) => this.#stop(nodeNamed(this.#nodes, name))))
   }
 
   async measure({ nodes }: CheckOf<'shutdown'>): Promise<Measurement> {
-    const ends = await Promise.all(nodes.map((name) => endOf(nodeNamed(this.#nodes, name))))
+    const ends = await Promise.all(nodes.map((name) => this.#endOf(nodeNamed(this.#nodes, name))))
     const holds = ends.length > 0 && ends.every((end) => end.startsWith('shut down'))
     return { holds, detail: Object.fromEntries(nodes.map((name, i) => [name, ends[i] as string])) }
   }
-}
 
-function stop(node: DockerNode): Promise<unknown> {
-  return unjoined(node, () => tolerating([304], node.server.stop({ t: GRACE_SECONDS }))).catch((cause: unknown) => {
-    const message = `the engine could not stop ${node.name}: ${messageOf(cause)}`
-    throw new EnvironmentError('PROCESS_FAILED', message, { facts: { node: node.name, do: 'stop' }, cause })
-  })
-}
+  async #stop(node: DockerNode): Promise<void> {
+    const { name, server } = node
+    try {
+      const { Running, Paused, StartedAt } = (await server.inspect()).State
+      // Podman refuses to stop a paused container.
+      if (!Running || Paused) return
+      this.#asked.set(name, StartedAt)
+      await unjoined(node, () => tolerating([304], server.stop({ t: GRACE_SECONDS })))
+    } catch (cause) {
+      const message = `the engine could not stop ${name}: ${messageOf(cause)}`
+      throw new EnvironmentError('PROCESS_FAILED', message, { facts: { node: name, do: 'stop' }, cause })
+    }
+  }
 
-async function endOf({ server }: DockerNode): Promise<string> {
-  const { Running, ExitCode } = (await server.inspect()).State
-  if (Running) return 'running'
-  if (ExitCode === KILLED) return `killed: it was dead already, or did not shut down within ${GRACE_SECONDS} s`
-  return `shut down, exit code ${ExitCode}`
+  async #endOf({ name, server }: DockerNode): Promise<string> {
+    const { Running, ExitCode, StartedAt } = (await server.inspect()).State
+    if (Running) return 'running'
+    if (this.#asked.get(name) !== StartedAt) return 'not asked, because it was dead or paused'
+    if (ExitCode === KILLED) return `killed, because it did not shut down within ${GRACE_SECONDS} s`
+    return `shut down, exit code ${ExitCode}`
+  }
 }
