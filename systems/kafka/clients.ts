@@ -22,7 +22,7 @@ const TRANSACTION_MS = { workload: 10_000, script: 60_000 }
 type Shared = {
   /** The names of logs, groups and transactions begin with this, so that a user's cluster keeps its own data apart. */
   readonly prefix: string
-  /** The numbers of the transactional ids in use. A new client takes the lowest free one, and so fences a crashed client. */
+  /** The numbers of the transactional ids in use. A client's first transaction takes the lowest free one, and so fences a crashed client. */
   readonly taken: Set<number>
   /** The clients that scripts call by name. They outlive each operation, which a script gives a process of its own. */
   readonly named: Map<string, StepClient>
@@ -44,9 +44,13 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
       named.set(name, named.get(name) ?? new StepClient(library, { group, transactions, isGated: true }))
       return named.get(name) as StepClient
     }
-    number ??= take(taken)
-    const id = `${group}-${number}`
-    own ??= new StepClient(library, { group, transactions: () => ({ id, timeoutMs: TRANSACTION_MS.workload }) })
+    own ??= new StepClient(library, {
+      group,
+      transactions() {
+        number ??= take(taken)
+        return { id: `${group}-${number}`, timeoutMs: TRANSACTION_MS.workload }
+      },
+    })
     return own
   }
   return {

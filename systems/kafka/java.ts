@@ -106,14 +106,16 @@ export function javaLibrary(program: ClientProgram, options: LibraryOptions, pro
         'bootstrap.servers': options.target,
         'isolation.level': options.readCommitted ? 'read_committed' : 'read_uncommitted',
         'enable.auto.commit': false,
-        'auto.offset.reset': 'earliest',
+        // With 'earliest', a deposed leader's shorter log could send the consumer back to offset 0 without an error.
+        'auto.offset.reset': 'none',
         'fetch.max.wait.ms': 250,
         'metadata.max.age.ms': 2_000,
         'default.api.timeout.ms': CALL_MS,
         ...(group !== undefined && {
           'group.id': group,
-          // What a member polls must be processed within one operation.
-          'max.poll.records': 2,
+          // What a member polls must be processed within one operation. With one record for each transaction, members also
+          // keep a backlog, on which they can work while faults hold up the senders.
+          'max.poll.records': 1,
           'max.poll.interval.ms': 6_000,
           ...GROUP_PROTOCOLS[protocol],
         }),

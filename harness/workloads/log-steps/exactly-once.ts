@@ -6,11 +6,12 @@
 import type { GeneratorEvent } from '../../contracts/generator.ts'
 import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
+import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
 import { type Request, source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
 import { type Ends, endsOf, type Place, polledIn } from './answers.ts'
-import { finalReading } from './final-reading.ts'
+import { FENCE, finalReading } from './final-reading.ts'
 import { ending } from './log-transactions.ts'
 import { LOG_STEPS_SCHEMA } from './schema.ts'
 
@@ -35,8 +36,14 @@ const options = {
 /** The inputs that a member has polled and not yet sent an output for, and the offsets that it will then commit. */
 type Work = { readonly inputs: readonly Place[]; readonly ends: Ends }
 
+/**
+ * A member is `restarted` while a former producer of it may have a transaction open. The group withholds a log's offset
+ * while an open transaction has one for it, so a member that polled first could wait for its own former producer.
+ */
+type Member = Work | 'restarted' | 'idle' | undefined
+
 /** `next` is the next unused value. `members` has the workers that have subscribed. */
-type State = { readonly next: number; readonly members: { readonly [worker: string]: Work | 'idle' | undefined } }
+type State = { readonly next: number; readonly members: { readonly [worker: string]: Member } }
 
 export const exactlyOnce: Workload = {
   name: 'exactly-once',
@@ -63,14 +70,15 @@ export const exactlyOnce: Workload = {
       },
       observe,
     }),
-  finalGenerator: () => finalReading([...INPUTS, OUTPUT]),
+  finalGenerator: (context) => finalReading([...INPUTS, OUTPUT], context),
   checkers: ['log', 'stats'],
 }
 
 function requestOf({ next, members }: State, random: Random, worker: number, isTransactional: boolean): Request {
   const work = members[worker]
   if (work === undefined) return { f: 'subscribe', value: INPUTS }
-  if (work === 'idle') return { f: 'poll', value: [['poll']] }
+  if (work === 'restarted' && isTransactional) return FENCE
+  if (typeof work === 'string') return { f: 'poll', value: [['poll']] }
   if (random.integer(1, CRASH_ONE_IN) === 1) return { f: 'crash', value: null }
   const outputs = work.inputs.map((input, i) => ['send', OUTPUT, next + i, input])
   const commit = ['commit', work.ends]
@@ -84,10 +92,12 @@ function observe(state: State, event: GeneratorEvent): State {
 }
 
 /** After a transaction or a commit that failed, the client polls the same records again. */
-function after(work: State['members'][string], { type, f, value }: GeneratorEvent): State['members'][string] {
+function after(work: Member, { type, f, value }: GeneratorEvent): Member {
   if (type === 'info' || (type === 'ok' && f === 'crash')) return undefined
-  if (f === 'txn' || f === 'commit') return 'idle'
+  if (f === 'txn') return (value as readonly Json[][]).at(-1)?.[0] === 'abandon' ? 'restarted' : 'idle'
+  if (f === 'commit') return 'idle'
   if (type === 'fail') return work
+  if (f === 'subscribe') return 'restarted'
   if (f === 'send' && typeof work === 'object') return { ...work, inputs: work.inputs.slice(1) }
   const inputs = polledIn(value)
   return inputs.length === 0 ? 'idle' : { inputs, ends: endsOf(inputs) }

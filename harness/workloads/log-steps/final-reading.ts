@@ -1,8 +1,10 @@
 /**
- * The final reads of the workloads with steps. Every client crashes, and a new consumer reads all logs from the beginning
- * until it has reached every record that was committed or polled. It gives up if it gets no further for a long time.
+ * The final reads of the workloads with steps. Every client crashes and fences its former producer. A new consumer then
+ * reads all logs from the beginning until it has reached every record that was committed or polled. It gives up if it gets
+ * no further for a long time.
  */
 import { DONE, type Generator } from '../../contracts/generator.ts'
+import type { WorkloadContext } from '../../contracts/workload.ts'
 import { eachWorker } from '../../generator/each-worker.ts'
 import { clients } from '../../generator/route.ts'
 import { pending } from '../../generator/steps.ts'
@@ -12,10 +14,17 @@ import { type Ends, endsOf, polledIn, sentIn } from './answers.ts'
 const PATIENCE_NS = 40_000_000_000
 const PAUSE_NS = 100_000_000
 
-type Reading = {
-  readonly logs: readonly string[]
+/**
+ * An empty transaction, by which a client's new producer aborts what its former one left open. The transaction's timeout
+ * cannot be relied on for that, because it follows the coordinator's wall clock, which a fault may have set back.
+ */
+export const FENCE = { f: 'txn', value: [['abort']] } as const
+
+type Task = { readonly logs: readonly string[]; readonly afterCrash: 'txn' | 'assign-from-beginning' }
+
+type Reading = Task & {
   readonly goal: Ends
-  readonly f: 'crash' | 'assign-from-beginning' | 'poll'
+  readonly f: 'crash' | 'txn' | 'assign-from-beginning' | 'poll'
   /** This outlasts a consumer that has to be replaced, so that reading the same records again is no progress. */
   readonly reached: Ends
   readonly hasPolled: boolean
@@ -23,18 +32,19 @@ type Reading = {
   readonly notBeforeNs: number
 }
 
-export function finalReading(logs: readonly string[]): Generator {
-  return clients(eachWorker(learning(logs, {})))
+export function finalReading(logs: readonly string[], { settings }: WorkloadContext): Generator {
+  const afterCrash = settings?.['transactions'] === 'off' ? 'assign-from-beginning' : 'txn'
+  return clients(eachWorker(learning({ logs, afterCrash }, {})))
 }
 
-function learning(logs: readonly string[], goal: Ends): Generator {
+function learning(task: Task, goal: Ends): Generator {
   return {
     next(context) {
       const times = { progressNs: context.timeNs, notBeforeNs: 0 }
-      return reading({ logs, goal, f: 'crash', reached: {}, hasPolled: false, ...times }).next(context)
+      return reading({ ...task, goal, f: 'crash', reached: {}, hasPolled: false, ...times }).next(context)
     },
     update({ type, value }) {
-      return type === 'ok' ? learning(logs, endsOf([...sentIn(value), ...polledIn(value)], goal)) : this
+      return type === 'ok' ? learning(task, endsOf([...sentIn(value), ...polledIn(value)], goal)) : this
     },
   }
 }
@@ -47,7 +57,7 @@ function reading(state: Reading): Generator {
       if (isRead || timeNs > progressNs + PATIENCE_NS) return DONE
       if (timeNs < notBeforeNs) return pending(this, notBeforeNs)
       if (worker === undefined) return pending(this, undefined)
-      const value = { crash: null, 'assign-from-beginning': logs, poll: [['poll']] }[f]
+      const value = { crash: null, txn: FENCE.value, 'assign-from-beginning': logs, poll: [['poll']] }[f]
       return { type: 'op', op: { worker, f, value }, next: awaiting(state, worker) }
     },
     update() {
@@ -63,9 +73,10 @@ function awaiting(state: Reading, reader: number | string): Generator {
     },
     update({ type, worker, value, timeNs }) {
       if (type === 'invoke' || worker !== reader) return this
+      if (state.f === 'txn') return reading({ ...state, f: 'assign-from-beginning' })
       const resting = { ...state, notBeforeNs: timeNs + PAUSE_NS }
       if (type !== 'ok') return reading(type === 'info' ? { ...resting, f: 'assign-from-beginning' } : resting)
-      if (state.f !== 'poll') return reading({ ...state, f: state.f === 'crash' ? 'assign-from-beginning' : 'poll' })
+      if (state.f !== 'poll') return reading({ ...state, f: state.f === 'crash' ? state.afterCrash : 'poll' })
       const polled = polledIn(value)
       const isProgress = polled.some(([log, offset]) => offset >= (state.reached[log] ?? 0))
       return reading({

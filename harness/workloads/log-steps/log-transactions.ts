@@ -48,7 +48,7 @@ export const logTransactions: Workload = {
       draw: drawing({ ...resolveSettings(options, {}), ...settings }),
       observe,
     }),
-  finalGenerator: () => finalReading(LOGS),
+  finalGenerator: (context) => finalReading(LOGS, context),
   checkers: ['log', 'stats'],
 }
 

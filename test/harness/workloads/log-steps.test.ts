@@ -10,12 +10,14 @@ import { StepClient } from '../../../systems/kafka/step-client.ts'
 
 const WORKERS = [0, 1, 2]
 
-/** Operations run one at a time, so no transaction is open when a poll comes, except the poll's own. */
+/** A transaction never times out, as if the coordinator's clock had been set back. A dropped one stays open until it is fenced. */
 class Broker {
   logs = {}
   offsets = {}
   members = []
   generation = 0
+  /** For each transactional id, its latest transaction. */
+  latest = new Map()
 
   producer(transactions) {
     let open = { state: transactions === undefined ? 'commit' : 'open', offsets: {} }
@@ -26,7 +28,10 @@ class Broker {
     }
     return {
       begin: async () => {
+        const before = this.latest.get(transactions.id)
+        if (before?.state === 'open') before.state = 'abort'
         open = { state: 'open', offsets: {} }
+        this.latest.set(transactions.id, open)
       },
       send: async (log, value) => {
         this.logs[log] ??= []
@@ -34,7 +39,7 @@ class Broker {
       },
       sendOffsets: async (offsets) => void Object.assign(open.offsets, offsets),
       end,
-      close: () => end('abort'),
+      close: async () => {},
     }
   }
 
@@ -78,17 +83,19 @@ class Broker {
   }
 }
 
-async function checked(name, settings) {
+/** With `leavesOpen`, a worker that has abandoned a transaction rests until the final phase. */
+async function checked(name, settings, { ticks = 3_000, leavesOpen = false } = {}) {
   const { generator, finalGenerator, schema } = workloadNamed(name)
   const context = { random: Random.stream(1, 'workload'), concurrency: WORKERS.length, settings }
   const broker = new Broker()
-  const open = () => new StepClient(broker, { group: 'g', transactions: () => ({}) })
-  const clients = WORKERS.map((process) => ({ process, client: open() }))
+  const open = (id) => new StepClient(broker, { group: 'g', transactions: () => ({ id }) })
+  const clients = WORKERS.map((process) => ({ process, client: open(process) }))
   const phases = [generator(context), finalGenerator(context)]
   const ops = []
-  for (let tick = 0, phase = 0; ; tick++, phase = tick < 3_000 ? 0 : 1) {
+  let busy = WORKERS
+  for (let tick = 0, phase = 0; ; tick++, phase = tick < ticks ? 0 : 1) {
     const timeNs = tick * 1e7
-    const step = phases[phase].next({ timeNs, free: WORKERS, workers: WORKERS })
+    const step = phases[phase].next({ timeNs, free: phase === 0 ? busy : WORKERS, workers: WORKERS })
     if (step.type === 'done') break
     phases[phase] = step.next
     if (step.type === 'pending') continue
@@ -99,14 +106,15 @@ async function checked(name, settings) {
       ops.push({ process, f, ...event })
       for (const i of [0, 1]) phases[i] = phases[i].update({ ...event, f, worker, timeNs })
     }
+    if (leavesOpen && ops.at(-1).error?.code === 'ABANDONED') busy = busy.filter((each) => each !== worker)
     if (ops.at(-1).type !== 'info') continue
     await client.close()
-    clients[worker] = { process: process + WORKERS.length, client: open() }
+    clients[worker] = { process: process + WORKERS.length, client: open(worker) }
   }
   const facts = { schema, requestedFaults: [], expectsFinalPhase: false }
   const { verdict, reason, anomalies } = logChecker.check(historyFrom(ops), facts, DEFAULT_BUDGET)
   const happened = new Set(ops.map(({ f, error }) => error?.code ?? f))
-  return { verdict, reason, found: [...new Set(anomalies.map(({ name }) => name))], happened: [...happened] }
+  return { verdict, reason, found: [...new Set(anomalies.map(({ name }) => name))], happened: [...happened], ops }
 }
 
 describe('the workloads with transactions and groups, on a correct broker,', () => {
@@ -118,6 +126,19 @@ describe('the workloads with transactions and groups, on a correct broker,', () 
   ])('are valid for %s with %j', async (name, settings, happened) => {
     const result = await checked(name, settings)
     expect(result).toMatchObject({ verdict: 'valid', found: [], happened: expect.arrayContaining(happened) })
+  })
+
+  it('are valid if the main phase ends with an open transaction', async () => {
+    const { found, happened } = await checked('log-transactions', {}, { ticks: 500, leavesOpen: true })
+    expect({ found, happened }).toEqual({ found: [], happened: expect.arrayContaining(['ABANDONED']) })
+  })
+
+  it('let a member fence its former producer before it polls, since open offsets would hold it up', async () => {
+    const { ops } = await checked('exactly-once', {})
+    const ended = ops.filter(({ type, process }) => type !== 'invoke' && process === 1)
+    const next = ended.filter((_, i) => ended[i - 1]?.f === 'subscribe' || ended[i - 1]?.error?.code === 'ABANDONED')
+    expect(next.length).toBeGreaterThan(1)
+    expect(new Set(next.map(({ f }) => f))).toEqual(new Set(['txn']))
   })
 
   it('process records twice without transactions', async () => {

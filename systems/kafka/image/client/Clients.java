@@ -10,13 +10,16 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,8 +30,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Makes one call of Apache's Java client for each line of its input, and decides nothing: java.ts chooses the settings,
- * and step-client.ts the outcomes. It uses only what Kafka 3.7 and all later releases have. A log is partition 0 of a topic.
+ * Makes one call of Apache's Java client for each line of its input. java.ts chooses the settings, and step-client.ts
+ * decides the outcomes. It uses only what Kafka 3.7 and all later releases have. A log is partition 0 of a topic.
  */
 public class Clients {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,6 +68,8 @@ public class Clients {
   private static class Client implements ConsumerRebalanceListener {
     final ExecutorService thread = Executors.newSingleThreadExecutor();
     final List<Object> rebalances = new ArrayList<>();
+    /** For each log that the consumer still has, the record that it polled last. */
+    final Map<String, ConsumerRecord<String, String>> latest = new ConcurrentHashMap<>();
     volatile KafkaProducer<String, String> producer;
     volatile KafkaConsumer<String, String> consumer;
 
@@ -79,11 +84,17 @@ public class Clients {
           return producer.send(record).get().offset();
         }
         // A consumer allows one thread at a time, and its own is idle while its transaction runs.
-        case "send-offsets" -> producer.sendOffsetsToTransaction(offsets(request), OPEN.get(request.get("consumer").asInt()).consumer.groupMetadata());
+        case "send-offsets" -> {
+          var member = OPEN.get(request.get("consumer").asInt());
+          producer.sendOffsetsToTransaction(member.offsets(request), member.consumer.groupMetadata());
+        }
         case "commit" -> producer.commitTransaction();
         case "abort" -> producer.abortTransaction();
         case "consumer" -> consumer = new KafkaConsumer<>(config(request), new StringDeserializer(), new StringDeserializer());
-        case "assign" -> consumer.assign(logs(request).stream().map(log -> new TopicPartition(log, 0)).toList());
+        case "assign" -> {
+          latest.keySet().retainAll(logs(request));
+          consumer.assign(logs(request).stream().map(log -> new TopicPartition(log, 0)).toList());
+        }
         case "subscribe" -> consumer.subscribe(logs(request), this);
         case "poll" -> {
           return poll(Duration.ofMillis(request.get("ms").asLong()));
@@ -111,11 +122,31 @@ public class Clients {
 
     private Object poll(Duration wait) {
       var records = new HashMap<String, List<Object>>();
-      for (var record : consumer.poll(wait))
-        records.computeIfAbsent(record.topic(), any -> new ArrayList<>()).add(List.of(record.offset(), String.valueOf(record.value())));
+      try {
+        for (var record : consumer.poll(wait)) {
+          latest.put(record.topic(), record);
+          records.computeIfAbsent(record.topic(), any -> new ArrayList<>()).add(List.of(record.offset(), String.valueOf(record.value())));
+        }
+      } catch (NoOffsetForPartitionException missing) {
+        // Only a log without a committed offset is read from its beginning. A background thread may report that late.
+        for (var log : missing.partitions())
+          if (consumer.assignment().contains(log) && !latest.containsKey(log.topic())) consumer.seekToBeginning(List.of(log));
+      }
       var answer = Map.of("records", records, "rebalances", List.copyOf(rebalances));
       rebalances.clear();
       return answer;
+    }
+
+    /** With the leader epoch of the record before an offset, the log's next owner ignores earlier leaders (KIP-320). */
+    private Map<TopicPartition, OffsetAndMetadata> offsets(JsonNode request) {
+      var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+      var given = request.get("offsets");
+      given.fieldNames().forEachRemaining(log -> {
+        long offset = given.get(log).asLong();
+        var before = Optional.ofNullable(latest.get(log)).filter(record -> record.offset() + 1 == offset);
+        offsets.put(new TopicPartition(log, 0), new OffsetAndMetadata(offset, before.flatMap(ConsumerRecord::leaderEpoch), ""));
+      });
+      return offsets;
     }
 
     @Override
@@ -134,6 +165,7 @@ public class Clients {
     }
 
     private void note(String kind, Collection<TopicPartition> logs) {
+      logs.forEach(log -> latest.remove(log.topic()));
       if (!logs.isEmpty()) rebalances.add(List.of(kind, logs.stream().map(TopicPartition::topic).sorted().toList()));
     }
   }
@@ -147,12 +179,5 @@ public class Clients {
 
   private static List<String> logs(JsonNode request) {
     return List.of(JSON.convertValue(request.get("logs"), String[].class));
-  }
-
-  private static Map<TopicPartition, OffsetAndMetadata> offsets(JsonNode request) {
-    var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-    var given = request.get("offsets");
-    given.fieldNames().forEachRemaining(log -> offsets.put(new TopicPartition(log, 0), new OffsetAndMetadata(given.get(log).asLong())));
-    return offsets;
   }
 }
