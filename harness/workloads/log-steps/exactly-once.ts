@@ -15,15 +15,16 @@ import { FENCE, finalReading } from './final-reading.ts'
 import { ending } from './log-transactions.ts'
 import { LOG_STEPS_SCHEMA } from './schema.ts'
 
-const INPUTS = [0, 1, 2, 3].map((number) => keyName(number))
+const INPUTS = [0, 1, 2, 3, 4].map((number) => keyName(number))
 const OUTPUT = 'out'
 /** A member that has records in hand crashes at one in this many operations. */
 const CRASH_ONE_IN = 300
 /**
  * One in this many workers sends the inputs, and is no member. A send of unknown outcome ends its process, which would
- * otherwise keep the group rebalancing for most of a run with faults.
+ * otherwise keep the group rebalancing for most of a run with faults. One sender keeps five members busy, since a
+ * transaction takes about five times as long as a send.
  */
-const SENDER_ONE_IN = 3
+const SENDER_ONE_IN = 6
 
 const options = {
   transactions: {
