@@ -194,6 +194,11 @@ export type ContainerSystem = SystemFacts & {
   /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
   /**
+   * The time until a newly declared queue survives a kill, if the broker confirms it sooner. A run then calls `declare` for
+   * each of the workload's `queues`, and waits this long before its clock starts.
+   */
+  readonly storesQueuesWithinMs?: number
+  /**
    * Checks that a cluster's data and behaviour fit the planned run, and rejects with UsageError otherwise. It is called
    * once, when all nodes are first ready.
    */

@@ -64,6 +64,8 @@ export type Workload = {
    * since the run's start, so it can know which keys were used. It must end by itself.
    */
   finalGenerator(context: WorkloadContext): Generator
+  /** The names of all queues or streams that the workload may use. A system may need them declared before the run. */
+  readonly queues?: readonly string[]
   /** If set, the workload has no read operation, so a run needs no final reads to count as complete. */
   readonly hasNoReads?: true
   /** The names of the checkers that check the history, in the order in which they are reported. */

@@ -8,7 +8,7 @@ import { compose, watchOf } from '../../checkers/compose.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { isLocal, type System } from '../contracts/system.ts'
-import { workloadFor } from '../contracts/workload.ts'
+import { type Workload, workloadFor } from '../contracts/workload.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
@@ -29,6 +29,7 @@ import { keepPlanDigest } from '../scenario/stored-plan.ts'
 import { workloadNamed } from '../workloads/index.ts'
 import { withClientChecked } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { declareAhead } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withRecheck } from './finished-run.ts'
 import type { Observer } from './observer.ts'
@@ -56,12 +57,13 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
   const { directory } = store
   const familyFiles = keepFiles(store, plan)
   onBegun?.(directory)
+  const runtime = runtimeOf(system, scenario, workload, { directory, signal, onProgress: onStep, onMessage, images })
   const { record, history } = await runTraced(system, {
     scenario,
     workload,
     ...faults,
     ...(familyFiles.length > 0 && { familyFiles }),
-    runtime: withClientChecked(runtimeOf(system, scenario, { directory, signal, onProgress: onStep, images }), {
+    runtime: withClientChecked(runtime, {
       system,
       schema: workload.schema,
       settings: scenario.settings,
@@ -115,7 +117,12 @@ function keepFiles(
   return [...copies].flatMap(([from, copy]) => (familyFiles.includes(from) ? `./${copy}` : []))
 }
 
-function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions): RunRuntime {
+function runtimeOf(
+  system: System,
+  scenario: Scenario,
+  workload: Workload,
+  options: RuntimeOptions & { readonly onMessage: (line: string) => void },
+): RunRuntime {
   const { hasLeader, hasHolders } = leaderFactsIn(scenario)
   if (system.runtime === 'containers') {
     return {
@@ -123,6 +130,12 @@ function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions):
       hasLeader,
       async start(ports) {
         const cluster = await startContainers(system, scenario, options, ports)
+        try {
+          await declareAhead(cluster, system, workload, options)
+        } catch (error) {
+          await cluster.stop()
+          throw error
+        }
         return hasHolders
           ? afterFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, scenario.roles)))
           : cluster

@@ -39,6 +39,12 @@ function image(version: string): ImageRecipe {
  */
 const RECOVERS_WITHIN_MS = 30_000
 
+/**
+ * Ra's names.dets is written within 3 s (dets, `delayed_write`), and Mnesia's log within 2 s (disk_log_1.erl). The rest is
+ * a margin for a busy machine.
+ */
+const STORES_QUEUES_WITHIN_MS = 4_000
+
 export const rabbitmq: ContainerSystem = {
   name: 'rabbitmq',
   summary: 'RabbitMQ, a message broker with queues on Raft and streams, in containers',
@@ -59,6 +65,7 @@ export const rabbitmq: ContainerSystem = {
   libraries: ['amqplib'],
   ready: async (node, deadlineMs) => (await import('./status.ts')).ready(node, deadlineMs),
   examine: async ({ nodes }, deadlineMs) => (await import('./status.ts')).requireOneCluster(nodes, deadlineMs),
+  storesQueuesWithinMs: STORES_QUEUES_WITHIN_MS,
   recover: {
     withinMs: RECOVERS_WITHIN_MS,
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),

@@ -52,6 +52,7 @@ export const pubsub: Workload = {
   schema: PUBSUB_SCHEMA,
   plainValues: false,
   pace: { workersPerNode: 8, rate: 4_000 },
+  queues: queues(SUBSCRIPTIONS),
   generator: ({ random }) =>
     sequence(
       ...FIRST.map((first) =>

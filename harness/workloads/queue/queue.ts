@@ -36,6 +36,7 @@ export const queue: Workload = {
   plainValues: false,
   // The pace is high because publishers wait for each confirm, and faults keep the queue down for much of a run.
   pace: { workersPerNode: 8, rate: 4_000 },
+  queues: [QUEUE],
   generator: ({ random }) =>
     sequence(
       untilOk(concurrencyLimit(1, source({ random: random.copy(), state: null, draw: declaration }))),

@@ -1,0 +1,35 @@
+/**
+ * Declares a workload's queues before the run's clock starts, on a broker that stores a new queue late. An early kill would
+ * otherwise meet that known bug (docs/findings/rabbitmq-young-queue.md) in place of what the run is meant to test.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { ContainerSystem } from '../contracts/container-system.ts'
+import type { Workload } from '../contracts/workload.ts'
+
+const DEADLINE_MS = 10_000
+
+/** A queue that cannot be declared does not stop the run, whose history then shows what the broker answers. */
+export async function declareAhead(
+  cluster: Pick<AsyncCluster, 'nodes' | 'open' | 'leader'>,
+  { storesQueuesWithinMs }: Pick<ContainerSystem, 'storesQueuesWithinMs'>,
+  { queues = [] }: Pick<Workload, 'queues'>,
+  { signal, onMessage }: { readonly signal: AbortSignal; readonly onMessage: (line: string) => void },
+): Promise<void> {
+  if (storesQueuesWithinMs === undefined || queues.length === 0) return
+  // A system may follow the elections from its first question on, and must not miss a queue's first one.
+  await cluster.leader?.().catch(() => undefined)
+  for (const [i, key] of queues.entries()) {
+    signal.throwIfAborted()
+    // The node that declares a queue leads it, so the nodes take turns.
+    const client = cluster.open(cluster.nodes[i % cluster.nodes.length] as string)
+    try {
+      const { type, error } = await client.invoke({ f: 'declare', key, value: null }, DEADLINE_MS)
+      if (type !== 'ok')
+        onMessage(`note: the queue '${key}' could not be declared before the run: ${error?.message ?? type}`)
+    } finally {
+      await client.close()
+    }
+  }
+  await sleep(storesQueuesWithinMs, undefined, { signal }).catch(() => signal.throwIfAborted())
+}
