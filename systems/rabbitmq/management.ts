@@ -1,7 +1,7 @@
 /**
  * Queries a node's management plugin for the leader and term of each queue, and for its numbers of ready and held
  * messages. The numbers of a quorum queue are up to one tick old (1 s, set in container.ts), so they prove nothing
- * about a particular moment. The plugin also changes the members of a quorum queue.
+ * about a particular moment. The plugin also changes the members of a quorum queue, and enables feature flags.
  */
 import { type Agent, type RequestOptions, request } from 'node:http'
 
@@ -77,6 +77,23 @@ export async function changeMember(
 ): Promise<void> {
   const path = `/api/queues/quorum/%2F/${encodeURIComponent(queue)}/replicas/${change}`
   await send(address, deadlineMs, { path, method: change === 'add' ? 'POST' : 'DELETE' }, JSON.stringify({ node }))
+}
+
+/** `state` is 'enabled' once the flag is in force, and `stability` is 'required', 'stable' or 'experimental'. */
+type FlagReport = { readonly name: string; readonly state: string; readonly stability: string }
+
+export function featureFlags(address: string, deadlineMs: number): Promise<readonly FlagReport[]> {
+  return ask(address, '/api/feature-flags', deadlineMs)
+}
+
+/** Enables a feature flag on all nodes. RabbitMQ refuses while one of them is down. */
+export async function enableFeatureFlag(address: string, name: string, deadlineMs: number): Promise<void> {
+  await send(
+    address,
+    deadlineMs,
+    { path: `/api/feature-flags/${encodeURIComponent(name)}/enable`, method: 'PUT' },
+    '{}',
+  )
 }
 
 async function ask<Answer>(

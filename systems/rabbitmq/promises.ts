@@ -16,7 +16,7 @@ export const promises: readonly PromiseRow[] = [
   {
     guarantee: 'confirmed messages are delivered (no loss)',
     settings: ['queue-type=quorum', 'confirms=on', 'ack=manual', 'delivery-limit=none'],
-    faults: [...QUORUM_FAULTS, 'transfer', 'members'],
+    faults: [...QUORUM_FAULTS, 'transfer', 'members', 'upgrade'],
     promised: 'promised',
     citation: `${QUORUM}, "Data Safety": a confirmed message is not lost while a majority of the members is not permanently lost`,
   },

@@ -8,6 +8,7 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { isBefore } from '../version-order.ts'
 import { hasKhepriAlone, prefersKhepri } from './metadata.ts'
+import { upgradeRefusal } from './upgrade-path.ts'
 
 const PARTITION_HANDLING = { 'partition-handling': ['pause_minority', 'autoheal', 'ignore'] }
 /** Only clusters that use Mnesia support these setting values. */
@@ -28,7 +29,15 @@ const NOT_FOR_STREAMS = { ack: ['auto'], messages: ['transient'], ...QUORUM_ONLY
 const LOG_FUNCTION = 'send'
 
 export function refuses(combination: Combination): Refusal | undefined {
-  return ageRefusal(combination) ?? versionRefusal(combination) ?? queueTypeRefusal(combination)
+  const { upgradeTo, settings } = combination
+  return (
+    ageRefusal(combination) ??
+    versionRefusal(combination) ??
+    queueTypeRefusal(combination) ??
+    upgradeRefusal(combination) ??
+    // An upgraded cluster keeps its metadata store, so the new version's default does not matter.
+    mnesiaRefusal(upgradeTo, settings)
+  )
 }
 
 function queueTypeRefusal({ settings, functions }: Combination): Refusal | undefined {
@@ -66,12 +75,15 @@ function ageRefusal({ version, settings }: Combination): Refusal | undefined {
 }
 
 function versionRefusal({ version, settings }: Combination): Refusal | undefined {
-  if (!hasKhepriAlone(version)) return storeRefusal(version, settings)
+  return hasKhepriAlone(version) ? mnesiaRefusal(version, settings) : storeRefusal(version, settings)
+}
+
+function mnesiaRefusal(version: string | undefined, settings: Settings): Refusal | undefined {
   const name = named(MNESIA_ONLY, settings)
-  if (name === undefined) return undefined
+  if (name === undefined || !hasKhepriAlone(version)) return undefined
   return {
     message: `RabbitMQ ${version} has no ${name}=${settings[name]}: Mnesia and its partition handling ended with 4.2`,
-    hint: `Leave out --set ${name}, or take --version 4.0.5.`,
+    hint: `Leave out --set ${name}, or take a version before 4.3, such as 4.0.5.`,
   }
 }
 

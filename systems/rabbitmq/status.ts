@@ -10,6 +10,7 @@ import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
+import { brokerVersion } from './delivery-limit.ts'
 import { Elections } from './elections.ts'
 import { answers, clusterMembers, type MemberReport, members, type QueueReport, queues } from './management.ts'
 import { within } from './timer.ts'
@@ -29,6 +30,16 @@ export async function ready({ address }: NodeAddress, deadlineMs: number): Promi
     if (answer === undefined) throw new Error('no answer to queue.declare')
   } catch (error) {
     throw new EnvironmentError('NOT_READY', `RabbitMQ at ${target} does not serve: ${messageOf(error)}`)
+  } finally {
+    await connection.close()
+  }
+}
+
+/** Returns the version that the node announces to clients. It accepts them only at the end of its start. */
+export async function announcedVersion(address: string, deadlineMs: number): Promise<string> {
+  const connection = new Connection(`${address}:${CLIENT_PORT}`)
+  try {
+    return brokerVersion((await connection.channel(deadlineMs)).channel) ?? 'no version'
   } finally {
     await connection.close()
   }

@@ -2,36 +2,16 @@
  * RabbitMQ is a message broker whose quorum queues are replicated by Raft, and whose streams are replicated logs. Each
  * key of a workload is one durable queue or one stream.
  */
-import type { ContainerSystem, ImageRecipe } from '../../harness/contracts/container-system.ts'
+import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
-import { unknownName } from '../../harness/core/nearest.ts'
-import { DEBIAN_BASE } from '../debian-base.ts'
 import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
+import { image, versions } from './images.ts'
 import { bindingsMayLag } from './metadata.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
-
-/**
- * Returns the recipe for the RabbitMQ package of Debian stable or unstable. `version` is the upstream part of the
- * package's version.
- */
-function packaged(version: string, folder: 'debian' | 'sid'): ImageRecipe {
-  return { name: 'rabbitmq', version, directory: `systems/rabbitmq/image/${folder}`, base: DEBIAN_BASE }
-}
-
-const RECIPES: readonly ImageRecipe[] = [packaged('4.0.5', 'debian'), packaged('4.3.6', 'sid')]
-
-/** The versions that ordeal builds, with the default first. */
-const versions: readonly string[] = RECIPES.map(({ version }) => version)
-
-function image(version: string): ImageRecipe {
-  const recipe = RECIPES.find((candidate) => candidate.version === version)
-  if (recipe === undefined) throw unknownName('UNKNOWN_VERSION', 'version of RabbitMQ', version, versions)
-  return recipe
-}
 
 /**
  * The time that RabbitMQ gets to recover. It normally elects within seconds, and this is half of net_ticktime, after
@@ -75,6 +55,7 @@ export const rabbitmq: ContainerSystem = {
   status: async (nodes, deadlineMs) => (await import('./status.ts')).status(nodes, deadlineMs),
   membership: async ({ nodes }, exec) => (await import('./membership.ts')).membership(nodes, exec),
   hasMembership: (settings) => (settings['queue-type'] ?? options['queue-type'].default) === 'quorum',
+  versioning: async ({ nodes }) => (await import('./versioning.ts')).versioning(nodes),
   raftLog: raLog,
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
   open: ({ address }, settings) =>

@@ -138,9 +138,9 @@ describe('the configuration of a RabbitMQ node', () => {
 
 describe('the validation of RabbitMQ versions and settings', () => {
   it('requires a full three-part version, and lists the known versions otherwise', () => {
-    expect(rabbitmq.versions).toEqual(['4.0.5', '4.3.6'])
+    expect(rabbitmq.versions).toEqual(['4.0.5', '4.2.5', '4.3.6'])
     expect(() => rabbitmq.image('4.3')).toThrow(
-      expect.objectContaining({ code: 'UNKNOWN_VERSION', hint: expect.stringContaining('4.0.5, 4.3.6') }),
+      expect.objectContaining({ code: 'UNKNOWN_VERSION', hint: expect.stringContaining('4.0.5, 4.2.5, 4.3.6') }),
     )
   })
 
@@ -179,7 +179,7 @@ describe('the validation of RabbitMQ versions and settings', () => {
     const [[name, value] = []] = Object.entries(given)
     expect(refusal(version, given)).toEqual({
       message: `RabbitMQ ${version} has no ${name}=${value}: Mnesia and its partition handling ended with 4.2`,
-      hint: `Leave out --set ${name}, or take --version 4.0.5.`,
+      hint: `Leave out --set ${name}, or take a version before 4.3, such as 4.0.5.`,
     })
   })
 

@@ -1,0 +1,26 @@
+/** Names the images of RabbitMQ that ordeal builds. */
+import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
+import { unknownName } from '../../harness/core/nearest.ts'
+import { DEBIAN_BASE } from '../debian-base.ts'
+
+function recipe(version: string, folder: string, base = DEBIAN_BASE): ImageRecipe {
+  return { name: 'rabbitmq', version, directory: `systems/rabbitmq/image/${folder}`, base }
+}
+
+const STABLE = recipe('4.0.5', 'debian')
+
+/** Debian has no version through which its stable one can be upgraded to its unstable one, but conda-forge has. */
+const RECIPES: readonly ImageRecipe[] = [
+  STABLE,
+  { ...recipe('4.2.5', 'conda', STABLE), prepare: { script: 'prepare.sh', tools: ['micromamba'] } },
+  recipe('4.3.6', 'sid'),
+]
+
+/** The versions that ordeal builds, with the default first. */
+export const versions: readonly string[] = RECIPES.map(({ version }) => version)
+
+export function image(version: string): ImageRecipe {
+  const found = RECIPES.find((candidate) => candidate.version === version)
+  if (found === undefined) throw unknownName('UNKNOWN_VERSION', 'version of RabbitMQ', version, versions)
+  return found
+}
