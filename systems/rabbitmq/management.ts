@@ -56,7 +56,7 @@ export async function clusterMembers(address: string, deadlineMs: number): Promi
 export type MemberReport = {
   readonly 'Node Name': string
   readonly 'Raft State': string
-  /** The member's right to vote is 'voter', 'promotable' or 'non_voter'. */
+  /** The member's right to vote is 'voter', 'promotable' or 'non_voter'. It is empty for an unreachable member. */
   readonly Membership?: string
   readonly Term?: number | string
   readonly 'Last Log Index'?: number | string

@@ -19,6 +19,8 @@ export function membership(
 ): Membership {
   let queue: string | undefined
   let turn = 0
+  /** The nodes whose members were added and have not been seen to vote. RabbitMQ reports nothing of a member that is down. */
+  const learners = new Set<string>()
 
   /** Stays with one node for as long as it answers, because another node may not know of the last change yet. */
   async function ask<Answer>(question: (address: string, queue: string) => Promise<Answer>): Promise<Answer> {
@@ -37,7 +39,9 @@ export function membership(
     const reports = await ask((address, name) => api.members(address, name, CALL_MS))
     return reports.flatMap((report) => {
       const node = nodes.find(({ name }) => erlangName(name) === report['Node Name'])?.name
-      return node === undefined ? [] : { id: node, node, isLearner: LEARNERS.includes(report.Membership) }
+      if (node === undefined) return []
+      if (report.Membership === 'voter') learners.delete(node)
+      return { id: node, node, isLearner: learners.has(node) || LEARNERS.includes(report.Membership) }
     })
   }
 
@@ -48,7 +52,10 @@ export function membership(
     keepsServers: true,
     members: current,
     remove: ({ node }) => change('delete', node),
-    addLearner: (node) => change('add', node),
+    addLearner(node) {
+      learners.add(node)
+      return change('add', node)
+    },
     async promote({ node }) {
       const all = await current()
       if (all.some((each) => each.node === node && each.isLearner)) throw new Error(`${node} has not caught up yet`)

@@ -48,6 +48,16 @@ describe('the members of a quorum queue', () => {
     expect(state.calls).toEqual(['delete rabbit@n2 of k0 at n1', 'add rabbit@n2 of k0 at n1'])
   })
 
+  it('keep their kind while their node is down, which RabbitMQ reports as no kind', async () => {
+    const { state, cluster } = rig()
+    const [, second] = await cluster.members()
+    await cluster.remove(second)
+    await cluster.addLearner('n2')
+    Object.assign(state.members, { n2: '', n3: '' })
+    expect(shown(await cluster.members())).toBe('n1 n3 n2?')
+    await expect(cluster.promote(second)).rejects.toThrow('n2 has not caught up yet')
+  })
+
   it('are asked of the next node after one has not answered, which then gets the changes too', async () => {
     const { state, cluster } = rig()
     state.silent = 'n1'
