@@ -131,7 +131,7 @@ function* byKills(context: ScriptContext): Script {
   }
   yield* stream(F1, next, waiting)
   for (const operation of waiting) yield* finish(operation)
-  yield* noteRejoining(context, term)
+  yield* noteRejoining(context, L, term)
   tell.operation('read', yield* consumeAll(L, 0))
 }
 
@@ -169,15 +169,15 @@ function* toIdleQueue(context: ScriptContext): Script {
   yield* cut({})
   yield* start(L)
   yield* ready(nodes, 60_000)
-  yield* noteRejoining(context, term)
+  yield* noteRejoining(context, L, term)
 }
 
 /** Notes the new leader and its term, and whether the old leader catches up with it. */
-function* noteRejoining({ nodes, tell }: ScriptContext, term: number): Step<void> {
+function* noteRejoining({ nodes, tell }: ScriptContext, L: string, term: number): Step<void> {
   const { node: W, term: T2, lastIndex } = yield* leaderAmong(nodes, term, 30_000)
   tell.role('W', W)
   tell.number('T2', T2)
-  tell.number('caught up', (yield* catchesUp(nodes, lastIndex)) ? 1 : 0)
+  tell.number('caught up', (yield* catchesUp([L, W], lastIndex)) ? 1 : 0)
 }
 
 /** Notes the index of the dead leader's first entry that no other member has. */
@@ -186,7 +186,7 @@ function noteOwnEntry(tell: NoteRecorder, logs: readonly MemberLog[], L: string)
   tell.number('i', 1 + Math.max(...others.map((log) => lastEntryOf(log)?.index ?? 0)))
 }
 
-/** Returns true if all nodes apply the log up to `index` within `CATCH_UP_MS`. */
+/** Returns true if these nodes apply the log up to `index` within `CATCH_UP_MS`. */
 function* catchesUp(nodes: readonly string[], index: number): Step<boolean> {
   try {
     yield* caughtUp(nodes, index, CATCH_UP_MS)

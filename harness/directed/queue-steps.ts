@@ -26,7 +26,6 @@ export const READY: ClientRequest = { f: 'declare', key: 'ready', value: null }
 export const DECLARE: ClientRequest = { f: 'declare', key: SCRIPT_KEY, value: null }
 
 const CALL_MS = 4_000
-const IDLE_MS = 1_500
 const PAUSE_MS = 200
 /** The pause between drains. A broker's message counts may lag a little, and this pause is longer than that lag. */
 const SETTLED_MS = 1_500
@@ -111,18 +110,20 @@ export function* confirmed(node: string, from: number, count: number): Step<numb
 }
 
 /**
- * Consumes `messages` messages, and crashes the consumer at the last one, which stays unacknowledged and is requeued.
- * Retries until a consume gets them all or the time is up, and returns the last consume that was answered.
+ * Consumes the messages from 1 to `last`, and crashes the consumer at the last one, which stays unacknowledged and is
+ * requeued. A consume that gets only some of them acknowledges those. Retries until one gets the last message or the time
+ * is up, and returns the last consume that was answered.
  */
-export function* look(node: string, messages: number, deadlineMs: number): Step<number> {
+export function* look(node: string, last: number, deadlineMs: number): Step<number> {
   const endNs = (yield* now()) + deadlineMs * 1e6
-  const value = { credit: 100, take: messages, idleMs: IDLE_MS, crash: true }
+  // The consumer may wait for an election, and must not take that for an idle queue.
+  const value = { credit: 100, take: last, idleMs: CALL_MS, crash: true }
   let answered: number | undefined
   while ((yield* now()) < endNs) {
     const { operation, completion } = yield* invoke(node, { f: 'consume', key: SCRIPT_KEY, value }, CALL_MS)
     if (completion.type === 'ok') {
       answered = operation
-      if (messagesIn(completion.value).length >= messages) break
+      if (messagesIn(completion.value).includes(last)) break
     }
     yield* sleep(PAUSE_MS)
   }
@@ -138,7 +139,7 @@ export function* closing({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>)
       const { operation, completion } = yield* invoke(node, { f: 'drain', key: SCRIPT_KEY, value: null }, CALL_MS)
       if (completion.type === 'ok') {
         tell.operation(`final-${node}-${drains++}`, operation)
-        if (isEmpty(completion.value)) break
+        if (messagesIn(completion.value).length === 0 && leftNothing(completion.value)) break
       }
       yield* sleep(SETTLED_MS)
     }
@@ -162,7 +163,8 @@ export function messagesIn(value: Json): readonly Json[] {
   return deliveries.map(([message = null]) => message)
 }
 
-function isEmpty(value: Json): boolean {
+/** Returns whether a drain counted no message in the queue afterwards, neither ready nor held by a consumer. */
+export function leftNothing(value: Json): boolean {
   const { ready, held } = value as { readonly ready?: Json; readonly held?: Json }
-  return messagesIn(value).length === 0 && ready === 0 && held === 0
+  return ready === 0 && held === 0
 }

@@ -68,7 +68,7 @@ export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[],
             inLog(log.node, entry.place, idText(entry)),
           ])
       }
-    return proved(`all logs end with the same entries from index ${from} on`)
+    return proved(`from index ${from} on, the final logs have the same entry at every index that they share`)
   })
 }
 

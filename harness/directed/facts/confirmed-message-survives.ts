@@ -30,12 +30,18 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fa
       fact('held', 'entry-survives', entryKept(raft, nodes, id, write)),
     ),
     fact('held', 'new-leader-delivers-it', delivered(notes, history, ['read'], 'the new leader delivers it')),
-    fact(
-      'held',
-      'delivered-in-the-end',
-      delivered(notes, history, named(notes, 'final-'), 'it is delivered again, after its consumer crashed'),
-    ),
+    fact('held', 'delivered-in-the-end', deliveredInTheEnd(notes, history)),
   ]
+}
+
+/** The first consumer crashes at the message, unless it gets it alone or just before its deadline. It then acknowledges it. */
+function deliveredInTheEnd(notes: ScriptNotes, history: History): Finding {
+  const message = operationOf(notes, history, 'write')?.invocation.value
+  const read = operationOf(notes, history, 'read')?.completion?.value ?? {}
+  const { deliveries = [] } = read as { readonly deliveries?: readonly (readonly unknown[])[] }
+  return deliveries.some(([each, , , acknowledged]) => each === message && acknowledged === 1)
+    ? delivered(notes, history, ['read'], 'its first consumer acknowledged it, so it was not due again')
+    : delivered(notes, history, named(notes, 'final-'), 'it is delivered when the queue is drained')
 }
 
 /** Checks that the partition was in force before the message was published. */

@@ -4,7 +4,6 @@
  * delivered.
  */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { commitNotStored, notInCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { finalLogsAgree } from '../../../checkers/raft/facts/fate-facts.ts'
 import { receivedBy } from '../../../checkers/raft/facts/holding-facts.ts'
@@ -15,7 +14,7 @@ import type { Fact } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { logIn, ofFiles, subjectOf } from './evidence-of.ts'
-import { allDelivered } from './queue.ts'
+import { allDelivered, notApplied } from './queue.ts'
 
 /** RabbitMQ replicates at most this many entries in one message. The bug needs a whole message of entries that match. */
 const BATCH = 16
@@ -41,7 +40,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string
       notes,
       raft,
       fact('reached', 'only-the-leader-had-the-entry', all(`only ${role('L')} had the entry ${idText(id)}`, alone)),
-      fact('held', 'own-entry-not-applied', neverCommitted(raft, [role('L')], id)),
+      fact('held', 'own-entry-not-applied', notApplied(raft, [role('L')], id, 'at the end')),
       fact('held', 'logs-agree-at-the-end', finalLogsAgree(raft, nodes, id.index)),
     ),
     fact('held', 'deposed-leader-catches-up', catchesUp(notes)),

@@ -1,5 +1,6 @@
 /** Facts that the scenarios on quorum queues share: what became of a message's entry, and who received the message. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
+import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { entryWith, inCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import {
@@ -19,7 +20,7 @@ import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { LoggedWrite } from '../../core/raft/log.ts'
 import type { EntryId } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { messagesIn } from '../queue-steps.ts'
+import { leftNothing, messagesIn } from '../queue-steps.ts'
 
 const PROOFS_MAX = 20
 
@@ -52,6 +53,24 @@ function insteadOf({ node, events }: MemberLog, { index }: EntryId): readonly Pr
   return shown === undefined ? [] : [inLog(node, shown.place, `${node} ${text}`)]
 }
 
+/**
+ * Checks that these files do not have the entry at or below the applied index. Ra keeps only its latest applied index, so
+ * they say nothing about an entry that was applied earlier and then overwritten.
+ */
+export function notApplied(files: RaftEvidence, nodes: readonly string[], id: EntryId, when: string): Finding {
+  const finding = neverCommitted(files, nodes, id)
+  return finding.status === 'proved'
+    ? proved(`${when}, the files of ${nodes.join(', ')} do not show the entry ${idText(id)} as applied`)
+    : finding
+}
+
+/** Returns a finding that rests on a message not having come, or unknown if the message may still be in the queue. */
+export function onceDrained(history: History, finding: Finding): Finding {
+  return receipts(history).some(({ f, value }) => f === 'drain' && leftNothing(value))
+    ? finding
+    : unknown(`${finding.sentence}, but no drain found the queue empty`, finding.proofs)
+}
+
 /** Returns the completions of all consumes and drains that were answered. */
 export function receipts(history: History): readonly ClientOp[] {
   return [...history.ops()].filter(
@@ -73,9 +92,9 @@ export function received(notes: ScriptNotes, history: History, names: readonly s
   })
   if (completions.length === 0) return unknown('no consumer is recorded')
   const proofs = completions.map(receiptProof)
-  return completions.some(({ value }) => messagesIn(value).includes(message))
-    ? proved(what, proofs)
-    : refuted(`message ${JSON.stringify(message)} was not delivered`, proofs)
+  if (completions.some(({ value }) => messagesIn(value).includes(message))) return proved(what, proofs)
+  const missing = refuted(`message ${JSON.stringify(message)} was not delivered`, proofs)
+  return completions.some(({ f }) => f === 'drain') ? onceDrained(history, missing) : missing
 }
 
 /** Does the same as `received` for a message that must have been confirmed. */
@@ -96,5 +115,8 @@ export function allDelivered(history: History): Finding {
     .map(({ value, index }) => ({ op: index, shows: `message ${value} was confirmed` }))
   return lost.length === 0
     ? proved(`all ${confirms.length} confirmed messages were delivered`)
-    : refuted(`${lost.length} of ${confirms.length} confirmed messages were delivered to nobody`, proofs)
+    : onceDrained(
+        history,
+        refuted(`${lost.length} of ${confirms.length} confirmed messages were delivered to nobody`, proofs),
+      )
 }

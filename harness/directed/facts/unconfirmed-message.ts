@@ -3,7 +3,6 @@
  * outlives its leader, so being overwritten is a fact about an entry's term and index, and not about the message.
  */
 import { named, operationOf, unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
-import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { entryWith, inCopy, laterTermFollows, notInCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { exactlyOnce, finalLogsAgree, overwrittenOn } from '../../../checkers/raft/facts/fate-facts.ts'
 import { neverHeldBy } from '../../../checkers/raft/facts/holding-facts.ts'
@@ -25,7 +24,7 @@ import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { messagesIn } from '../queue-steps.ts'
 import { logIn, subjectOf } from './evidence-of.ts'
-import { allDelivered, entryKept, receiptProof, receipts, received } from './queue.ts'
+import { allDelivered, entryKept, notApplied, onceDrained, receiptProof, receipts, received } from './queue.ts'
 
 export function overwrittenFacts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[] {
   const { history, raft } = evidence
@@ -40,7 +39,7 @@ export function overwrittenFacts(notes: ScriptNotes, evidence: ScriptEvidence, f
       'overwritten-on-the-leader',
       overwrittenOn(raft, [role('L')], id, (term) => term > id.term),
     ),
-    fact('held', 'never-committed', neverCommitted(raft, nodes, id)),
+    fact('held', 'never-committed', neverApplied(notes, evidence)),
     isKilled
       ? fact('held', 'never-delivered', neverDelivered(notes, evidence))
       : fact('held', 'takes-effect-only-as-a-new-entry', onlyAsNewEntry(notes, evidence)),
@@ -74,13 +73,28 @@ function heldByLeader(notes: ScriptNotes, evidence: ScriptEvidence): Fact {
   return fact('reached', 'held-by-the-leader', inCopy(logIn(evidence, SCRIPT_KEY, 'appended'), [role('L')], id, write))
 }
 
+/** Only the copy from before the healing can show that the leader applied the entry, because it overwrites it afterwards. */
+function neverApplied(notes: ScriptNotes, evidence: ScriptEvidence): Finding {
+  const { id, nodes, role } = subjectOf(notes, evidence)
+  // The leader was cut off, so nothing was under way to it.
+  const cutOff = { ...logIn(evidence, SCRIPT_KEY, 'new leader'), atRest: true }
+  const findings = [
+    notApplied(cutOff, [role('L')], id, 'under the new leader'),
+    notApplied(evidence.raft, nodes, id, 'at the end'),
+  ]
+  return all(
+    `no files show the entry ${idText(id)} as applied, neither those of ${role('L')} while it was cut off nor any at the end`,
+    findings,
+  )
+}
+
 function neverDelivered(notes: ScriptNotes, { history }: ScriptEvidence): Finding {
   const message = operationOf(notes, history, 'write')?.invocation.value
   const completions = receipts(history)
   if (message === undefined || completions.length === 0) return unknown('no consumer is recorded')
   const seen = completions.find(({ value }) => messagesIn(value).includes(message))
   return seen === undefined
-    ? proved(`no consumer received message ${message}`, completions.map(receiptProof))
+    ? onceDrained(history, proved(`no consumer received message ${message}`, completions.map(receiptProof)))
     : witnessed(`message ${message} was delivered`, [receiptProof(seen)])
 }
 

@@ -42,6 +42,17 @@ describe('the scripts on quorum queues', () => {
     },
   )
 
+  it('confirmed-message-survives stops consuming once it has its message, even if that came alone', () => {
+    const results = [[1], [2]]
+    const isConsume = (command) => command?.request?.f === 'consume'
+    const { commands } = run('confirmed-message-survives:packets', (command, all) => {
+      if (command.do !== 'await' || !isConsume(all[command.operation])) return { timeNs: all.length * 1e9 }
+      const deliveries = (results.shift() ?? []).map((message) => [message, 0, 1, 1])
+      return { timeNs: all.length * 1e9, completion: { type: 'ok', value: { deliveries } } }
+    })
+    expect(commands.filter(isConsume)).toHaveLength(2)
+  })
+
   it('young-queue-killed differs from its control only in the wait for names.dets', () => {
     const [atOnce, control] = ['at-once', 'control'].map((form) => stepsOf(run(`young-queue-killed:${form}`).commands))
     expect(atOnce.slice(4)).toEqual(['publish 5', 'kill n1 n2 n3', 'copy killed all', 'start n1 n2 n3'])

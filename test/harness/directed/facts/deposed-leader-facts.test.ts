@@ -80,6 +80,11 @@ describe('deposed-leader-rejoins', () => {
     expect(judged(op('read', { seen: delivering(5) })).outcome).toBe('violated')
   })
 
+  it('does not claim that an entry was never applied, which the files at the end cannot show', () => {
+    const { sentence } = judged().facts.find(({ name }) => name === 'own-entry-not-applied')
+    expect(sentence).toBe('at the end, the files of n1 do not show the entry (1, 3) as applied')
+  })
+
   it('is violated if the deposed leader never catches up', () => {
     expect(judged(number('caught up', 0)).outcome).toBe('violated')
   })

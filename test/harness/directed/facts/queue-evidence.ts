@@ -25,7 +25,12 @@ export const onAll = (notation: string, copy = ''): Forgery['logs'] =>
 export const delivering = (...messages: readonly number[]): Json => ({
   deliveries: messages.map((message) => [message, 0, 1, 1]),
   ended: 'idle',
+  ready: 0,
+  held: 0,
 })
+
+/** The result of a drain that received these messages, and left one in the queue. */
+export const leavingOne = (...messages: readonly number[]): Json => ({ ...delivering(...messages), ready: 1 })
 
 export const publish = (name: string, value: number, node = 'n1'): ForgedOp => ({
   name,

@@ -12,7 +12,7 @@ import { youngQueueKilled } from '../../../../harness/directed/young-queue-kille
 import type { Forgery } from '../../../support/raft-evidence.ts'
 import { SEGMENT, WAL } from '../../../systems/rabbitmq/ra-files.ts'
 import { FAILED, type Forgeries, moment, number, obligations, op } from './obligations.ts'
-import { consume, delivering, files, judgingFiles, onAll, publish, withoutFiles } from './queue-evidence.ts'
+import { consume, delivering, files, judgingFiles, leavingOne, onAll, publish, withoutFiles } from './queue-evidence.ts'
 
 /** Message 2 is the subject. It is published 10 ms after the start, and its entry is (1, 3). */
 const SUBJECT = { roles: { L: 'n1', F1: 'n2', F2: 'n3' }, numbers: { T: 1, i: 3 } }
@@ -24,12 +24,20 @@ const ONLY_ON_LEADER = { ...onAll(BEFORE, 'appended'), 'appended/n1': WITH_IT }
 const UNCONFIRMED = { ...publish('write', 2), type: 'info' } as const
 
 describe('confirmed-message-survives', () => {
+  const CRASHED = {
+    deliveries: [
+      [1, 0, 1, 1],
+      [2, 0, 1, 0],
+    ],
+    ended: 'crashed',
+  }
+  const read = { ...consume('read', 'n2'), seen: CRASHED }
   const judged = judgingFiles(confirmedMessageSurvives, 'packets', {
     roles: { ...SUBJECT.roles, W: 'n2' },
     numbers: { ...SUBJECT.numbers, T2: 2 },
     moments: { 'F2 cut off': 8, acknowledged: 17, 'killed L': 18, delivered: 30 },
     logs: { ...onAll(KEPT), ...onAll(WITH_IT, 'acknowledged'), 'acknowledged/n3': BEFORE },
-    ops: [publish('before', 1), publish('write', 2), consume('read', 'n2', 1, 2), consume('final-n1-1', 'n1', 2)],
+    ops: [publish('before', 1), publish('write', 2), read, consume('final-n1-1', 'n1', 2)],
   })
   obligations(
     judged,
@@ -51,8 +59,14 @@ describe('confirmed-message-survives', () => {
       ['other-follower-lacked-it', 'its copy is missing', withoutFiles('acknowledged/n3')],
       ['new-leader-delivers-it', 'the consume is not answered', op('read', FAILED)],
       ['delivered-in-the-end', 'the message was not confirmed', op('write', { type: 'info' })],
+      ['delivered-in-the-end', 'it may still be in the queue', op('final-n1-1', { seen: leavingOne() })],
     ],
   )
+
+  it('holds if the first consumer acknowledged the message, which is then not due again', () => {
+    const acknowledged = op('read', { seen: delivering(1, 2) })
+    expect(judged((forgery) => acknowledged(op('final-n1-1', { seen: delivering() })(forgery))).outcome).toBe('held')
+  })
 
   it('still holds for an attempt that was stored without files', () => {
     expect(judged((forgery) => ({ ...forgery, numbers: { T: 1, T2: 2 }, logs: {} })).outcome).toBe('held')
@@ -69,7 +83,7 @@ describe('unconfirmed-message-overwritten', () => {
   const VALID: Forgery = {
     ...SUBJECT,
     moments: {},
-    logs: { ...ONLY_ON_LEADER, ...onAll(REPLACED), n1: OVERWRITTEN },
+    logs: { ...ONLY_ON_LEADER, 'new leader/n1': `${WITH_IT} H1,2`, ...onAll(REPLACED), n1: OVERWRITTEN },
     ops: [publish('before', 1), UNCONFIRMED, publish('next', 3, 'n2'), consume('final-n1-1', 'n1', 1, 3)],
   }
   const REFUTED: Forgeries = [
@@ -77,6 +91,7 @@ describe('unconfirmed-message-overwritten', () => {
     ['others-never-had-it', 'a follower had it', files({ n2: OVERWRITTEN })],
     ['overwritten-on-the-leader', 'the leader keeps it', files({ n1: WITH_IT })],
     ['never-committed', 'the leader has applied it', files({ n1: `${WITH_IT} H2,3` })],
+    ['never-committed', 'the leader applied it, and overwrote it later', files({ 'new leader/n1': `${WITH_IT} H1,3` })],
     ['logs-agree-at-the-end', 'a follower ends otherwise', files({ n3: `${BEFORE} N2:3 N3:4` })],
     ['every-confirmed-message-delivered', 'one does not come', op('final-n1-1', { seen: delivering(1) })],
   ]
@@ -91,7 +106,17 @@ describe('unconfirmed-message-overwritten', () => {
         ['write-not-acknowledged', 'it is confirmed', op('write', { type: 'ok' })],
         ['never-delivered', 'it is delivered', SEEN],
       ],
-      [['never-delivered', 'no drain is answered', op('final-n1-1', FAILED)]],
+      [
+        ['never-delivered', 'no drain is answered', op('final-n1-1', FAILED)],
+        ['never-delivered', 'it may still be in the queue', op('final-n1-1', { seen: leavingOne(1, 3) })],
+        ['every-confirmed-message-delivered', 'no drain is answered', op('final-n1-1', FAILED)],
+        [
+          'every-confirmed-message-delivered',
+          'one may still be in the queue',
+          op('final-n1-1', { seen: leavingOne(1) }),
+        ],
+        ['never-committed', 'the copy of the cut-off leader is missing', withoutFiles('new leader/n1')],
+      ],
     )
 
     it('names the file and offset of the entry, and of the one that overwrote it', () => {
