@@ -18,6 +18,7 @@ import type { Json } from '../core/json.ts'
 import type { MemberLog, RaftEvidence, StateHash } from '../core/raft/evidence.ts'
 import type { LogPlace, RaftLogEvent } from '../core/raft/log.ts'
 import type { Trace } from '../core/raft/message.ts'
+import { sharingRequests } from './shared-requests.ts'
 import type { RunStore } from './store.ts'
 import { writeRaftLog } from './store-raft-log.ts'
 
@@ -136,12 +137,13 @@ export function readEvidence(
   if (!existsSync(join(directory, ABOUT))) return undefined
   const about = JSON.parse(readFileSync(join(directory, ABOUT), 'utf8')) as About
   let room = eventsMax
+  const share = sharingRequests()
   const members = (reader.logs !== undefined && log === undefined ? [] : nodes).map((node): MemberLog => {
     const problem = about.problems[node]
     if (problem !== undefined) return { node, events: [], problem }
     const member = readMember(node, () => reader.read(join(directory, FOLDER, node), log), room)
     room = log === undefined ? room - member.events.length : roomAfter(room, member)
-    return member
+    return share(member)
   })
   const trace = existsSync(join(directory, TRACE))
     ? (JSON.parse(readFileSync(join(directory, TRACE), 'utf8')) as Trace)

@@ -6,27 +6,27 @@ import type { LogEntry, LogRequest } from '../../../harness/core/raft/log.ts'
 import { decodeTerm, isTuple, NotATerm, partsOf, type Term } from './erlang-term.ts'
 
 const MEMBERSHIP: readonly unknown[] = ['$ra_join', '$ra_leave', '$ra_cluster_change']
+const NO_WRITES: LogRequest['writes'] = []
 
 /** Throws NotATerm, also for a message whose body cannot be found, which must not look as if it were missing. */
 export function meaningOf(data: Buffer, queue: string): Pick<LogEntry, 'kind' | 'request'> {
-  const [type, , command = '', replyTo] = partsOf(decodeTerm(data))
+  const [type, , command = ''] = partsOf(decodeTerm(data))
   if (type === 'noop') return { kind: 'no-op' }
   if (MEMBERSHIP.includes(type)) return { kind: 'membership' }
   const [name] = type !== '$usr' ? [type] : isTuple(command) ? command : [command]
   const request =
     name === 'e' || name === 'enqueue'
-      ? enqueue(partsOf(command), replyTo, queue)
-      : { kind: String(name), writes: [], conditional: false }
+      ? enqueue(partsOf(command), queue)
+      : { kind: String(name), writes: NO_WRITES, conditional: false }
   return { kind: 'command', request }
 }
 
 /**
- * A publish is `{e, Sequence, Message, Size}` with the channel in `ReplyTo`, or `{enqueue, Channel, Sequence, Message}`
- * before RabbitMQ 4.0. A channel sends an unconfirmed message again to each new leader. The queue takes only a channel's
- * next number and drops any other, so the entry is conditional and takes effect once.
+ * A publish is `{e, Sequence, Message, Size}`, or `{enqueue, Channel, Sequence, Message}` before RabbitMQ 4.0. A channel
+ * sends an unconfirmed message again to each new leader. The queue takes only a channel's next number and drops any
+ * other, so the entry is conditional.
  */
-function enqueue(command: readonly Term[], replyTo: Term | undefined, queue: string): LogRequest {
-  const [channel, sequence] = command[0] === 'e' ? [partsOf(replyTo).at(-1), command[1]] : command.slice(1)
+function enqueue(command: readonly Term[], queue: string): LogRequest {
   const fragments = contentIn(command)?.at(-1)
   const parts = Buffer.isBuffer(fragments) ? [fragments] : partsOf(fragments)
   if (fragments === undefined || !parts.every((part) => Buffer.isBuffer(part)))
@@ -36,7 +36,6 @@ function enqueue(command: readonly Term[], replyTo: Term | undefined, queue: str
     // The fragments of a body are stored in reverse order.
     writes: [{ key: queue, value: Buffer.concat(parts.toReversed()).toString() }],
     conditional: true,
-    ...(typeof channel === 'object' && 'opaque' in channel && { once: `${channel.opaque}/${String(sequence)}` }),
   }
 }
 

@@ -76,7 +76,9 @@ function readFile(directory: string, file: string, { uid, queue }: Member, log: 
 /** An entry with a right checksum that cannot be decoded is no damage, so this throws LOG_UNREADABLE. */
 function entryOf({ index, term, data, place }: RaRecord, queue: string): LogEntry {
   try {
-    return { type: 'entry', term, index, ...meaningOf(data, queue), place }
+    const { kind, request } = meaningOf(data, queue)
+    // An object that is written out takes less memory than one that is spread.
+    return request ? { type: 'entry', term, index, kind, request, place } : { type: 'entry', term, index, kind, place }
   } catch (cause) {
     if (!(cause instanceof NotATerm)) throw cause
     const message = `ordeal does not understand the entry at ${place.file}:${place.offset}: ${cause.message}`

@@ -35,3 +35,13 @@ it.each([
   const { members } = readEveryLog(directory, NODES, reader).get('k')
   expect(members.map(({ problem }) => problem)).toEqual([expect.stringContaining('cannot be read'), undefined])
 })
+
+it('keeps one request in memory for an entry that several nodes have, but not if they differ in it', () => {
+  const directory = runWith({})
+  writeFiles(join(directory, 'evidence/n1'), raFiles('N1:1 E1:2=7 C1:3 E1:4=8 C1:5'))
+  writeFiles(join(directory, 'evidence/n2'), raFiles('N1:1 E1:2=7 C1:3 E1:4=9 E1:5=8'))
+  const { members } = readEveryLog(directory, NODES, raLog).get('k')
+  const [first, second] = members.map(({ events }) => events.slice(1, -1).map(({ request }) => request))
+  expect(second.map((request, i) => request === first[i])).toEqual([true, true, false, false])
+  expect(second.map(({ writes }) => writes[0]?.value)).toEqual(['7', undefined, '9', '8'])
+})

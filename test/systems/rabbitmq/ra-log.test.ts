@@ -118,18 +118,12 @@ describe('a member’s log', () => {
 describe('an entry', () => {
   const requestOf = (entry: unknown) =>
     eventsOf({ ...raFiles(''), [WAL]: wal([{ term: 1, index: 1, data: term(entry) }]) })[0]
-  const publish = (sequence: number, pid: number, correlation = 0) =>
-    requestOf(['$usr', 'meta', ['e', sequence, message('23', '1')], ['notify', correlation, { pid }]]).request
+  const publish = () => requestOf(['$usr', 'meta', ['e', 1, message('23', '1')], ['notify', 0, { pid: 1 }]]).request
 
   it('has the write that the client’s publish is logged as', () => {
-    expect(publish(1, 1).writes).toEqual([raLog.logged({ f: 'publish', key: 'k', value: 123 })])
+    expect(publish().writes).toEqual([raLog.logged({ f: 'publish', key: 'k', value: 123 })])
     const before4 = requestOf(['$usr', 'meta', ['enqueue', { pid: 1 }, 1, message('23', '1')], 'noreply'])
-    expect(before4.request).toEqual(publish(1, 1))
-  })
-
-  it('has the same id if the channel sent it again, and another one otherwise', () => {
-    const ids = [publish(1, 1), publish(1, 1, 5), publish(2, 1), publish(1, 2)].map(({ once }) => once)
-    expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 3])
+    expect(before4.request).toEqual(publish())
   })
 
   it('makes the log unreadable if its message cannot be found, so that no message seems lost', () => {
