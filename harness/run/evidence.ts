@@ -28,7 +28,7 @@ const TRACE = join(FOLDER, 'trace.json')
 const PACKAGES = 'packages.txt'
 
 /**
- * All logs together may hold this many events: about 400 MB for etcd, and 860 MB for RabbitMQ. A log beyond the limit
+ * All logs together may hold this many events: about 400 MB if most entries are on three nodes. A log beyond the limit
  * counts as unreadable, and the run is still judged.
  */
 const EVENTS_MAX = 2_000_000

@@ -15,7 +15,7 @@ import { COPIED, type Member, membersIn } from './members.ts'
 import { type RaRecord, segmentRecords, walRecords } from './records.ts'
 
 /**
- * One member's log may have this many events, about 220 MB. The limit on all logs of a run comes too late for this reader,
+ * One member's log may have this many events, about 150 MB. The limit on all logs of a run comes too late for this reader,
  * which holds a whole log before it returns any of it.
  */
 const EVENTS_MAX = 500_000
