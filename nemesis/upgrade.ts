@@ -11,7 +11,8 @@ const ORDER_MAX = 2 ** 32 - 1
 
 export const upgrade: BuiltInFamily = {
   type: 'upgrade',
-  summary: 'restarts the next node on the version of --upgrade-to; when all run it, finalizes the upgrade or takes them back one by one',
+  summary:
+    'restarts the next node on the version of --upgrade-to; when all run it, finalizes the upgrade or takes them back one by one',
   group: 'none',
   needs: ['version'],
   targets: ['all'],
