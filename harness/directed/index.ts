@@ -7,6 +7,7 @@ import { crashDuringApply } from './etcd-crashes/during-apply.ts'
 import { crashDuringCompaction } from './etcd-crashes/during-compaction.ts'
 import { abortedRecordsStayHidden } from './kafka/aborted-records.ts'
 import { uncommittedRecordCommittedLater } from './kafka/committed-later.ts'
+import { writeAfterFailedSend } from './kafka/failed-send.ts'
 import { lastReplicaStanding } from './kafka/last-replica.ts'
 import { lateTransactionEnd } from './kafka/late-end.ts'
 import { uncommittedRecordOverwritten } from './kafka/overwritten.ts'
@@ -60,6 +61,7 @@ export const SCENARIOS: readonly DirectedScenario[] = [
   writeSkewAfterManyCommits,
   laggingNodeLeads,
   lateTransactionEnd,
+  writeAfterFailedSend,
   abortedRecordsStayHidden,
   lastReplicaStanding,
 ]

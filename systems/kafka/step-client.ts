@@ -197,7 +197,7 @@ export class StepClient implements AsyncClient {
    * every later send. Otherwise the next producer fences this one.
    */
   async #recover(producer: Producer, mayAbort: boolean): Promise<void> {
-    const isAborted = mayAbort && (await succeeds(producer.end('abort')))
+    const isAborted = mayAbort && (await succeeds(this.#gated(() => producer.end('abort'))))
     if (isAborted && this.#recovered !== producer) this.#recovered = producer
     else {
       this.#producer = undefined

@@ -6,17 +6,23 @@
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { DirectedScenario, Script, ScriptContext, ScriptEvidence } from '../../contracts/script.ts'
-import { now, sleep } from '../../contracts/script-steps.ts'
+import { now } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf } from '../facts/evidence-of.ts'
-import { advance, beginTransaction, end, guaranteeFacts, WITH_TRANSACTIONS, warmUp } from './transaction-steps.ts'
+import {
+  advance,
+  beginTransaction,
+  end,
+  guaranteeFacts,
+  release,
+  WITH_TRANSACTIONS,
+  warmUp,
+} from './transaction-steps.ts'
 
 const CLIENT = 'producer'
 /** The producers of scripts repeat a request after this long without a reply. */
 const REQUEST_MS = 1_000
-/** The script waits this much longer, so that the kernel can send the late request again and the broker can handle it. */
-const MARGIN_MS = 2_000
 
 const FORMS = {
   abort: 'an abort arrives between the two sends of the next transaction, which commits',
@@ -66,14 +72,6 @@ function* script(context: ScriptContext): Script {
   tell.operation('second-send', yield* advance(node, CLIENT))
   yield* end(node, CLIENT, second)
   tell.moment('ended', yield* now(), `It sends 3 to the log 'b', and its ${secondEnd} returns without an error.`)
-}
-
-/** The kernel doubles its pause after each lost try, so the next try comes within the time that has passed since the first. */
-function* release({ t, tell }: ScriptContext, stalledNs: number): Script {
-  yield* t.healAll()
-  const healedNs = yield* now()
-  tell.moment('healed', healedNs, 'The stall ends, so the kernel can deliver the first request.')
-  yield* sleep((healedNs - stalledNs) / 1e6 + MARGIN_MS)
 }
 
 function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[] {

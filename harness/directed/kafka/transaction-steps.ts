@@ -29,6 +29,8 @@ const LOGS = ['a', 'b']
 const CALL_MS = 15_000
 const TRANSACTION_MS = 50_000
 const WAIT_MS = 30_000
+/** A script waits this much longer, so that the kernel can send a late request again and the broker can handle it. */
+const MARGIN_MS = 2_000
 /** The records that only mark the beginning and the end of a log have values from here on. */
 const [FIRST, LAST] = [1_000, 2_000]
 
@@ -73,6 +75,23 @@ export function* end(node: string, client: string, transaction: number): Step<nu
   const call = yield* advance(node, client)
   yield* finish(transaction)
   return call
+}
+
+/** Lets the client make its next call, which must fail. */
+export function* advanceInVain(node: string, client: string): Script {
+  const { completion } = yield* invoke(node, { f: 'advance', key: client, value: null }, TRANSACTION_MS)
+  if (completion.type === 'ok') throw new NotReached('the call succeeded despite the fault')
+}
+
+/**
+ * Heals the fault, and waits for the request that it held up. The kernel doubles its pause after each lost try, so the next
+ * try comes within the time that has passed since the first.
+ */
+export function* release({ t, tell }: ScriptContext, stalledNs: number): Script {
+  yield* t.healAll()
+  const healedNs = yield* now()
+  tell.moment('healed', healedNs, 'Packets pass again, so the kernel can deliver the first request.')
+  yield* sleep((healedNs - stalledNs) / 1e6 + MARGIN_MS)
 }
 
 function* closing({ nodes: [node = ''] }: Pick<ScriptContext, 'nodes'>): Script {

@@ -1,4 +1,4 @@
-/** Cases for Kafka's transactions and consumer groups: exactly-once processing, the late end of a transaction, and aborted reads. */
+/** Cases for Kafka's transactions and consumer groups: exactly-once processing, late requests, and aborted reads. */
 import { join } from 'node:path'
 import { realBug, repeated, survives } from '../brokers/directed.ts'
 import { anomalyNames, bySeed, faultsIn, readJsonLines, recorded, resultOf } from '../support/records.ts'
@@ -49,16 +49,16 @@ function randomStalls(out) {
 }
 
 /** `shows` keeps these cases out of the table that compares the brokers. */
-function directed(kind, form, version, client) {
-  const repeats = repeated(form, 'kafka', ` --version ${version} --set client=${client}`)
-  const run = kind === 'holds' ? survives(repeats) : realBug(repeats, { least: 10 })
+function directed(kind, form, version, client, times = 10) {
+  const repeats = repeated(form, 'kafka', ` --version ${version} --set client=${client}`, times)
+  const run = kind === 'holds' ? survives(repeats) : realBug(repeats, { least: times })
   return (out) => {
     const { figures, met } = run(out)
     return { figures: { ...figures, shows: 'transactions' }, met }
   }
 }
 
-const [LATE, ABORTED] = ['late-transaction-end', 'aborted-records-stay-hidden']
+const [LATE, FAILED, ABORTED] = ['late-transaction-end', 'write-after-failed-send', 'aborted-records-stay-hidden']
 
 export const TRANSACTION_CASES = {
   ...bySeed('kafka-exactly-once', exactlyOnce('classic')),
@@ -68,6 +68,8 @@ export const TRANSACTION_CASES = {
   'kafka-late-end-control': directed('holds', `${LATE}:control`, '4.4.0', 'platformatic'),
   'kafka-late-end-java-3.9': directed('fails', `${LATE}:abort`, '3.9.1', 'java'),
   'kafka-late-end-java-4.4': directed('holds', `${LATE}:abort`, '4.4.0', 'java'),
+  'kafka-failed-send-kafkajs': directed('fails', `${FAILED}:same-producer`, '4.4.0', 'kafkajs', 5),
+  'kafka-failed-send-control': directed('holds', `${FAILED}:control`, '4.4.0', 'kafkajs', 5),
   'kafka-random-stalls': randomStalls,
   'kafka-aborted-reads-nested': directed('fails', `${ABORTED}:nested`, '4.4.0', 'kafkajs'),
   'kafka-aborted-reads-zero-key': directed('fails', `${ABORTED}:zero-key`, '4.4.0', 'kafkajs'),

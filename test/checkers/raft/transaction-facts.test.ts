@@ -6,6 +6,7 @@ import {
   pollsMatchMarkers,
 } from '../../../checkers/raft/facts/transaction-facts.ts'
 import { summarizeLogs } from '../../../checkers/raft/summarize-logs.ts'
+import { writeAfterFailedSend } from '../../../harness/directed/kafka/failed-send.ts'
 import { historyFrom } from '../../../harness/vitest/given-ops.ts'
 
 const place = { file: 'a-0/0.log', offset: 0 }
@@ -83,4 +84,13 @@ describe('the summary of a random run’s segments', () => {
     expect(explained(wrong, wrong)).toContain('has the same epoch 0')
     expect([explained(right, wrong), explained('0/0:1 0/0:abort 0/0:2')]).toEqual([undefined, undefined])
   })
+})
+
+it.each([
+  ['0/0:1 0/0:2 0/0:abort', true, 'proved'],
+  ['0/0:1 0/0:abort 0/0:3 0/0:commit', true, 'refuted'],
+  ['0/0:1 0/0:2 0/0:abort', false, 'unknown'],
+])('that the failed send of 2 was stored in %s (logs at rest: %s) is %s', (log, atRest, status) => {
+  const evidence = { history: historyOf(), logOf: () => ({ members: [memberOf(log)], atRest }) }
+  expect(writeAfterFailedSend.facts({}, evidence, 'control')[0]).toMatchObject({ status })
 })

@@ -121,6 +121,16 @@ describe('a transaction of the Kafka client', () => {
     await run('advance', null)
     expect([calls.at(-1), (await transaction).type]).toEqual(['commit', 'ok'])
   })
+
+  it('of a script waits for an advance before it aborts after a failed send', async () => {
+    const { calls, run } = await clientWith({ send: broken() }, true)
+    const transaction = run('txn', [SEND])
+    expect((await run('advance', null)).type).toBe('fail')
+    await new Promise(setImmediate)
+    expect(calls.at(-1)).toBe('send')
+    await run('advance', null)
+    expect([calls.at(-1), (await transaction).type]).toEqual(['abort', 'fail'])
+  })
 })
 
 describe('the settings of Kafka’s transactions and groups', () => {
