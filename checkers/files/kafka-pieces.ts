@@ -32,8 +32,6 @@ export function judgePieces(pieces: Iterable<Uint8Array>, budget: Budget): Judge
         counts[each.outcome]++
         functions.add(each.f)
         yield operation
-        // The checker keeps the operation, but has no more use for its steps.
-        Object.assign(operation, { steps: NONE })
       }
     }
   }

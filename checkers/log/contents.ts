@@ -8,29 +8,28 @@
  * Jepsen renumbers offsets densely, since transactions leave holes. Here a poll reports the range of offsets that it
  * covers, so it can miss only a record that is known to be in that range.
  */
-import type { LogHistory, Poll } from './log-history.ts'
+import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
 import { type Claim, firstAtLeast, type LogTable } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 
-export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonly Oddity[] {
+export function unsentReads({ log: { sends, polls, records }, values }: LogTable): readonly Oddity[] {
   const found = new Map<string, Oddity>()
-  for (const { records, invocation, completion } of polls) {
-    for (let i = 1; i < records.length; i += 2) {
-      const value = records[i] as number
-      const send = sends.get(value)
-      if (send !== undefined && send.outcome !== 'fail' && send.invocation < completion) continue
-      const isAborted = send !== undefined && send.invocation < completion
-      const name = isAborted ? 'aborted-read' : 'garbage-read'
+  for (let poll = 0, record = 0; poll < polls.by.length; poll++) {
+    for (; record < polls.end.get(poll); record++) {
+      const id = values.ofRecord[record] as number
+      const hasBegun = values.isSent(id) && sends.by.get(id) < polls.completion.get(poll)
+      if (hasBegun && sends.state.get(id) !== FAIL) continue
+      const name = hasBegun ? 'aborted-read' : 'garbage-read'
       // One value can be both a garbage read (polled before its send began) and an aborted read (polled after that send
       // failed).
-      const once = `${name} ${value}`
+      const once = `${name} ${id}`
       if (found.has(once)) continue
       found.set(once, {
         name,
         description:
-          `a poll shows ${value} at offset ${records[i - 1]}, ` +
-          (isAborted ? 'whose send definitely failed' : 'which nobody had tried to send by then'),
-        invocations: send === undefined ? [invocation] : [send.invocation, invocation],
+          `a poll shows ${values.value(id)} at offset ${records.offset.get(record)}, ` +
+          (hasBegun ? 'whose send definitely failed' : 'which nobody had tried to send by then'),
+        invocations: [...values.senders(id), polls.by.get(poll)],
       })
     }
   }
@@ -38,87 +37,93 @@ export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonl
 }
 
 /**
- * Finds the records that a poll did not return although their offset is in its range. Each missed value is reported
- * once, with the first poll that missed it.
+ * Finds the records that one of these polls did not return although their offset is in its range. Each missed value is
+ * reported once, with the first poll that missed it.
  */
-export function missedRecords({ polls }: LogHistory, table: LogTable): readonly Oddity[] {
+export function missedRecords(table: LogTable, suspects: Iterable<number>): readonly Oddity[] {
+  const { log, offsets } = table
   const found = new Map<number, Oddity>()
-  for (const poll of polls) {
-    const seen = offsetsOf(poll)
-    const end = firstAtLeast(table.offsets, poll.next)
-    for (let at = firstAtLeast(table.offsets, poll.from), i = 0; at < end; at++) {
-      const offset = table.offsets[at] as number
+  for (const poll of suspects) {
+    const seen = offsetsOf(table, poll)
+    const end = firstAtLeast(offsets, log.polls.next.get(poll))
+    for (let rank = firstAtLeast(offsets, log.polls.from.get(poll)), i = 0; rank < end; rank++) {
+      const offset = offsets[rank] as number
       while (i < seen.length && (seen[i] as number) < offset) i++
       if (seen[i] === offset) continue
-      const claim = table.at.get(offset)
-      if (claim !== undefined && !found.has(claim.value)) {
-        const oddity = missed(poll, claim, table)
-        if (oddity !== undefined) found.set(claim.value, oddity)
-      }
+      const claim = table.at(rank)
+      const oddity = found.has(claim.id) ? undefined : missed(table, poll, claim)
+      if (oddity !== undefined) found.set(claim.id, oddity)
     }
   }
   return [...found.values()]
 }
 
+/** Returns the offsets of a poll in ascending order. Only a poll with the anomaly nonmonotonic-poll has another order. */
+function offsetsOf({ log }: LogTable, poll: number): readonly number[] {
+  const offsets: number[] = []
+  for (let record = log.firstRecord(poll); record < log.polls.end.get(poll); record++)
+    offsets.push(log.records.offset.get(record))
+  return offsets.sort((a, b) => a - b)
+}
+
 function missed(
-  { invocation, from, next, after = invocation }: Poll,
-  { offset, value, by }: Claim,
-  { shown, sends }: LogTable,
+  { log: { sends, polls }, values }: LogTable,
+  poll: number,
+  { offset, id, by }: Claim,
 ): Oddity | undefined {
-  const send = sends.get(value)
-  const passed = `a poll from ${from} to ${next} does not show ${value} at offset ${offset}`
-  const shower = shown.get(value)
-  const invocations = [...(send === undefined ? [] : [send.invocation]), shower ?? by, after, invocation]
-  if (shower !== undefined) return { name: 'poll-skip', description: `${passed}, and another poll does`, invocations }
-  if (send?.outcome !== 'ok') return undefined
+  const passed = `a poll from ${polls.from.get(poll)} to ${polls.next.get(poll)} does not show ${values.value(id)} at offset ${offset}`
+  const shower = values.shownBy[id] as number
+  const invocations = [...values.senders(id), shower === NO ? by : shower, polls.after.get(poll), polls.by.get(poll)]
+  if (shower !== NO) return { name: 'poll-skip', description: `${passed}, and another poll does`, invocations }
+  if (sends.state.get(id) !== OK) return undefined
   return { name: 'lost-write', description: `${passed}, which was acknowledged, and no poll ever does`, invocations }
 }
 
 /**
  * Finds overwritten records: acknowledged values that no poll shows, while a poll shows another value at their offset.
  */
-export function overwrittenRecords({ sends }: LogHistory, { shown, shownAt }: LogTable): readonly Oddity[] {
-  return sends.flatMap(({ value, offset, invocation }): readonly Oddity[] => {
-    const instead = offset === undefined || shown.has(value) ? undefined : shownAt.get(offset)
-    if (instead === undefined) return []
-    const description = `${value} was acknowledged at offset ${offset}, where polls show ${instead.value}, and no poll ever shows it`
-    return [{ name: 'lost-write', description, invocations: [invocation, instead.by] }]
+export function overwrittenRecords({ log: { sends, polls, records }, values }: LogTable): readonly Oddity[] {
+  const unshown = rowsWhere(sends.by.length, (send) => sends.offset.get(send) !== NO && !values.isShown(send))
+  const shownAt = new Map<number, { value: number; by: number } | null>(
+    unshown.map((send) => [sends.offset.get(send), null]),
+  )
+  for (let poll = 0, record = 0; poll < polls.by.length; poll++)
+    for (; record < polls.end.get(poll); record++)
+      if (shownAt.get(records.offset.get(record)) === null)
+        shownAt.set(records.offset.get(record), { value: records.value.get(record), by: polls.by.get(poll) })
+  return unshown.flatMap((send): readonly Oddity[] => {
+    const offset = sends.offset.get(send)
+    const instead = shownAt.get(offset)
+    if (!instead) return []
+    const description = `${sends.value.get(send)} was acknowledged at offset ${offset}, where polls show ${instead.value}, and no poll ever shows it`
+    return [{ name: 'lost-write', description, invocations: [sends.by.get(send), instead.by] }]
   })
-}
-
-/**
- * Returns the offsets of a poll in ascending order. They are already sorted, unless the poll has the anomaly
- * nonmonotonic-poll.
- */
-function offsetsOf({ records }: Poll): readonly number[] {
-  const offsets = records.filter((_, i) => i % 2 === 0)
-  const isSorted = offsets.every((offset, i) => i === 0 || offset > (offsets[i - 1] as number))
-  return isSorted ? offsets : offsets.sort((a, b) => a - b)
 }
 
 /**
  * Offsets and values must correspond one to one. Two values at one offset are `inconsistent-offsets`, and a value that
  * was sent once but is at two offsets is a `duplicate`.
  */
-export function inconsistentOffsets({ conflicts, sends }: LogTable): readonly Oddity[] {
+export function inconsistentOffsets({ conflicts, values }: LogTable): readonly Oddity[] {
   return conflicts.map(([one, other]) => ({
     name: 'inconsistent-offsets',
-    description: `at offset ${one.offset} is ${one.value} by one operation, and ${other.value} by another`,
-    invocations: withSends(sends, [one, other]),
+    description: `at offset ${one.offset} is ${values.value(one.id)} by one operation, and ${values.value(other.id)} by another`,
+    invocations: [one, other].flatMap(({ id, by }) => [...values.senders(id), by]),
   }))
 }
 
-export function duplicates({ copies, sends }: LogTable): readonly Oddity[] {
+export function duplicates({ copies, values }: LogTable): readonly Oddity[] {
   return copies.map(([one, other]) => ({
     name: 'duplicate',
-    description: `${one.value}, which was sent once, is at offset ${one.offset}, and at ${other.offset} too`,
-    invocations: withSends(sends, [one, other]),
+    description: `${values.value(one.id)}, which was sent once, is at offset ${one.offset}, and at ${other.offset} too`,
+    invocations: [one, other].flatMap(({ id, by }) => [...values.senders(id), by]),
   }))
 }
 
-function withSends(sends: LogTable['sends'], claims: readonly Claim[]): readonly number[] {
-  return claims.flatMap(({ value, by }) => {
-    const send = sends.get(value)
-    return send === undefined ? [by] : [send.invocation, by]
-  })
+/** Returns the offset after the highest that a poll reached, of the polls that began at `since` or later. */
+export function reachedSince({ log: { polls } }: LogTable, since: number): number {
+  let end = 0
+  for (let poll = polls.by.length - 1; poll >= 0 && polls.by.get(poll) >= since; poll--)
+    end = Math.max(end, polls.next.get(poll))
+  return end
 }

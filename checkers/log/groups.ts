@@ -5,45 +5,48 @@
  * - `processed-twice`: two committed transactions processed the same record.
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
-import type { Commit, Start, StepLog, StepSend } from './clients.ts'
+import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
 import { firstAtLeast } from './log-table.ts'
+import type { LogValues } from './log-values.ts'
 import type { Oddity } from './oddity.ts'
-import { NONE, type StepOperation } from './steps.ts'
-import { hasCommitted } from './transactions.ts'
-
-/**
- * Returns the time by which a commit has its place among the others. A transaction sends its offsets before it ends,
- * but a plain commit of unknown outcome may arrive at any later time.
- */
-function placedBy({ f, outcome, completion }: StepOperation): number {
-  return outcome === 'info' && f === 'commit' ? Number.POSITIVE_INFINITY : completion
-}
+import type { Operations, StepLog } from './step-log.ts'
 
 /** Answers which acknowledged commit began last, of those that had ended by some time. */
 class LatestCommits {
+  readonly #process: StepLog['commits']['process']
   readonly #ends: Float64Array
   /** For each prefix of the commits, the one that began last, and the same among the other processes. */
-  readonly #first: Commit[] = []
-  readonly #second: (Commit | undefined)[] = []
+  readonly #first: Int32Array
+  readonly #second: Int32Array
 
-  constructor(commits: readonly Commit[], counts: (commit: Commit) => boolean) {
-    const ended = commits.filter((commit) => commit.acknowledged !== undefined && counts(commit))
-    ended.sort((a, b) => (a.acknowledged as number) - (b.acknowledged as number))
-    this.#ends = new Float64Array(ended.map(({ acknowledged }) => acknowledged as number))
-    let first = ended[0] as Commit
-    let second: Commit | undefined
-    for (const commit of ended) {
-      const earlier = commit.began < first.began ? commit : first
-      if (commit.process !== first.process && earlier.began > (second?.began ?? -1)) second = earlier
+  /** Only the commits with a 1 in the column `which` count. */
+  constructor({ commits }: StepLog, { state, completion }: Operations, which: 'isOwner' | 'isSubscribed') {
+    const { by, process, [which]: counts } = commits
+    const endOf = (commit: number) => completion.get(by.get(commit))
+    const ended = rowsWhere(by.length, (commit) => counts.get(commit) === 1 && state.get(by.get(commit)) === OK)
+    ended.sort((a, b) => endOf(a) - endOf(b))
+    this.#process = process
+    this.#ends = new Float64Array(ended.length)
+    this.#first = new Int32Array(ended.length)
+    this.#second = new Int32Array(ended.length)
+    let first = ended[0] as number
+    let second = NO
+    ended.forEach((commit, at) => {
+      const earlier = by.get(commit) < by.get(first) ? commit : first
+      if (process.get(commit) !== process.get(first) && (second === NO || by.get(earlier) > by.get(second)))
+        second = earlier
       if (earlier === first) first = commit
-      this.#first.push(first)
-      this.#second.push(second)
-    }
+      this.#ends[at] = endOf(commit)
+      this.#first[at] = first
+      this.#second[at] = second
+    })
   }
 
-  before(time: number, except?: Commit['process']): Commit | undefined {
+  before(time: number, exceptProcess = NO): number {
     const at = firstAtLeast(this.#ends, time) - 1
-    return at < 0 ? undefined : this.#first[at]?.process === except ? this.#second[at] : this.#first[at]
+    if (at < 0) return NO
+    const first = this.#first[at] as number
+    return this.#process.get(first) === exceptProcess ? (this.#second[at] as number) : first
   }
 }
 
@@ -51,52 +54,62 @@ class LatestCommits {
  * A member can learn of an assignment long after the group has withdrawn it. So only an accepted commit of another
  * owner proves that the key had moved on, and its mere assignment does not.
  */
-export function formerOwners({ commits }: StepLog): readonly Oddity[] {
-  const ofOwners = new LatestCommits(commits, ({ rebalance }) => rebalance?.isOwner === true)
-  return commits.flatMap(({ began, acknowledged, process, offset, rebalance }): readonly Oddity[] => {
-    if (acknowledged === undefined || rebalance === undefined) return NONE
-    const invocations = [rebalance.by.invocation, began]
-    if (!rebalance.isOwner) {
+export function formerOwners(log: StepLog, operations: Operations): readonly Oddity[] {
+  const { by, offset, process, rebalancedIn, isOwner } = log.commits
+  const ofOwners = new LatestCommits(log, operations, 'isOwner')
+  const found: Oddity[] = []
+  for (let commit = 0; commit < by.length; commit++) {
+    const began = by.get(commit)
+    const rebalanced = rebalancedIn.get(commit)
+    if (operations.state.get(began) !== OK || rebalanced === NO) continue
+    if (isOwner.get(commit) === 0) {
       const description =
-        `a consumer committed offset ${offset} after it had been notified that it no longer owns this log; ` +
+        `a consumer committed offset ${offset.get(commit)} after it had been notified that it no longer owns this log; ` +
         'a client must give up its uncommitted work when a partition is revoked'
-      return [{ name: 'former-owner-commit', description, invocations }]
+      found.push({ name: 'former-owner-commit', description, invocations: [rebalanced, began] })
+      continue
     }
-    const other = ofOwners.before(began, process)
-    if (other === undefined || other.began < rebalance.by.completion) return NONE
+    const other = ofOwners.before(began, process.get(commit))
+    if (other === NO || by.get(other) < operations.completion.get(rebalanced)) continue
     const description =
-      `a consumer was given this log, another member committed offset ${other.offset}, and then the first committed ` +
-      `${offset} without a new assignment, so one of them was not the owner; check that commits carry the group's generation`
-    return [{ name: 'former-owner-commit', description, invocations: [...invocations, other.began] }]
-  })
+      `a consumer was given this log, another member committed offset ${offset.get(other)}, and then the first committed ` +
+      `${offset.get(commit)} without a new assignment, so one of them was not the owner; check that commits carry the group's generation`
+    found.push({ name: 'former-owner-commit', description, invocations: [rebalanced, began, by.get(other)] })
+  }
+  return found
 }
 
 /** `offsets` lists the log's records. A group without a committed offset may begin anywhere (auto.offset.reset). */
-export function ignoredOffsets(
-  { commits, starts }: StepLog,
-  offsets: Float64Array,
-  blindCommits: readonly StepOperation[],
-): readonly Oddity[] {
+export function ignoredOffsets(log: StepLog, offsets: Float64Array, operations: Operations): readonly Oddity[] {
+  const { commits, starts } = log
   if (starts.length === 0) return []
   // A consumer outside the group may commit for it or for another group, so its commits can only excuse a start.
-  const latest = new LatestCommits(commits, ({ isSubscribed }) => isSubscribed)
-  // Markers of transactions leave gaps, so offsets are compared by the first record that they lead to.
-  const leadingTo = Map.groupBy(commits, ({ offset }) => firstAtLeast(offsets, offset))
-  return starts.flatMap(({ offset, assigned, by }: Start): readonly Oddity[] => {
-    const last = latest.before(assigned.invocation)
-    if (last === undefined) return []
-    const mayCount = (commit: StepOperation) =>
-      commit !== by && commit.invocation < by.completion && placedBy(commit) > last.began
-    if (leadingTo.get(firstAtLeast(offsets, offset))?.some((each) => mayCount(each.by.operation))) return []
-    if (blindCommits.some(mayCount)) return []
+  const latest = new LatestCommits(log, operations, 'isSubscribed')
+  // Markers of transactions leave gaps, so offsets are compared by the first record that they lead to. The commits
+  // that lead to one record form a linked list.
+  const [leadingTo, previous] = [unset(offsets.length + 1), unset(commits.by.length)]
+  for (let commit = 0; commit < commits.by.length; commit++) {
+    const rank = firstAtLeast(offsets, commits.offset.get(commit))
+    previous[commit] = leadingTo[rank] as number
+    leadingTo[rank] = commit
+  }
+  const found: Oddity[] = []
+  for (const { offset, assigned, by } of starts) {
+    const last = latest.before(assigned)
+    if (last === NO) continue
+    const mayCount = (other: number) =>
+      other !== by && other < operations.completion.get(by) && operations.placedBy(other) > commits.by.get(last)
+    let commit = leadingTo[firstAtLeast(offsets, offset)] as number
+    while (commit !== NO && !mayCount(commits.by.get(commit))) commit = previous[commit] as number
+    if (commit !== NO || operations.blindCommits.some(mayCount)) continue
     const description =
-      `the group had committed offset ${last.offset}, and the next owner began at ${offset}, which no commit explains; ` +
-      (offset < last.offset
+      `the group had committed offset ${commits.offset.get(last)}, and the next owner began at ${offset}, which no commit explains; ` +
+      (offset < commits.offset.get(last)
         ? 'look for a lost commit, or a client that kept an old position'
         : 'look for offsets of an aborted transaction, or for enable.auto.commit')
-    const invocations = [last.began, assigned.invocation, by.invocation]
-    return [{ name: 'committed-offset-ignored', description, invocations }]
-  })
+    found.push({ name: 'committed-offset-ignored', description, invocations: [commits.by.get(last), assigned, by] })
+  }
+  return found
 }
 
 /**
@@ -105,88 +118,117 @@ export function ignoredOffsets(
  * only counted, as `excused`.
  */
 export function consumedTwice(
-  { commits }: StepLog,
+  log: StepLog,
   offsets: Float64Array,
-  blindCommits: readonly StepOperation[],
+  operations: Operations,
 ): { readonly oddities: readonly Oddity[]; readonly excused: number } {
-  const disorderly = commits.filter(({ isOrderly }) => !isOrderly)
-  const beginnings = disorderly.map(({ began }) => began)
-  const isSetBack = (offset: number, first: StepOperation, second: StepOperation) => {
-    const until = Math.max(first.completion, second.completion)
-    const isBetween = (each: StepOperation) => each.invocation < until && placedBy(each) > first.invocation
-    for (let i = firstAtLeast(beginnings, until) - 1; i >= 0; i--) {
-      const commit = disorderly[i] as Commit
-      if (commit.offset <= offset && isBetween(commit.by.operation)) return true
-    }
-    return blindCommits.some(isBetween)
-  }
+  const { commits, polls, records } = log
+  const isSetBack = setBacksIn(log, operations)
   // For each record these hold the last operation that consumed it, and the last one that did so in an orderly way.
-  const consumers = new Array<StepOperation | undefined>(offsets.length).fill(undefined)
-  const orderly = consumers.slice()
+  const [consumers, orderly] = [unset(offsets.length), unset(offsets.length)]
   const oddities: Oddity[] = []
   const repeated = new Set<number>()
-  for (const { by, offset: end, polls, isOrderly, isSubscribed } of commits) {
-    if (!hasCommitted(by) || !isSubscribed) continue
-    const { operation } = by
-    for (const { records } of polls) {
-      for (let i = 0; i < records.length && (records[i] as number) < end; i += 2) {
-        const offset = records[i] as number
-        const at = firstAtLeast(offsets, offset)
-        if (consumers[at] === operation) continue
-        const first = orderly[at]
-        if (isOrderly && first !== undefined && !isSetBack(offset, first, operation)) {
-          const description = `two transactions of the group polled the record at offset ${offset}, and both committed it; ${FENCING}`
-          oddities.push({ name: 'processed-twice', description, invocations: [first.invocation, operation.invocation] })
-        } else if (consumers[at] !== undefined) repeated.add(offset)
-        consumers[at] = operation
-        if (isOrderly) orderly[at] = operation
-      }
-    }
+  const consume = (offset: number, by: number, isOrderly: boolean) => {
+    const rank = firstAtLeast(offsets, offset)
+    if (consumers[rank] === by) return
+    const first = orderly[rank] as number
+    if (isOrderly && first !== NO && !isSetBack(offset, first, by)) {
+      const description = `two transactions of the group polled the record at offset ${offset}, and both committed it; ${FENCING}`
+      oddities.push({ name: 'processed-twice', description, invocations: [first, by] })
+    } else if (consumers[rank] !== NO) repeated.add(offset)
+    consumers[rank] = by
+    if (isOrderly) orderly[rank] = by
+  }
+  for (let commit = 0; commit < commits.by.length; commit++) {
+    const by = commits.by.get(commit)
+    const firstPoll = commits.firstPoll.get(commit)
+    if (firstPoll === NO || commits.isSubscribed.get(commit) === 0 || !operations.hasCommitted(by)) continue
+    for (let poll = firstPoll; poll < polls.by.length && polls.by.get(poll) === by; poll++)
+      for (let record = log.firstRecord(poll); record < polls.end.get(poll); record++)
+        if (records.offset.get(record) < commits.offset.get(commit))
+          consume(records.offset.get(record), by, commits.isOrderly.get(commit) === 1)
   }
   return { oddities, excused: repeated.size }
 }
 
+/** Returns a test of whether a commit may have set the group back to `offset` between two operations. */
+function setBacksIn({ commits }: StepLog, operations: Operations) {
+  const disorderly = rowsWhere(commits.by.length, (commit) => commits.isOrderly.get(commit) === 0)
+  const beginnings = Float64Array.from(disorderly, (commit) => commits.by.get(commit))
+  return (offset: number, first: number, second: number): boolean => {
+    const until = Math.max(operations.completion.get(first), operations.completion.get(second))
+    const isBetween = (each: number) => each < until && operations.placedBy(each) > first
+    for (let i = firstAtLeast(beginnings, until) - 1; i >= 0; i--) {
+      const commit = disorderly[i] as number
+      if (commits.offset.get(commit) <= offset && isBetween(commits.by.get(commit))) return true
+    }
+    return operations.blindCommits.some(isBetween)
+  }
+}
+
 const FENCING = "check that offsets are sent in the outputs' transaction, with the consumer's group metadata"
 
+/** A log with the ids of its values. */
+export type ValuedLog = { readonly log: StepLog; readonly values: LogValues }
+type Output = { readonly log: StepLog; readonly send: number }
+
 /**
- * Compares an input log with the `outputs` that were made from its records. `undecided` counts the inputs behind the
- * committed offset whose only outputs have an unknown outcome and were not reached by any poll.
+ * Compares an input log with the outputs that were made from its records, which are in the logs `targets`. `undecided`
+ * counts the inputs behind the committed offset whose only outputs have an unknown outcome and were not reached by any
+ * poll.
  */
 export function processing(
-  { commits }: StepLog,
+  { name, commits }: StepLog,
   offsets: Float64Array,
-  outputs: readonly StepSend[],
+  targets: readonly ValuedLog[],
+  operations: Operations,
 ): { readonly oddities: readonly Oddity[]; readonly undecided: number } {
-  const oddities: Oddity[] = []
-  const done = new Map<number, StepSend>()
-  const tries: StepSend[] = []
-  const inputOf = ({ input }: StepSend) => input?.[1] as number
-  for (const send of outputs) {
-    const first = done.get(inputOf(send))
-    if (send.fate !== 'shown' && !hasCommitted(send.by)) tries.push(send)
-    else if (first === undefined) done.set(inputOf(send), send)
-    else if (first.by !== send.by) {
-      const description =
-        `the record at offset ${inputOf(send)} has outputs of two operations, ${first.value} in log '${first.key}' and ` +
-        `${send.value} in log '${send.key}'; ${FENCING}`
-      oddities.push({ name: 'processed-twice', description, invocations: [first.invocation, send.invocation] })
-    }
-  }
-  const triesOf = Map.groupBy(tries, inputOf)
-  const passing = commits.filter(({ by }) => hasCommitted(by)).values()
-  let commit = passing.next().value
+  const { oddities, done, tries } = outputsOf(name, targets)
   let undecided = 0
+  let commit = 0
+  const passes = (offset: number) =>
+    commits.offset.get(commit) > offset && operations.hasCommitted(commits.by.get(commit))
   for (const offset of offsets) {
-    while (commit !== undefined && commit.offset <= offset) commit = passing.next().value
-    if (commit === undefined) break
+    while (commit < commits.by.length && !passes(offset)) commit++
+    if (commit === commits.by.length) break
     if (done.has(offset)) continue
-    const tried = triesOf.get(offset) ?? []
-    if (tried.some(({ outcome, fate }) => outcome === 'info' && fate === undefined)) undecided++
+    const tried = tries.get(offset) ?? []
+    if (tried.some(({ log, send }) => log.sends.state.get(send) === INFO && !log.passed.has(send))) undecided++
     else {
-      const description = `the group committed offset ${commit.offset}, but the record at offset ${offset} has no committed output; ${FENCING}`
-      const invocations = [commit.by.operation.invocation, ...tried.map(({ invocation }) => invocation)]
-      oddities.push({ name: 'never-processed', description, invocations })
+      const description = `the group committed offset ${commits.offset.get(commit)}, but the record at offset ${offset} has no committed output; ${FENCING}`
+      oddities.push({
+        name: 'never-processed',
+        description,
+        invocations: [commits.by.get(commit), ...tried.map(sender)],
+      })
     }
   }
   return { oddities, undecided }
+}
+
+const sender = ({ log, send }: Output) => log.sends.by.get(send)
+const outputText = ({ log, send }: Output) => `${log.sends.value.get(send)} in log '${log.name}'`
+
+/** Sorts the outputs by their input's offset into those that exist and mere tries, and finds inputs with two. */
+function outputsOf(input: string, targets: readonly ValuedLog[]) {
+  const oddities: Oddity[] = []
+  const done = new Map<number, Output>()
+  const tries = new Map<number, Output[]>()
+  for (const { log, values } of targets) {
+    const { sends = [], offsets = [] } = log.inputs.get(input) ?? {}
+    sends.forEach((send, i) => {
+      if (values.isRetried(send)) return
+      const offset = offsets[i] as number
+      const output = { log, send }
+      const first = done.get(offset)
+      if (!values.isShown(send) && !log.isCommitted(send)) {
+        if (tries.get(offset)?.push(output) === undefined) tries.set(offset, [output])
+      } else if (first === undefined) done.set(offset, output)
+      else if (sender(first) !== sender(output)) {
+        const description = `the record at offset ${offset} has outputs of two operations, ${outputText(first)} and ${outputText(output)}; ${FENCING}`
+        oddities.push({ name: 'processed-twice', description, invocations: [sender(first), sender(output)] })
+      }
+    })
+  }
+  return { oddities, done, tries }
 }

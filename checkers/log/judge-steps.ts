@@ -1,16 +1,20 @@
 /** Applies every rule to operations with steps, whether they come from ordeal's own history or from another tool's file. */
 import type { Budget } from '../../harness/contracts/checker.ts'
-import { Clients, type StepLog, type StepSend } from './clients.ts'
-import { duplicates, inconsistentOffsets, missedRecords, unsentReads } from './contents.ts'
-import { consumedTwice, formerOwners, ignoredOffsets, processing } from './groups.ts'
-import { firstAtLeast, logTable } from './log-table.ts'
+import { Clients } from './clients.ts'
+import { duplicates, inconsistentOffsets, missedRecords, reachedSince, unsentReads } from './contents.ts'
+import { Flows } from './flows.ts'
+import { consumedTwice, formerOwners, ignoredOffsets, processing, type ValuedLog } from './groups.ts'
+import { FAIL, INFO, NO, OK, RECOVERED, rowsWhere } from './log-columns.ts'
+import { firstAtLeast, LogTable } from './log-table.ts'
+import { LogValues } from './log-values.ts'
 import { type Figures, figuresOf, type JudgedLog, type Oddity } from './oddity.ts'
 import { sendOrder } from './order.ts'
+import type { Operations, StepLog } from './step-log.ts'
 import type { StepOperation } from './steps.ts'
-import { circularFlows, hasCommitted, linkPolls, losses, unseen } from './transactions.ts'
+import { losses, unseen } from './transactions.ts'
 
-/** The estimated memory for a send with its entries in the table of its log, and for a record that a poll returns. */
-const BYTES_PER_SEND = 400
+/** The estimated memory for a send with its operation and its entries in the table, and for a record that a poll returns. */
+const BYTES_PER_SEND = 200
 const BYTES_PER_SHOWN = 48
 
 export type JudgedSteps = {
@@ -22,83 +26,127 @@ export type JudgedSteps = {
 }
 
 /** Only polls that begin at `finalPhase` or later count as having reached a record. */
-export function judgeSteps(operations: Iterable<StepOperation>, budget: Budget, finalPhase = 0): JudgedSteps {
-  const { logs, transactions, blindCommits, lastBlindPoll, counts } = new Clients(operations)
+export function judgeSteps(given: Iterable<StepOperation>, budget: Budget, finalPhase = 0): JudgedSteps {
+  const { logs, operations, lastBlindPoll } = new Clients(given)
   const all = [...logs.values()]
-
-  const bytes = BYTES_PER_SEND * counts.sends + BYTES_PER_SHOWN * counts.recordsPolled
+  const sent = sum(all, ({ sends }) => sends.by.length)
+  const shown = sum(all, ({ records }) => records.value.length)
+  const bytes = BYTES_PER_SEND * sent + BYTES_PER_SHOWN * shown
   if (bytes > budget.bytes)
     return unjudged(`what was sent and polled takes ${bytes} bytes to hold, and there are ${budget.bytes}`)
-  const found = new Map(all.map((log) => [log, linkPolls(log)]))
-  const ambiguous = all.find((log) => found.get(log) === undefined)
-  const lastSend = all.reduce((last, { sends }) => Math.max(last, sends.at(-1)?.invocation ?? -1), -1)
+  const valued = all.map((log) => ({ log, values: valuesOf(log) }))
+  const ambiguous = valued.filter(isAmbiguous)
+  const flows = new Flows(operations, all)
+  // Every log must be linked before any is judged, since a poll of one log shows that a transaction committed in all.
+  const linked = valued
+    .filter((each) => !ambiguous.includes(each))
+    .map(({ log, values }) => ({ log, values, precommitted: flows.link(log, values) }))
+  const lastSend = all.reduce(
+    (last, { sends: { by } }) => (by.length === 0 ? last : Math.max(last, by.get(by.length - 1))),
+    NO,
+  )
+  const more = { unread: 0, undecidedInputs: 0, excusedRepeats: 0 }
   const judged: { log: StepLog; offsets: Float64Array; oddities: readonly Oddity[] }[] = []
-  let steps = counts.sends + counts.recordsPolled
-  for (const [log, precommitted] of found) {
-    if (precommitted === undefined) continue
-    const table = tableOf(log)
-    const { offsets } = table
-    const incomplete = log.polls.filter(({ from, next, records }) => {
-      const first = firstAtLeast(offsets, from)
-      if ((offsets[first + records.length / 2] ?? next) >= next) return false
-      steps += firstAtLeast(offsets, next) - first
-      return true
-    })
+  let steps = sent + shown
+  for (const { log, values, precommitted } of linked) {
+    const table = tableOf(log, values, operations)
+    const { incomplete, passed } = incompletePolls(table)
+    steps += passed
     if (steps > budget.steps) return unjudged(`there are more records to look at than the ${budget.steps} steps for it`)
     const oddities = [
-      losses(log, table, lastBlindPoll),
-      missedRecords({ ...log, polls: incomplete }, table).filter(({ name }) => name === 'poll-skip'),
-      [inconsistentOffsets(table), duplicates(table), unsentReads(log, table), sendOrder(log, table)].flat(),
-      [precommitted, log.stepsBack, unseen(log, lastSend)].flat(),
-      [formerOwners(log), ignoredOffsets(log, offsets, blindCommits)].flat(),
+      losses(log, table, flows, lastBlindPoll),
+      missedRecords(table, incomplete).filter(({ name }) => name === 'poll-skip'),
+      [inconsistentOffsets(table), duplicates(table), unsentReads(table), sendOrder(table)].flat(),
+      [precommitted, log.stepsBack, unseen(log, values, operations, lastSend)].flat(),
+      [formerOwners(log, operations), ignoredOffsets(log, table.offsets, operations)].flat(),
     ]
-    judged.push({ log, offsets, oddities: oddities.flat() })
+    more.unread += unreadIn(table, finalPhase)
+    judged.push({ log, offsets: table.offsets, oddities: oddities.flat() })
   }
   // The fates of all outputs must be known before any input is judged.
-  const outputs = outputsByInput(ambiguous === undefined ? all : [])
-  const more = { unread: 0, undecidedInputs: 0, excusedRepeats: 0 }
+  const targets = targetsByInput(ambiguous.length === 0 ? valued : [])
   const named = judged.map(({ log, offsets, oddities }): JudgedLog => {
-    const consumed = consumedTwice(log, offsets, blindCommits)
-    const made = outputs.get(log.name)
-    const processed = made === undefined ? { oddities: [], undecided: 0 } : processing(log, offsets, made)
-    more.unread += unreadIn(log, finalPhase)
+    const consumed = consumedTwice(log, offsets, operations)
+    const made = targets.get(log.name)
+    const processed = made === undefined ? { oddities: [], undecided: 0 } : processing(log, offsets, made, operations)
     more.undecidedInputs += processed.undecided
     more.excusedRepeats += consumed.excused
     return { name: log.name, oddities: [...oddities, ...processed.oddities, ...consumed.oddities] }
   })
   const figures = {
-    ...figuresOf(all, (_, { fate }) => fate === 'shown'),
+    ...figuresOf(valued.map(({ values }) => values)),
     ...more,
-    committed: transactions.filter((each) => each.operation.f === 'txn' && hasCommitted(each)).length,
-    judgedCommits: all.reduce((sum, { commits }) => sum + commits.filter(({ rebalance }) => rebalance).length, 0),
+    committed: count(operations.length, (each) => operations.isTransaction(each) && operations.hasCommitted(each)),
+    judgedCommits: sum(all, ({ commits: { rebalancedIn: column } }) =>
+      count(column.length, (i) => column.get(i) !== NO),
+    ),
   }
-  const spanning = { name: undefined, oddities: circularFlows(transactions) }
-  return { logs: [...named, spanning], figures, doubt: doubtOf(ambiguous, figures) }
+  const spanning = { name: undefined, oddities: flows.circular() }
+  return { logs: [...named, spanning], figures, doubt: doubtOf(ambiguous[0]?.log, figures) }
+}
+
+function sum(logs: readonly StepLog[], numberOf: (log: StepLog) => number): number {
+  return logs.reduce((total, log) => total + numberOf(log), 0)
+}
+
+function count(rows: number, passes: (row: number) => boolean): number {
+  let total = 0
+  for (let row = 0; row < rows; row++) if (passes(row)) total++
+  return total
 }
 
 function unjudged(doubt: string): JudgedSteps {
   return { logs: [], figures: {}, doubt }
 }
 
-/** The offset of a record that was not committed says nothing: a new leader may have given it to another record. */
-function tableOf(log: StepLog) {
-  for (const send of log.sends) {
-    if (send.outcome !== 'info' || !hasCommitted(send.by)) continue
-    send.hasCommitted = true
-    send.offset = send.givenOffset
-  }
-  return logTable(log)
+/** If all tries of a value failed, the first stands for it, so that a poll between them does not count as a garbage read. */
+function valuesOf(log: StepLog): LogValues {
+  const { state } = log.sends
+  return new LogValues(log, (earlier, later) => state.get(earlier) === FAIL && state.get(later) !== FAIL)
 }
 
-function outputsByInput(logs: readonly StepLog[]): ReadonlyMap<string, readonly StepSend[]> {
-  const outputs = logs.flatMap(({ sends }) => sends.filter(({ input }) => input !== undefined))
-  return Map.groupBy(outputs, ({ input }) => String(input?.[0]))
+/** Returns true if two sends of one value may have happened. */
+function isAmbiguous({ values }: ValuedLog): boolean {
+  return values.ofSend.some((id, send) => id !== send && !values.isRetried(send))
 }
 
-function unreadIn({ sends, polls }: StepLog, since: number): number {
-  const end = polls.reduce((most, { invocation, next }) => (invocation >= since && next > most ? next : most), 0)
-  const isUnread = ({ offset, fate }: StepSend) => fate !== 'shown' || (offset ?? -1) >= end
-  return sends.reduce((count, send) => count + Number(send.outcome === 'ok' && isUnread(send)), 0)
+function tableOf({ sends: { state, by } }: StepLog, values: LogValues, operations: Operations): LogTable {
+  for (let send = 0; send < state.length; send++)
+    if (state.get(send) === INFO && operations.hasCommitted(by.get(send))) state.set(send, RECOVERED)
+  return new LogTable(values)
+}
+
+/** Returns the polls whose range has more records than they show, and the number of records in those ranges. */
+function incompletePolls({ log, offsets }: LogTable): { readonly incomplete: number[]; readonly passed: number } {
+  const { from, next, end } = log.polls
+  let passed = 0
+  const incomplete = rowsWhere(from.length, (poll) => {
+    const shown = end.get(poll) - log.firstRecord(poll)
+    if (shown === next.get(poll) - from.get(poll)) return false
+    const first = firstAtLeast(offsets, from.get(poll))
+    if (first + shown >= offsets.length || (offsets[first + shown] as number) >= next.get(poll)) return false
+    passed += firstAtLeast(offsets, next.get(poll)) - first
+    return true
+  })
+  return { incomplete, passed }
+}
+
+/** Returns for each input log the logs that have its outputs. */
+function targetsByInput(logs: readonly ValuedLog[]): ReadonlyMap<string, readonly ValuedLog[]> {
+  const targets = new Map<string, ValuedLog[]>()
+  for (const each of logs)
+    for (const input of each.log.inputs.keys())
+      if (targets.get(input)?.push(each) === undefined) targets.set(input, [each])
+  return targets
+}
+
+function unreadIn(table: LogTable, since: number): number {
+  const { state, offset } = table.log.sends
+  const end = reachedSince(table, since)
+  return count(
+    state.length,
+    (send) => state.get(send) === OK && (!table.values.isShown(send) || offset.get(send) >= end),
+  )
 }
 
 function doubtOf(

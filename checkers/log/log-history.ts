@@ -18,8 +18,6 @@ export type Send = {
   readonly acknowledged: number | undefined
   /** The offset that the acknowledgement reported, if it reported one. */
   readonly offset: number | undefined
-  /** True if the send's transaction is known to have committed, even if its outcome is `info`. */
-  readonly hasCommitted?: boolean
 }
 
 /** A poll that was answered ok. */
@@ -36,8 +34,6 @@ export type Poll = {
   readonly next: number
   /** The returned records in the order of the answer, flattened to offset, value, offset, value, and so on. */
   readonly records: readonly number[]
-  /** If `from` was not reported but derived, this is the invocation of the operation that left the client there. */
-  readonly after?: number
 }
 
 /** The operations on one log. Every list is in order of invocation. */

@@ -3,69 +3,91 @@
  * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
  * The cost is O(n log n) for n sends and records polled.
  */
-import type { LogHistory, Send } from './log-history.ts'
+import { floats, integers, type LogColumns, NO, unset } from './log-columns.ts'
+import type { LogValues } from './log-values.ts'
 
-/** A claim that a value is at an offset. `by` is the invocation index of the first operation that reported it. */
-export type Claim = { readonly offset: number; readonly value: number; readonly by: number }
+/** A claim that the value with this id is at an offset. `by` is the first operation that reported it. */
+export type Claim = { readonly offset: number; readonly id: number; readonly by: number }
 
-export type LogTable = {
-  /** Maps each offset to the first report of a value at that offset. */
-  readonly at: ReadonlyMap<number, Claim>
-  /** The keys of `at`, in ascending order. */
+export class LogTable {
+  readonly log: LogColumns
+  readonly values: LogValues
+  /** The offsets at which a value was reported, in ascending order. An index into this list is a rank. */
   readonly offsets: Float64Array
-  /** Maps each value to the first report of its offset. */
-  readonly of: ReadonlyMap<number, Claim>
   /** Pairs of claims that put different values at the same offset, the earlier claim first. */
-  readonly conflicts: readonly (readonly [Claim, Claim])[]
+  readonly conflicts: (readonly [Claim, Claim])[] = []
   /** Pairs of claims that put the same value at different offsets, the earlier claim first. */
-  readonly copies: readonly (readonly [Claim, Claim])[]
-  /** Maps each value to the invocation index of the first poll that returned it. */
-  readonly shown: ReadonlyMap<number, number>
-  /** Maps each offset to the first report by a poll of a value at that offset. */
-  readonly shownAt: ReadonlyMap<number, Claim>
-  /** Maps each value to the operation that sent it. */
-  readonly sends: ReadonlyMap<number, Send>
-}
+  readonly copies: (readonly [Claim, Claim])[] = []
+  /** The distinct claims, those of sends first. */
+  readonly #claims = { offset: floats(), id: integers(), by: integers() }
+  /** The first claim for each value, and for each rank. */
+  readonly #firstOf: Int32Array
+  readonly #firstAt: Int32Array
+  readonly #copied = new Set<string>()
 
-export function logTable({ sends, polls }: LogHistory): LogTable {
-  const at = new Map<number, Claim>()
-  const of = new Map<number, Claim>()
-  const conflicts: (readonly [Claim, Claim])[] = []
-  const copies: (readonly [Claim, Claim])[] = []
-  const shown = new Map<number, number>()
-  const shownAt = new Map<number, Claim>()
-  const reported = new Set<string>()
-
-  function claim(offset: number, value: number, by: number): void {
-    const there = at.get(offset)
-    if (there !== undefined && there.value === value) return
-    const before = of.get(value)
-    const mine = { offset, value, by }
-    if (there === undefined) at.set(offset, mine)
-    if (before === undefined) of.set(value, mine)
-    if (there === undefined && before === undefined) return
-    const name = `${offset} ${value}`
-    if (reported.has(name)) return
-    reported.add(name)
-    if (there !== undefined) conflicts.push([there, mine])
-    if (before !== undefined) copies.push([before, mine])
-  }
-
-  for (const { offset, value, invocation } of sends) if (offset !== undefined) claim(offset, value, invocation)
-  for (const { records, invocation } of polls) {
-    for (let i = 0; i < records.length; i += 2) {
-      const offset = records[i] as number
-      const value = records[i + 1] as number
-      if (!shown.has(value)) shown.set(value, invocation)
-      if (!shownAt.has(offset)) shownAt.set(offset, { offset, value, by: invocation })
-      claim(offset, value, invocation)
+  constructor(values: LogValues) {
+    const { log, ofSend, ofRecord } = values
+    const { sends, polls, records } = log
+    this.log = log
+    this.values = values
+    this.#firstOf = unset(values.shownBy.length)
+    // The offset of a record that was not committed says nothing: a new leader may have given it to another record.
+    for (let send = 0; send < ofSend.length; send++)
+      if (sends.offset.get(send) !== NO && log.isCommitted(send))
+        this.#add(sends.offset.get(send), ofSend[send] as number, sends.by.get(send))
+    for (let poll = 0, record = 0; poll < polls.by.length; poll++)
+      for (; record < polls.end.get(poll); record++)
+        this.#add(records.offset.get(record), ofRecord[record] as number, polls.by.get(poll))
+    const claimed = this.#claims.offset.finish()
+    this.offsets = distinct(claimed.toSorted())
+    this.#firstAt = unset(this.offsets.length)
+    for (let claim = 0, rank = NO; claim < claimed.length; claim++) {
+      const offset = claimed[claim] as number
+      rank = this.offsets[rank + 1] === offset ? rank + 1 : firstAtLeast(this.offsets, offset)
+      if (this.#firstAt[rank] === NO) this.#firstAt[rank] = claim
+      else this.conflicts.push([this.at(rank), this.#claim(claim)])
     }
   }
-  // A loop fills the map, because allocating half a million [key, value] pairs would take longer than all the rest.
-  const byValue = new Map<number, Send>()
-  for (const send of sends) byValue.set(send.value, send)
-  const offsets = new Float64Array([...at.keys()]).sort()
-  return { at, offsets, of, conflicts, copies, shown, shownAt, sends: byValue }
+
+  /** Returns the first report of a value at the offset with this rank. */
+  at(rank: number): Claim {
+    return this.#claim(this.#firstAt[rank] as number)
+  }
+
+  /** Returns the offset that the server gave to a committed send, or else the first that a poll showed its value at. */
+  placeOf(send: number): number {
+    const given = this.log.sends.offset.get(send)
+    if (given !== NO && this.log.isCommitted(send)) return given
+    const claim = this.#firstOf[this.values.ofSend[send] as number] as number
+    return claim === NO ? NO : this.#claims.offset.get(claim)
+  }
+
+  #claim(row: number): Claim {
+    const { offset, id, by } = this.#claims
+    return { offset: offset.get(row), id: id.get(row), by: by.get(row) }
+  }
+
+  #add(offset: number, id: number, by: number): void {
+    const claims = this.#claims
+    const first = this.#firstOf[id] as number
+    if (first === NO) this.#firstOf[id] = claims.id.length
+    else if (claims.offset.get(first) === offset || this.#copied.has(`${offset} ${id}`)) return
+    else {
+      this.#copied.add(`${offset} ${id}`)
+      this.copies.push([this.#claim(first), { offset, id, by }])
+    }
+    claims.offset.push(offset)
+    claims.id.push(id)
+    claims.by.push(by)
+  }
+}
+
+/** Removes the repeated numbers in place. */
+function distinct(ascending: Float64Array): Float64Array {
+  let length = Math.min(1, ascending.length)
+  for (let i = 1; i < ascending.length; i++)
+    if (ascending[i] !== ascending[length - 1]) ascending[length++] = ascending[i] as number
+  return ascending.subarray(0, length)
 }
 
 /** Returns the index of the first number that is at least `least`, or the length if there is none. */

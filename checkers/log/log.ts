@@ -12,18 +12,27 @@ import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { opsOf } from '../operation-text.ts'
 import { unknown } from '../unknown.ts'
-import { duplicates, inconsistentOffsets, missedRecords, overwrittenRecords, unsentReads } from './contents.ts'
+import {
+  duplicates,
+  inconsistentOffsets,
+  missedRecords,
+  overwrittenRecords,
+  reachedSince,
+  unsentReads,
+} from './contents.ts'
 import { LOG_ANOMALIES } from './declared.ts'
 import { type JudgedSteps, judgeSteps } from './judge-steps.ts'
+import { columnsOf } from './log-columns.ts'
 import { type LogHistory, logHistories, POLL, type Poll, SEND, shownBy } from './log-history.ts'
-import { type LogTable, logTable } from './log-table.ts'
+import { LogTable } from './log-table.ts'
+import { LogValues } from './log-values.ts'
 import { ALL_ODDITY_NAMES, figuresOf, findingsOf, ODDITY_NAMES, type Oddity, type OddityName } from './oddity.ts'
 import { pollOrder, sendOrder } from './order.ts'
 import { recheckLog } from './recheck.ts'
 import { hasSteps, stepOperations } from './steps.ts'
 
 const NAME = 'log'
-/** The estimated memory of the map entries for one distinct record. */
+/** The estimated memory of the table's entries for one distinct record. */
 const BYTES_PER_RECORD = 200
 /**
  * The estimated memory for each record that a poll returns (two numbers). A log that is replayed returns the same
@@ -50,9 +59,10 @@ function judged(history: History, run: RunFacts, budget: Budget): CheckResult {
 }
 
 function judgedSteps(history: History, budget: Budget, finalPhase: number): CheckResult {
-  const operations = stepOperations(history)
-  if (typeof operations === 'string') return unknown(NAME, `the history has no log's values: ${operations}`)
-  return resultOf(history, judgeSteps(operations, budget, finalPhase), ALL_ODDITY_NAMES)
+  const problems: string[] = []
+  const found = judgeSteps(stepOperations(history, problems), budget, finalPhase)
+  if (problems.length > 0) return unknown(NAME, `the history has no log's values: ${problems[0]}`)
+  return resultOf(history, found, ALL_ODDITY_NAMES)
 }
 
 function judgedPlain(history: History, budget: Budget, finalPhase: number): CheckResult {
@@ -64,11 +74,10 @@ function judgedPlain(history: History, budget: Budget, finalPhase: number): Chec
   const bytes = split.logs.reduce((sum, log) => sum + bytesFor(log), 0)
   if (bytes > budget.bytes)
     return unknown(NAME, `what was sent and polled takes ${bytes} bytes to hold, and there are ${budget.bytes}`)
-  const tables = new Map(split.logs.map((log) => [log, logTable(log)]))
-  const tabled = [...tables].map(([log, table]) => ({ log, table }))
+  const tabled = split.logs.map((log) => ({ log, table: new LogTable(new LogValues(columnsOf(log), () => true)) }))
   const logs = tabled.map(({ log, table }) => ({ name: log.name, oddities: odditiesOf(log, table) }))
   const unread = tabled.reduce((sum, each) => sum + unreadIn(each, finalPhase), 0)
-  const figures = { ...figuresOf(split.logs, (log, { value }) => tables.get(log)?.shown.has(value) === true), unread }
+  const figures = { ...figuresOf(tabled.map(({ table }) => table.values)), unread }
   return resultOf(history, { logs, figures, doubt: doubtOf(tabled, unread) }, ODDITY_NAMES)
 }
 
@@ -96,20 +105,22 @@ function bytesFor({ sends, polls }: LogHistory): number {
 
 function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
   return [
-    ...missedRecords(log, table),
-    ...overwrittenRecords(log, table),
+    ...missedRecords(table, log.polls.keys()),
+    ...overwrittenRecords(table),
     ...lossesWithoutOffset(log, table),
     ...inconsistentOffsets(table),
     ...duplicates(table),
-    ...unsentReads(log, table),
+    ...unsentReads(table),
     ...pollOrder(log),
-    ...sendOrder(log, table),
+    ...sendOrder(table),
   ]
 }
 
 function doubtOf(judged: readonly TabledLog[], unread: number): string | undefined {
   if (
-    !judged.some(({ log, table }) => log.sends.some(({ outcome, value }) => outcome === 'ok' && table.shown.has(value)))
+    !judged.some(({ log, table }) =>
+      log.sends.some(({ outcome }, send) => outcome === 'ok' && table.values.isShown(send)),
+    )
   )
     return 'no record is known to have been acknowledged and polled'
   return unread === 0 ? undefined : `${unread} acknowledged records were never reached by the final polls`
@@ -121,10 +132,10 @@ function doubtOf(judged: readonly TabledLog[], unread: number): string | undefin
  * ever returned it.
  */
 function unreadIn({ log, table }: TabledLog, since: number): number {
-  const end = log.polls.reduce((most, { invocation, next }) => (invocation >= since && next > most ? next : most), 0)
-  return log.sends.filter(({ outcome, offset, value }) => {
+  const end = reachedSince(table, since)
+  return log.sends.filter(({ outcome, offset }, send) => {
     if (outcome !== 'ok') return false
-    return offset === undefined ? !table.shown.has(value) : offset >= end
+    return offset === undefined ? !table.values.isShown(send) : offset >= end
   }).length
 }
 
@@ -147,14 +158,16 @@ function passedBy(polls: readonly Poll[]): number {
  * at its end, so an acknowledged record precedes every record that was sent later. If polls passed every offset up to
  * such a later record, they also passed the earlier one. If none of them returned it, it is lost.
  */
-function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTable): readonly Oddity[] {
+function lossesWithoutOffset({ sends, polls }: LogHistory, table: LogTable): readonly Oddity[] {
+  const { values } = table
   const end = passedFromStart(polls)
   // Find the last-invoked send whose record was polled within the part of the log that polls covered without a gap.
   // Every record acknowledged before that send began must lie in that part too.
-  const later = sends.findLast(({ value }) => shown.has(value) && (of.get(value)?.offset ?? end) < end)
+  const last = sends.findLastIndex((_, send) => values.isShown(send) && table.placeOf(send) < end)
+  const later = sends[last]
   if (later === undefined) return []
-  return sends.flatMap(({ value, invocation, acknowledged, offset }): readonly Oddity[] => {
-    if (acknowledged === undefined || offset !== undefined || shown.has(value)) return []
+  return sends.flatMap(({ value, invocation, acknowledged, offset }, send): readonly Oddity[] => {
+    if (acknowledged === undefined || offset !== undefined || values.isShown(send)) return []
     if (later.invocation < acknowledged) return []
     const description =
       `no poll shows ${value}, which was acknowledged, ` +
@@ -163,7 +176,7 @@ function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTab
       {
         name: 'lost-write',
         description,
-        invocations: [invocation, later.invocation, shown.get(later.value) as number],
+        invocations: [invocation, later.invocation, values.shownBy[values.ofSend[last] as number] as number],
       },
     ]
   })

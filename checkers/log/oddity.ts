@@ -1,5 +1,6 @@
 /** Defines what the rules find in a log, and turns it into sentences and figures. */
-import { type LogHistory, shownBy } from './log-history.ts'
+import { FAIL, OK } from './log-columns.ts'
+import type { LogValues } from './log-values.ts'
 
 /** An anomaly found in a log, before it is turned into a full sentence for the report. */
 export type Oddity = {
@@ -62,18 +63,17 @@ export function findingsOf({ name: key, oddities }: JudgedLog): readonly Finding
   )
 }
 
-export function figuresOf<Log extends LogHistory>(
-  logs: readonly Log[],
-  isShown: (log: Log, send: Log['sends'][number]) => boolean,
-) {
+export function figuresOf(logs: readonly LogValues[]) {
   const figures = { logs: logs.length, sends: 0, acknowledged: 0, recovered: 0, polls: 0, recordsPolled: 0 }
-  for (const log of logs) {
-    figures.sends += log.sends.length
-    figures.polls += log.polls.length
-    figures.recordsPolled += shownBy(log.polls)
-    for (const send of log.sends) {
-      if (send.outcome === 'ok') figures.acknowledged++
-      else if (send.outcome === 'info' && isShown(log, send)) figures.recovered++
+  for (const values of logs) {
+    const { sends, polls, records } = values.log
+    figures.polls += polls.by.length
+    figures.recordsPolled += records.value.length
+    for (let send = 0; send < sends.by.length; send++) {
+      const state = sends.state.get(send)
+      if (!values.isRetried(send)) figures.sends++
+      if (state === OK) figures.acknowledged++
+      else if (state !== FAIL && values.isShown(send)) figures.recovered++
     }
   }
   return figures

@@ -8,6 +8,7 @@
  * Jepsen distinguishes anomalies within one operation (prefix int-) from those between two. Here both have the same
  * name.
  */
+import { NO, OK } from './log-columns.ts'
 import type { LogHistory, Poll } from './log-history.ts'
 import type { LogTable } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
@@ -49,17 +50,20 @@ function orderBetween(before: Poll | undefined, poll: Poll): readonly Oddity[] {
   return [{ name, description, invocations: [...(before === undefined ? [] : [before.invocation]), poll.invocation] }]
 }
 
-export function sendOrder({ sends }: LogHistory, { of }: LogTable): readonly Oddity[] {
-  const last = new Map<number, { readonly offset: number; readonly invocation: number }>()
-  return sends.flatMap((send): readonly Oddity[] => {
-    const { process, value, outcome, invocation, hasCommitted } = send
-    const offset = send.offset ?? (outcome === 'ok' || hasCommitted ? of.get(value)?.offset : undefined)
-    if (offset === undefined) return []
-    const before = last.get(process)
-    last.set(process, { offset, invocation })
-    if (before === undefined || before.offset < offset) return []
-    const which = outcome === 'ok' ? 'an acknowledged' : 'a committed'
-    const description = `${which} record is at offset ${offset}, and one that the same process sent before at ${before.offset}`
-    return [{ name: 'nonmonotonic-send', description, invocations: [before.invocation, invocation] }]
-  })
+export function sendOrder(table: LogTable): readonly Oddity[] {
+  const { log } = table
+  const { by, producer, state } = log.sends
+  const last = new Map<number, number>()
+  const found: Oddity[] = []
+  for (let send = 0; send < by.length; send++) {
+    const offset = log.isCommitted(send) ? table.placeOf(send) : NO
+    if (offset === NO) continue
+    const before = last.get(producer.get(send))
+    last.set(producer.get(send), send)
+    if (before === undefined || table.placeOf(before) < offset) continue
+    const which = state.get(send) === OK ? 'an acknowledged' : 'a committed'
+    const description = `${which} record is at offset ${offset}, and one that the same process sent before at ${table.placeOf(before)}`
+    found.push({ name: 'nonmonotonic-send', description, invocations: [by.get(before), by.get(send)] })
+  }
+  return found
 }

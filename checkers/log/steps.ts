@@ -14,7 +14,7 @@ export const REBALANCES = ['assigned', 'revoked', 'lost', 'rebalanced'] as const
 type Key = string | number
 export type Rebalance = (typeof REBALANCES)[number]
 export type LogRecord = readonly [offset: number, value: number]
-export type Input = readonly [key: Key, offset: number]
+type Input = readonly [key: Key, offset: number]
 
 export type Step =
   | readonly ['send', Key, sent: number | readonly [offset: number | null, value: number], input?: Input]
@@ -50,21 +50,22 @@ export function hasSteps({ columns: { functions, f, value, type } }: History): b
   )
 }
 
-/** Returns the operations in order of invocation, or a description of the first op with a malformed value. */
-export function stepOperations(history: History): readonly StepOperation[] | string {
+/** Yields the operations in order of invocation. At an op with a malformed value it ends, and adds to `problems`. */
+export function* stepOperations(history: History, problems: string[]): Generator<StepOperation> {
   const { functions, f: names, process, value } = history.columns
-  const operations: StepOperation[] = []
   for (const { invocation, completion, outcome } of history.operations()) {
     const f = functions[names[invocation] as number] as string
     const at = completion ?? invocation
     const steps = STEP_FUNCTIONS.includes(f) ? value[at] : NONE
     const keys = KEY_FUNCTIONS.includes(f) ? value[invocation] : NONE
-    if (!areSteps(steps) || !areKeys(keys))
-      return `op ${areKeys(keys) ? at : invocation}: ${f} of ${JSON.stringify(areKeys(keys) ? steps : keys)?.slice(0, 80)}`
+    if (!areSteps(steps) || !areKeys(keys)) {
+      const [op, malformed] = areKeys(keys) ? [at, steps] : [invocation, keys]
+      problems.push(`op ${op}: ${f} of ${JSON.stringify(malformed)?.slice(0, 80)}`)
+      return
+    }
     const end = completion ?? Number.POSITIVE_INFINITY
-    operations.push({ f, process: process[invocation] as number, outcome, invocation, completion: end, steps, keys })
+    yield { f, process: process[invocation] as number, outcome, invocation, completion: end, steps, keys }
   }
-  return operations
 }
 
 export const NONE: readonly never[] = []
@@ -79,26 +80,31 @@ export function areSteps(value: unknown): value is readonly Step[] {
 
 function isStep(step: unknown): boolean {
   if (!Array.isArray(step)) return false
-  const [kind, first = null, sent, input] = step as readonly unknown[]
+  // Destructuring would run an iterator for each of millions of steps.
+  const kind: unknown = step[0]
+  const first: unknown = step[1] ?? null
   if (kind === 'send')
-    return (
-      isKey(first) &&
-      (isNatural(sent) || isPair(sent, (offset) => offset === null || isNatural(offset))) &&
-      (input === undefined || isPair(input, isKey))
-    )
-  if (kind === 'poll')
-    return isByKey(first, (records) => Array.isArray(records) && records.every((each) => isPair(each, isNatural)))
+    return isKey(first) && isSent(step[2]) && (step[3] === undefined || (isPair(step[3]) && isKey(step[3][0])))
+  if (kind === 'poll') return isByKey(first, areRecords)
   if (kind === 'commit') return isByKey(first, isNatural)
   if (kind === 'abort' || kind === 'abandon') return true
   return REBALANCES.some((name) => name === kind) && (first === null || areKeys(first))
+}
+
+function isSent(sent: unknown): boolean {
+  return isNatural(sent) || (isPair(sent) && (sent[0] === null || isNatural(sent[0])))
+}
+
+function areRecords(records: unknown): boolean {
+  return Array.isArray(records) && records.every((record) => isPair(record) && isNatural(record[0]))
 }
 
 function isKey(value: unknown): boolean {
   return typeof value === 'string' || typeof value === 'number'
 }
 
-function isPair(value: unknown, fitsFirst: (first: unknown) => boolean): boolean {
-  return Array.isArray(value) && value.length === 2 && fitsFirst(value[0]) && isNatural(value[1])
+function isPair(value: unknown): value is readonly [unknown, number] {
+  return Array.isArray(value) && value.length === 2 && isNatural(value[1])
 }
 
 function isByKey(value: unknown, fits: (each: unknown) => boolean): boolean {

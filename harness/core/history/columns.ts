@@ -25,9 +25,13 @@ export class Column<Numbers extends NumberArray> {
   #length = 0
   readonly #make: NumberArrayConstructor<Numbers>
 
-  constructor(make: NumberArrayConstructor<Numbers>) {
+  constructor(make: NumberArrayConstructor<Numbers>, room = 1024) {
     this.#make = make
-    this.#numbers = new make(new ArrayBuffer(1024 * make.BYTES_PER_ELEMENT))
+    this.#numbers = new make(new ArrayBuffer(room * make.BYTES_PER_ELEMENT))
+  }
+
+  get length(): number {
+    return this.#length
   }
 
   get(index: number): number {

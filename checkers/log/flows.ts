@@ -1,0 +1,154 @@
+/**
+ * Follows the flow of records from the transactions that sent them to those that polled them.
+ * - `precommitted-read`: a transaction polled its own record.
+ * - `circular-information-flow`: transactions polled each other's records (G1c without write-write edges).
+ */
+import { FAIL, integers, NO, unset } from './log-columns.ts'
+import type { LogValues } from './log-values.ts'
+import type { Oddity } from './oddity.ts'
+import type { Operations, StepLog } from './step-log.ts'
+
+const READ_COMMITTED = 'check that consumers have isolation.level=read_committed'
+/** Writing a cycle down takes time in proportion to its length, so only this many are collected. */
+const FLOWS_MAX = 100
+
+/** A transaction on the path of the search, which was reached by the edge `via`. `next` is its next edge to follow. */
+type Visit = { readonly of: number; readonly via: number; next: number }
+
+export class Flows {
+  readonly operations: Operations
+  readonly #logs: readonly StepLog[]
+  /** For each operation, the log and the send of the record that `seenBy` polled. */
+  readonly #seenLog: Int32Array
+  readonly #seenSend: Int32Array
+  /**
+   * An edge leads from an operation to the `writer` of a record that it polled, if that can be part of a circular flow.
+   * `next` links the edges of one operation.
+   */
+  readonly #edges = { writer: integers(), log: integers(), send: integers(), next: integers() }
+  readonly #firstEdge: Int32Array
+  readonly #lastEdge: Int32Array
+
+  constructor(operations: Operations, logs: readonly StepLog[]) {
+    this.operations = operations
+    this.#logs = logs
+    this.#seenLog = new Int32Array(operations.length)
+    this.#seenSend = new Int32Array(operations.length)
+    this.#firstEdge = unset(operations.length)
+    this.#lastEdge = unset(operations.length)
+  }
+
+  /** Notes for each operation who polled its records and whose records it polled. Returns the precommitted reads. */
+  link({ number, sends, polls }: StepLog, values: LogValues): readonly Oddity[] {
+    const { operations } = this
+    const { seenBy, completion } = operations
+    const found: Oddity[] = []
+    for (let poll = 0, record = 0; poll < polls.by.length; poll++) {
+      const reader = polls.by.get(poll)
+      for (; record < polls.end.get(poll); record++) {
+        const send = values.ofRecord[record] as number
+        if (!values.isSent(send)) continue
+        const writer = sends.by.get(send)
+        if (seenBy.get(writer) === NO || polls.completion.get(poll) < completion.get(seenBy.get(writer))) {
+          seenBy.set(writer, reader)
+          this.#seenLog[writer] = number
+          this.#seenSend[writer] = send
+        }
+        if (writer === reader) {
+          const description = `a transaction polled ${values.value(send)}, which it had sent itself and not yet committed; ${READ_COMMITTED}`
+          found.push({ name: 'precommitted-read', description, invocations: [writer] })
+        } else if (sends.state.get(send) !== FAIL && (writer > reader || operations.hasPoll(writer)))
+          this.#addEdge(reader, writer, number, send)
+      }
+    }
+    return found
+  }
+
+  #addEdge(reader: number, writer: number, log: number, send: number): void {
+    const edges = this.#edges
+    const last = this.#lastEdge[reader] as number
+    if (last === NO) this.#firstEdge[reader] = edges.next.length
+    else if (edges.writer.get(last) === writer) return
+    else edges.next.set(last, edges.next.length)
+    this.#lastEdge[reader] = edges.next.length
+    edges.writer.push(writer)
+    edges.log.push(log)
+    edges.send.push(send)
+    edges.next.push(NO)
+  }
+
+  /** Returns the record of the operation that was seen first. */
+  seenRecord(operation: number): { readonly key: string; readonly value: number } {
+    return this.#record(this.#seenLog[operation] as number, this.#seenSend[operation] as number)
+  }
+
+  #record(log: number, send: number) {
+    const { name, sends } = this.#logs[log] as StepLog
+    return { key: name, value: sends.value.get(send) }
+  }
+
+  /**
+   * A transaction can be polled only after it has committed, and so after its own polls. This depth-first search along
+   * polled records finds cycles, and chains that lead to a transaction which began after the first one had ended.
+   */
+  circular(): readonly Oddity[] {
+    const { length, completion } = this.operations
+    const { writer, next } = this.#edges
+    const first = this.#firstEdge
+    // For each transaction that the search has left, these hold the one that began last among those that it depends on,
+    // and the first edge on the way to that one.
+    const [latest, toLatest, depth] = [unset(length), unset(length), unset(length)]
+    const path: Visit[] = []
+    const found: Oddity[] = []
+    const enter = (of: number, via: number) => {
+      if (first[of] !== NO && latest[of] === NO) depth[of] = path.push({ of, via, next: first[of] as number }) - 1
+    }
+    const leave = (of: number) => {
+      let began = of
+      for (let edge = first[of] as number; edge !== NO; edge = next.get(edge)) {
+        const other = Math.max(writer.get(edge), latest[writer.get(edge)] as number)
+        // A record that was polled before its own send began is reported as a garbage read.
+        if (other <= began || writer.get(edge) >= completion.get(of)) continue
+        began = other
+        toLatest[of] = edge
+      }
+      latest[of] = began
+      depth[of] = NO
+      path.pop()
+      if (began <= completion.get(of) || found.length >= FLOWS_MAX) return
+      const chain: number[] = []
+      for (let at = of; at !== began; at = writer.get(toLatest[at] as number)) chain.push(toLatest[at] as number)
+      found.push(this.#flow(of, chain, 'whose transaction began after the first one had ended'))
+    }
+    for (let root = 0; root < length; root++) {
+      for (enter(root, NO); path.length > 0; ) {
+        const visit = path[path.length - 1] as Visit
+        const edge = visit.next
+        if (edge === NO) leave(visit.of)
+        else {
+          visit.next = next.get(edge)
+          const to = writer.get(edge)
+          if (depth[to] === NO) enter(to, edge)
+          else if (found.length < FLOWS_MAX) {
+            const cycle = path.slice((depth[to] as number) + 1).map(({ via }) => via)
+            found.push(this.#flow(to, [...cycle, edge], 'which the first one sent'))
+          }
+        }
+      }
+    }
+    return found
+  }
+
+  #flow(first: number, edges: readonly number[], ending: string): Oddity {
+    const { writer, log, send } = this.#edges
+    const links = edges
+      .map((edge) => this.#record(log.get(edge), send.get(edge)))
+      .map(({ value, key }) => `polled ${value} of log '${key}'`)
+      .join(', whose transaction ')
+    return {
+      name: 'circular-information-flow',
+      description: `a transaction ${links}, ${ending}, so a record was polled before its commit; ${READ_COMMITTED}`,
+      invocations: [first, ...edges.map((edge) => writer.get(edge))],
+    }
+  }
+}

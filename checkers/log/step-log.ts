@@ -1,0 +1,128 @@
+/** Holds what the rules need to know about operations with steps, in columns like those of log-columns.ts. */
+import { bytes, FAIL, floats, INFO, integers, LogColumns, NO, OK, STATE_OF } from './log-columns.ts'
+import type { Oddity } from './oddity.ts'
+import type { StepOperation } from './steps.ts'
+
+/** The last rebalance of a key, and the operation during which its consumer learned of it. */
+export type Rebalanced = { readonly isOwner: boolean; readonly by: number }
+/** The first record that a consumer polled after its group gave it the key in the operation `assigned`. */
+type Start = { readonly offset: number; readonly assigned: number; readonly by: number }
+/** A consumer's reading from the beginning. `emptyPoll` is its latest poll, if that returned nothing. */
+export type Replay = { readonly by: number; emptyPoll: number }
+
+/** A commit of a group's offset that did not fail. */
+type Commit = {
+  readonly by: number
+  readonly offset: number
+  readonly process: number
+  /** The first poll of the key in the same operation. */
+  readonly firstPoll: number
+  /** The last rebalance of the key, unless one happened that leaves open whether the consumer owned it. */
+  readonly rebalance: Rebalanced | undefined
+  /** True if the consumer owned the key, and got to this offset from where its group had placed it. */
+  readonly isOrderly: boolean
+  readonly isSubscribed: boolean
+}
+
+export class StepLog extends LogColumns {
+  readonly name: string
+  /** The log's place among all logs. */
+  readonly number: number
+  /** The columns follow the fields of `Commit`, with 1 for true. */
+  readonly commits = {
+    by: integers(),
+    offset: floats(),
+    process: integers(),
+    firstPoll: integers(),
+    rebalancedIn: integers(),
+    isOwner: bytes(),
+    isOrderly: bytes(),
+    isSubscribed: bytes(),
+  }
+  /** For each input log, the sends that were made from its records, and the offsets of those records. */
+  readonly inputs = new Map<string, { readonly sends: number[]; readonly offsets: number[] }>()
+  /** The sends that no poll shows, although polls show a record that lies behind them. */
+  readonly passed = new Set<number>()
+  readonly stepsBack: Oddity[] = []
+  readonly starts: Start[] = []
+  readonly replays: Replay[] = []
+
+  constructor(name: string, number: number) {
+    super()
+    this.name = name
+    this.number = number
+  }
+
+  /** Notes the record from which the next send was made. */
+  addInput(key: string, offset: number): void {
+    const made = this.inputs.get(key) ?? { sends: [], offsets: [] }
+    made.sends.push(this.sends.by.length)
+    made.offsets.push(offset)
+    this.inputs.set(key, made)
+  }
+
+  addCommit({ by, offset, process, firstPoll, rebalance, isOrderly, isSubscribed }: Commit): void {
+    const { commits } = this
+    commits.by.push(by)
+    commits.offset.push(offset)
+    commits.process.push(process)
+    commits.firstPoll.push(firstPoll)
+    commits.rebalancedIn.push(rebalance?.by ?? NO)
+    commits.isOwner.push(rebalance?.isOwner ? 1 : 0)
+    commits.isOrderly.push(isOrderly ? 1 : 0)
+    commits.isSubscribed.push(isSubscribed ? 1 : 0)
+  }
+}
+
+const [IS_TXN, IS_COMMIT, HAS_POLL] = [1, 2, 4]
+
+/** The row of an operation is the index of its invocation. The rows between those count as failed operations. */
+export class Operations {
+  readonly completion = floats()
+  readonly state = bytes()
+  /** The first operation to end that polled one of this one's records. */
+  readonly seenBy = integers()
+  /** The operations of unknown outcome that may have committed any offset, since their polls were not recorded. */
+  readonly blindCommits: number[] = []
+  readonly #traits = bytes()
+
+  get length(): number {
+    return this.state.length
+  }
+
+  add({ f, invocation, completion, outcome, steps }: StepOperation, hasPoll: boolean): void {
+    while (this.length < invocation) this.#push(NO, FAIL, 0)
+    const kind = f === 'txn' && steps.length > 0 ? IS_TXN : f === 'commit' ? IS_COMMIT : 0
+    this.#push(completion, STATE_OF[outcome], hasPoll ? kind | HAS_POLL : kind)
+  }
+
+  #push(completion: number, state: number, traits: number): void {
+    this.completion.push(completion)
+    this.state.push(state)
+    this.seenBy.push(NO)
+    this.#traits.push(traits)
+  }
+
+  isTransaction(operation: number): boolean {
+    return (this.#traits.get(operation) & IS_TXN) !== 0
+  }
+
+  hasPoll(operation: number): boolean {
+    return (this.#traits.get(operation) & HAS_POLL) !== 0
+  }
+
+  /** A transaction of unknown outcome has committed if any poll shows one of its records. */
+  hasCommitted(operation: number): boolean {
+    const state = this.state.get(operation)
+    return state === OK || (state === INFO && this.seenBy.get(operation) !== NO)
+  }
+
+  /**
+   * Returns the time by which a commit has its place among the others. A transaction sends its offsets before it ends,
+   * but a plain commit of unknown outcome may arrive at any later time.
+   */
+  placedBy(operation: number): number {
+    const isLoose = this.state.get(operation) === INFO && (this.#traits.get(operation) & IS_COMMIT) !== 0
+    return isLoose ? Number.POSITIVE_INFINITY : this.completion.get(operation)
+  }
+}
