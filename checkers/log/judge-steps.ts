@@ -141,11 +141,11 @@ function targetsByInput(logs: readonly ValuedLog[]): ReadonlyMap<string, readonl
 }
 
 function unreadIn(table: LogTable, since: number): number {
-  const { state, offset } = table.log.sends
+  const { state } = table.log.sends
   const end = reachedSince(table, since)
   return count(
     state.length,
-    (send) => state.get(send) === OK && (!table.values.isShown(send) || offset.get(send) >= end),
+    (send) => state.get(send) === OK && (!table.values.isShown(send) || table.placeOf(send) >= end),
   )
 }
 

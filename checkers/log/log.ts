@@ -22,7 +22,7 @@ import {
 } from './contents.ts'
 import { LOG_ANOMALIES } from './declared.ts'
 import { type JudgedSteps, judgeSteps } from './judge-steps.ts'
-import { columnsOf } from './log-columns.ts'
+import { columnsOf, NO } from './log-columns.ts'
 import { type LogHistory, logHistories, POLL, type Poll, SEND, shownBy } from './log-history.ts'
 import { LogTable } from './log-table.ts'
 import { LogValues } from './log-values.ts'
@@ -128,15 +128,13 @@ function doubtOf(judged: readonly TabledLog[], unread: number): string | undefin
 
 /**
  * Counts the acknowledged sends whose offset is beyond the highest that any poll reached. If the run should have a
- * final phase, only the polls of that phase count. A send that was acknowledged without an offset is counted if no poll
- * ever returned it.
+ * final phase, only the polls of that phase count. A send that was acknowledged without an offset has the one that a
+ * poll showed it at, and is counted if there is none.
  */
 function unreadIn({ log, table }: TabledLog, since: number): number {
   const end = reachedSince(table, since)
-  return log.sends.filter(({ outcome, offset }, send) => {
-    if (outcome !== 'ok') return false
-    return offset === undefined ? !table.values.isShown(send) : offset >= end
-  }).length
+  const isUnread = (send: number) => table.placeOf(send) === NO || table.placeOf(send) >= end
+  return log.sends.filter(({ outcome }, send) => outcome === 'ok' && isUnread(send)).length
 }
 
 /** Returns the index of the op that begins the final phase, or Infinity if the run never reached it. */

@@ -93,6 +93,11 @@ describe('the verdict of the log checker', () => {
     // Record 2 is not provably lost. Its offset is unknown and no poll returns a later record, so it may lie beyond the
     // offsets that the polls covered.
     ['1 acknowledged records were never reached by the final polls', '0 send 1 @?\n0 send 2 @?\nfinal\n1 seek 0-1 1'],
+    // Record 2 was there during the run, and the final polls end before it.
+    [
+      '1 acknowledged records were never reached by the final polls',
+      '0 send 1 @?\n0 send 2 @?\n1 poll 0-2 1 2\nfinal\n1 seek 0-1 1',
+    ],
     ['no record is known to have been acknowledged and polled', '0 send 1 info\nfinal\n1 seek 0-1 1'],
   ])('is unknown with the reason: %s', (reason, text) => {
     expect(check(text, run)).toMatchObject({ verdict: 'unknown', reason })

@@ -146,9 +146,12 @@ describe('the checker log, on transactions,', () => {
     })
   })
 
-  it('is unknown if the final phase does not read a record again', () => {
+  it.each([
+    ['with', SENT],
+    ['without', '0 txn: send a 1, send a 2, send a 3'],
+  ])('is unknown if the final phase does not read records again that were acknowledged %s offsets', (_, sent) => {
     const facts = { ...FACTS, expectsFinalPhase: true }
-    expect(logChecker.check(historyOf(`${SENT} | ${READ}`), facts, DEFAULT_BUDGET).reason).toContain('3 acknowledged')
+    expect(logChecker.check(historyOf(`${sent} | ${READ}`), facts, DEFAULT_BUDGET).reason).toContain('3 acknowledged')
   })
 
   it('is unknown for a malformed step, and names its op', () => {
