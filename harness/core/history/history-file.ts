@@ -23,6 +23,7 @@ import { HistoryBuilder, malformedHistory } from './history-builder.ts'
 import { opOfLine } from './history-line.ts'
 import type { Op } from './op.ts'
 import { PlainLineReader } from './plain-line.ts'
+import { SharedSteps } from './shared-steps.ts'
 
 /** Returns the op as one line of a history file, including the newline. */
 export function encodeOp(op: Op): string {
@@ -53,6 +54,7 @@ const ONE_OP_A_LINE = "Write each op as a JSON object on a line of its own; of a
 export class HistoryParser {
   readonly #builder = new HistoryBuilder()
   readonly #plain = new PlainLineReader()
+  readonly #steps = new SharedSteps()
   readonly #decoder = new TextDecoder('utf-8', { fatal: true })
   /** The bytes after the last newline, which wait for the next chunk. */
   #rest: Uint8Array = NOTHING
@@ -94,6 +96,7 @@ export class HistoryParser {
     const fields = parsedLine(text, this.#lines)
     if (fields !== undefined) {
       this.#timed ??= fields['time'] !== undefined
+      this.#steps.share(fields['value'])
       this.#builder.add(opOfLine(fields, this.#lines, this.#builder.length, this.#timed), this.#lines)
     }
     return end + 1

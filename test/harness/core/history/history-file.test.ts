@@ -58,6 +58,18 @@ function line(fields: Readonly<Record<string, unknown>>): string {
 }
 
 describe('a history file', () => {
+  it('keeps equal parts of steps only once, and changes no value', () => {
+    const values = [
+      '[["send","a",[3,7]],["poll",{"a":[[3,4194312],[3,8],[4,8]],"__proto__":[[7,3]]}],["commit"],["poll"]]',
+      '[["poll",{"b":[[3,7],[0,0],[-0,0],[3.5,7],[3,7,1],[3,null]]}],["commit"],["commit",null],[7],[]]',
+    ]
+    const line = (value, process) => `{"process":${process},"type":"invoke","f":"txn","value":${value}}\n`
+    const [first, second] = parsed(values.map(line).join('')).history.columns.value
+    expect([first, second]).toStrictEqual(values.map((value) => JSON.parse(value)))
+    expect(second[0][1].b[0]).toBe(first[0][2])
+    expect(second[1]).toBe(first[2])
+  })
+
   const text = OPS.map(encodeOp).join('')
 
   it('has one op per line, with the fields in a fixed order regardless of their order in memory', () => {

@@ -1,0 +1,41 @@
+/**
+ * Lets the values of a history file share their equal parts. In a log's transactions, each record appears in its send and
+ * in every poll that returns it, and most operations have a step such as ["commit"]. Those copies would take a third of
+ * the history's memory.
+ */
+import type { Json } from '../json.ts'
+
+/** Records are found by their value, which counts up in ordeal's workloads. A value this much higher takes the same slot. */
+const SLOTS = 2 ** 22
+
+export class SharedSteps {
+  readonly #records: (readonly Json[] | undefined)[] = []
+  readonly #poll: Json = ['poll']
+  readonly #commit: Json = ['commit']
+
+  /** Replaces parts of the value by equal ones. It must be freshly parsed, since it is changed in place. */
+  share(value: unknown): void {
+    if (!Array.isArray(value)) return
+    for (let i = 0; i < value.length && Array.isArray(value[i]); i++) {
+      const step: Json[] = value[i]
+      if (step[0] === 'send' && step.length > 2) step[2] = this.#record(step[2] as Json)
+      else if (step[0] === 'commit' && step.length === 1) value[i] = this.#commit
+      else if (step[0] === 'poll' && step.length === 1) value[i] = this.#poll
+      else if (step[0] === 'poll' && typeof step[1] === 'object' && step[1] !== null)
+        for (const records of Object.values(step[1])) if (Array.isArray(records)) this.#shareRecords(records)
+    }
+  }
+
+  #shareRecords(records: Json[]): void {
+    for (let i = 0; i < records.length; i++) records[i] = this.#record(records[i] as Json)
+  }
+
+  #record(record: Json): Json {
+    if (!Array.isArray(record) || record.length !== 2 || typeof record[1] !== 'number') return record
+    const slot = record[1] & (SLOTS - 1)
+    const known = this.#records[slot]
+    if (known !== undefined && Object.is(known[0], record[0]) && Object.is(known[1], record[1])) return known
+    this.#records[slot] = record
+    return record
+  }
+}
