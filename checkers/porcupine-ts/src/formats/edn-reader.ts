@@ -142,8 +142,9 @@ export class EdnReader {
     const first = this.#stacked(closing)
     const end = this.#height
     this.#height = first
-    // A statement has three items. V8 builds a literal several times faster than a slice.
+    // A statement has three items, and a record of a log two. V8 builds a literal several times faster than a slice.
     if (end - first === 3) return [stack[first] as Value, stack[first + 1] as Value, stack[first + 2] as Value]
+    if (end - first === 2) return [stack[first] as Value, stack[first + 1] as Value]
     return stack.slice(first, end)
   }
 

@@ -43,19 +43,20 @@ function opOfMap(map: Value, place: Pick<RecordedEvent, 'line' | 'column'>): Rec
   const at = typeof index === 'string' && /^\d{1,15}$/.test(index) ? Number(index) : index
   const time = clock === null ? undefined : timeOf(clock)
   if (clock !== null && time === undefined) throw wrong('time', 'a number or a date such as 2024-01-31T23:59:59.123Z')
-  return {
-    ...place,
-    process,
-    type,
-    f,
-    ...(value === undefined ? { value: null, hasNoValue: true } : { value }),
-    ...(key === null ? {} : { key }),
-    ...(time === undefined ? {} : { time }),
-    ...(isNatural(at) ? { index: at } : {}),
-    ...(fields['final?'] === true ? { isFinal: true } : {}),
-    ...(fields['seek-to-beginning?'] === true ? { seeksToBeginning: true } : {}),
-    ...(fields['rebalance-log'] === undefined ? {} : { rebalances: fields['rebalance-log'] }),
-  }
+  // Spreading the optional fields into one literal would take a tenth of the time that reading a large file takes.
+  const { line, column } = place
+  const event: { -readonly [Field in keyof RecordedEvent]: RecordedEvent[Field] } =
+    column === undefined
+      ? { line, process, type, f, value: value ?? null }
+      : { line, column, process, type, f, value: value ?? null }
+  if (value === undefined) event.hasNoValue = true
+  if (key !== null) event.key = key
+  if (time !== undefined) event.time = time
+  if (isNatural(at)) event.index = at
+  if (fields['final?'] === true) event.isFinal = true
+  if (fields['seek-to-beginning?'] === true) event.seeksToBeginning = true
+  if (fields['rebalance-log'] !== undefined) event.rebalances = fields['rebalance-log']
+  return event
 }
 
 /** Returns the map, unless it is what a checker has said about a history. */
