@@ -4,7 +4,7 @@
  */
 import { NO, STATE_OF } from './log-columns.ts'
 import { Operations, type Rebalanced, type Replay, StepLog } from './step-log.ts'
-import type { LogRecord, Rebalance, Step, StepOperation } from './steps.ts'
+import { KEY_FUNCTIONS, type LogRecord, type Rebalance, type Step, type StepOperation } from './steps.ts'
 
 /** The offset that a consumer polls next, and the invocation of the operation that took it there. */
 type Position = { readonly next: number; readonly after: number }
@@ -48,8 +48,9 @@ export class Clients {
       const client = this.#clientOf(operation)
       const hasPoll = steps.some(isPoll)
       this.operations.add(operation, hasPoll)
-      if (steps.length > 0) this.#run(operation, client, hasPoll)
-      else if (outcome !== 'fail' && /^(?:subscribe|assign)/.test(f)) this.#choose(operation, client)
+      // An assign, a subscribe or a crash has steps if it lists rebalances, which befell the consumer as it was before.
+      if (steps.length > 0 && f !== 'crash') this.#run(operation, client, hasPoll)
+      if (outcome !== 'fail' && KEY_FUNCTIONS.includes(f)) this.#choose(operation, client)
       if (outcome !== 'info') continue
       // A send of unknown outcome may arrive after later ones, so those count as another producer's.
       client.producer = -invocation - 1

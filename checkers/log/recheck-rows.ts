@@ -92,6 +92,7 @@ function readConsumer(own: readonly Call[], rows: Rows): void {
     const { f, outcome } = call
     if (f === 'crash' || (/^(?:assign|subscribe)/.test(f) && outcome !== 'fail')) {
       endReplay()
+      readCall(call, entries, isMember, rows)
       entries = outcome === 'ok' && f !== 'crash' ? afterChoice(call, entries, isMember) : new Map()
       isMember = f === 'subscribe' || (isMember && outcome === 'info' && f !== 'crash')
       if (f === 'assign-from-beginning' && outcome === 'ok') replay = { call, isDry: false }

@@ -42,6 +42,8 @@ describe("ordeal check of Jepsen's Kafka transactions", () => {
     ['a step back in a rebalance of the key', goingBack(' :rebalance-log [{:keys [1]}]'), 0, 'VALID'],
     ['the same in the older form of the list', goingBack(' :rebalance-log {:before [], :during [{:type :revoked, :partitions []}]}'), 0, 'VALID'],
     ['a step back in a rebalance of another key', goingBack(' :rebalance-log [{:keys [2]}]'), 1, 'nonmonotonic-poll'],
+    ['a replay without the first record, after an assign that ends a subscription', [OWNED, op(1, ':assign [1] :seek-to-beginning? true :rebalance-log ({:type :revoked, :keys [1]})'), txn(1, 'ok', '[:poll {1 [[1 :b]]}]')], 1, 'Found: poll-skip'],
+    ['a key that comes back during a subscribe', [OWNED, txn(1, 'ok', '[:poll {}]', given.replace('assigned', 'revoked')), op(1, `:subscribe [1]${given}`), txn(1, 'ok', '[:poll {1 [[1 :b]]}]')], 0, 'VALID'],
     ['a new owner that continues', [OWNED, txn(2, 'ok', '[:poll {1 [[1 :b]]}]', given)], 0, 'VALID'],
     ['a new owner that repeats', [OWNED, txn(2, 'ok', '[:poll {1 [[0 :a]]}]', given)], 1, 'processed-twice'],
     ['a former owner', [OWNED, txn(2, 'ok', '[:poll {1 [[1 :b]]}]', given), txn(1, 'ok', '[:poll {1 [[1 :b]]}]')], 1, 'former-owner-commit'],
