@@ -27,11 +27,11 @@ export function judgePieces(pieces: Iterable<Uint8Array>, budget: Budget): Judge
       const steps = batch.map((operation) => stepsIn(operation, values, habit))
       commitsPolls ??= habit.commitsPolls
       if (commitsPolls !== habit.commitsPolls) throw irregular()
-      for (const [nth, each] of batch.entries()) {
-        const operation = stepOperationOf(each, steps[nth] ?? NONE, commitsPolls, each.call, each.end)
+      for (let nth = 0; nth < batch.length; nth++) {
+        const each = batch[nth] as FileOperation
         counts[each.outcome]++
         functions.add(each.f)
-        yield operation
+        yield stepOperationOf(each, steps[nth] ?? NONE, commitsPolls, each.call, each.end)
       }
     }
   }

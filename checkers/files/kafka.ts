@@ -154,7 +154,7 @@ export function stepOperationOf(
     outcome,
     invocation: began,
     completion: end,
-    steps: more.length === 0 ? steps : steps.concat(more),
+    steps: more.length === 0 ? steps : [...steps, ...more],
     keys,
   }
 }
@@ -195,10 +195,12 @@ function numbered(step: Value, values: Numbering): unknown {
 /** An older client wrote `{:before [...], :during [...]}`. An event without `:keys` may have moved any key. */
 function rebalancesIn(log: Value | undefined): Step[] {
   if (typeof log !== 'object' || log === null) return []
-  return Object.values(log)
-    .flat()
-    .map((event): Step => {
+  const steps: Step[] = []
+  // `flat` would take longer than all the rest.
+  for (const part of Array.isArray(log) ? log : Object.values(log))
+    for (const event of Array.isArray(part) ? part : [part]) {
       const { type, keys } = (event ?? {}) as { readonly [name: string]: Value }
-      return [REBALANCES.find((name) => name === type) ?? 'rebalanced', areKeys(keys) ? keys : null]
-    })
+      steps.push([REBALANCES.find((name) => name === type) ?? 'rebalanced', areKeys(keys) ? keys : null])
+    }
+  return steps
 }

@@ -39,6 +39,8 @@ export class Clients {
   readonly operations = new Operations()
   /** The last end of an operation of unknown outcome whose polls were not recorded. */
   lastBlindPoll = -1
+  /** This has a log under its number too, so that a send need not turn that into a name. */
+  readonly #byKey = new Map<string | number, StepLog>()
   readonly #clients = new Map<number | string, Client>()
 
   /** The steps of each operation are read before the next operation is taken, and no operation is kept. */
@@ -106,7 +108,7 @@ export class Clients {
   }
 
   #send({ operation: { invocation, outcome }, client }: Turn, step: Extract<Step, { 0: 'send' }>): void {
-    const log = this.#log(String(step[1]))
+    const log = this.#log(step[1])
     const { 2: sent, 3: input } = step
     if (input !== undefined) log.addInput(String(input[0]), input[1])
     if (typeof sent === 'number') log.addSend(sent, NO, invocation, client.producer, STATE_OF[outcome])
@@ -180,11 +182,13 @@ export class Clients {
     })
   }
 
-  #log(name: string): StepLog {
-    const known = this.logs.get(name)
+  #log(key: string | number): StepLog {
+    const known = this.#byKey.get(key)
     if (known !== undefined) return known
-    const log = new StepLog(name, this.logs.size)
+    const name = String(key)
+    const log = this.logs.get(name) ?? new StepLog(name)
     this.logs.set(name, log)
+    this.#byKey.set(key, log)
     return log
   }
 }

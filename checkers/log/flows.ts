@@ -3,10 +3,10 @@
  * - `precommitted-read`: a transaction polled its own record.
  * - `circular-information-flow`: transactions polled each other's records (G1c without write-write edges).
  */
-import { FAIL, integers, NO, unset } from './log-columns.ts'
-import type { LogValues } from './log-values.ts'
+import { Column, FAIL, NO, unset } from './log-columns.ts'
+import { firstAtLeast } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
-import type { Operations, StepLog } from './step-log.ts'
+import type { Operations, ValuedLog } from './step-log.ts'
 
 const READ_COMMITTED = 'check that consumers have isolation.level=read_committed'
 /** Writing a cycle down takes time in proportion to its length, so only this many are collected. */
@@ -15,31 +15,28 @@ const FLOWS_MAX = 100
 /** A transaction on the path of the search, which was reached by the edge `via`. `next` is its next edge to follow. */
 type Visit = { readonly of: number; readonly via: number; next: number }
 
+type Named = { readonly key: string; readonly value: number }
+
 export class Flows {
   readonly operations: Operations
-  readonly #logs: readonly StepLog[]
-  /** For each operation, the log and the send of the record that `seenBy` polled. */
-  readonly #seenLog: Int32Array
-  readonly #seenSend: Int32Array
+  /** The logs that were linked. An edge has an index into this list. */
+  readonly #logs: ValuedLog[] = []
   /**
    * An edge leads from an operation to the `writer` of a record that it polled, if that can be part of a circular flow.
    * `next` links the edges of one operation.
    */
-  readonly #edges = { writer: integers(), log: integers(), send: integers(), next: integers() }
+  readonly #edges = { writer: new Column(), log: new Column(), next: new Column() }
   readonly #firstEdge: Int32Array
-  readonly #lastEdge: Int32Array
 
-  constructor(operations: Operations, logs: readonly StepLog[]) {
+  constructor(operations: Operations) {
     this.operations = operations
-    this.#logs = logs
-    this.#seenLog = new Int32Array(operations.length)
-    this.#seenSend = new Int32Array(operations.length)
     this.#firstEdge = unset(operations.length)
-    this.#lastEdge = unset(operations.length)
   }
 
   /** Notes for each operation who polled its records and whose records it polled. Returns the precommitted reads. */
-  link({ number, sends, polls }: StepLog, values: LogValues): readonly Oddity[] {
+  link({ log, values }: ValuedLog): readonly Oddity[] {
+    const { sends, polls } = log
+    const number = this.#logs.push({ log, values }) - 1
     const { operations } = this
     const { seenBy, completion } = operations
     const found: Oddity[] = []
@@ -49,42 +46,31 @@ export class Flows {
         const send = values.ofRecord[record] as number
         if (!values.isSent(send)) continue
         const writer = sends.by.get(send)
-        if (seenBy.get(writer) === NO || polls.completion.get(poll) < completion.get(seenBy.get(writer))) {
-          seenBy.set(writer, reader)
-          this.#seenLog[writer] = number
-          this.#seenSend[writer] = send
-        }
+        const seer = seenBy.get(writer)
+        if (seer === NO || polls.completion.get(poll) < completion.get(seer)) seenBy.set(writer, reader)
         if (writer === reader) {
           const description = `a transaction polled ${values.value(send)}, which it had sent itself and not yet committed; ${READ_COMMITTED}`
           found.push({ name: 'precommitted-read', description, invocations: [writer] })
         } else if (sends.state.get(send) !== FAIL && (writer > reader || operations.hasPoll(writer)))
-          this.#addEdge(reader, writer, number, send)
+          this.#addEdge(reader, writer, number)
       }
     }
     return found
   }
 
-  #addEdge(reader: number, writer: number, log: number, send: number): void {
+  #addEdge(reader: number, writer: number, log: number): void {
     const edges = this.#edges
-    const last = this.#lastEdge[reader] as number
-    if (last === NO) this.#firstEdge[reader] = edges.next.length
-    else if (edges.writer.get(last) === writer) return
-    else edges.next.set(last, edges.next.length)
-    this.#lastEdge[reader] = edges.next.length
+    const first = this.#firstEdge[reader] as number
+    if (first !== NO && edges.writer.get(first) === writer) return
+    this.#firstEdge[reader] = edges.next.length
     edges.writer.push(writer)
     edges.log.push(log)
-    edges.send.push(send)
-    edges.next.push(NO)
+    edges.next.push(first)
   }
 
-  /** Returns the record of the operation that was seen first. */
-  seenRecord(operation: number): { readonly key: string; readonly value: number } {
-    return this.#record(this.#seenLog[operation] as number, this.#seenSend[operation] as number)
-  }
-
-  #record(log: number, send: number) {
-    const { name, sends } = this.#logs[log] as StepLog
-    return { key: name, value: sends.value.get(send) }
+  /** Returns a record of the operation that its `seenBy` polled. */
+  seenRecord(writer: number): Named {
+    return recordPassed(this.#logs, writer, this.operations.seenBy.get(writer))
   }
 
   /**
@@ -140,15 +126,29 @@ export class Flows {
   }
 
   #flow(first: number, edges: readonly number[], ending: string): Oddity {
-    const { writer, log, send } = this.#edges
+    const { writer, log } = this.#edges
+    const invocations = [first, ...edges.map((edge) => writer.get(edge))]
     const links = edges
-      .map((edge) => this.#record(log.get(edge), send.get(edge)))
+      .map((edge, i) =>
+        recordPassed([this.#logs[log.get(edge)] as ValuedLog], writer.get(edge), invocations[i] as number),
+      )
       .map(({ value, key }) => `polled ${value} of log '${key}'`)
       .join(', whose transaction ')
     return {
       name: 'circular-information-flow',
       description: `a transaction ${links}, ${ending}, so a record was polled before its commit; ${READ_COMMITTED}`,
-      invocations: [first, ...edges.map((edge) => writer.get(edge))],
+      invocations,
     }
   }
+}
+
+/** Finds a record that `writer` sent and `reader` polled. Only reports need it, so it is not stored. */
+function recordPassed(logs: readonly ValuedLog[], writer: number, reader: number): Named {
+  const recordIn = ({ log, values }: ValuedLog) => {
+    const readers = log.polls.by.view()
+    const [first, end] = [reader, reader + 1].map((each) => log.firstRecord(firstAtLeast(readers, each)))
+    return values.ofRecord.subarray(first, end).find((id) => values.senders(id)[0] === writer)
+  }
+  const found = logs.find((each) => recordIn(each) !== undefined) as ValuedLog
+  return { key: found.log.name, value: found.values.value(recordIn(found) as number) }
 }

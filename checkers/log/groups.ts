@@ -6,10 +6,9 @@
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
 import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
-import { firstAtLeast } from './log-table.ts'
-import type { LogValues } from './log-values.ts'
+import { firstAtLeast, firstAtLeastNear } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
-import type { Operations, StepLog } from './step-log.ts'
+import { type Operations, ORDERLY, OWNER, type StepLog, SUBSCRIBED, type ValuedLog } from './step-log.ts'
 
 /** Answers which acknowledged commit began last, of those that had ended by some time. */
 class LatestCommits {
@@ -18,13 +17,19 @@ class LatestCommits {
   /** For each prefix of the commits, the one that began last, and the same among the other processes. */
   readonly #first: Int32Array
   readonly #second: Int32Array
+  /** The number of commits that had ended at the time of the previous question. */
+  #ended = 0
 
-  /** Only the commits with a 1 in the column `which` count. */
-  constructor({ commits }: StepLog, { state, completion }: Operations, which: 'isOwner' | 'isSubscribed') {
-    const { by, process, [which]: counts } = commits
-    const endOf = (commit: number) => completion.get(by.get(commit))
-    const ended = rowsWhere(by.length, (commit) => counts.get(commit) === 1 && state.get(by.get(commit)) === OK)
-    ended.sort((a, b) => endOf(a) - endOf(b))
+  /** Only the commits with this trait count. */
+  constructor(log: StepLog, operations: Operations, trait: number) {
+    const { by, process } = log.commits
+    const ends = new Float64Array(by.length)
+    const ended = rowsWhere(
+      by.length,
+      (commit) => log.commitIs(commit, trait) && operations.state(by.get(commit)) === OK,
+    )
+    for (const commit of ended) ends[commit] = operations.completion.get(by.get(commit))
+    ended.sort((a, b) => (ends[a] as number) - (ends[b] as number))
     this.#process = process
     this.#ends = new Float64Array(ended.length)
     this.#first = new Int32Array(ended.length)
@@ -36,14 +41,15 @@ class LatestCommits {
       if (process.get(commit) !== process.get(first) && (second === NO || by.get(earlier) > by.get(second)))
         second = earlier
       if (earlier === first) first = commit
-      this.#ends[at] = endOf(commit)
+      this.#ends[at] = ends[commit] as number
       this.#first[at] = first
       this.#second[at] = second
     })
   }
 
   before(time: number, exceptProcess = NO): number {
-    const at = firstAtLeast(this.#ends, time) - 1
+    this.#ended = firstAtLeastNear(this.#ends, time, this.#ended)
+    const at = this.#ended - 1
     if (at < 0) return NO
     const first = this.#first[at] as number
     return this.#process.get(first) === exceptProcess ? (this.#second[at] as number) : first
@@ -55,14 +61,14 @@ class LatestCommits {
  * owner proves that the key had moved on, and its mere assignment does not.
  */
 export function formerOwners(log: StepLog, operations: Operations): readonly Oddity[] {
-  const { by, offset, process, rebalancedIn, isOwner } = log.commits
-  const ofOwners = new LatestCommits(log, operations, 'isOwner')
+  const { by, offset, process, rebalancedIn } = log.commits
+  const ofOwners = new LatestCommits(log, operations, OWNER)
   const found: Oddity[] = []
   for (let commit = 0; commit < by.length; commit++) {
     const began = by.get(commit)
     const rebalanced = rebalancedIn.get(commit)
-    if (operations.state.get(began) !== OK || rebalanced === NO) continue
-    if (isOwner.get(commit) === 0) {
+    if (operations.state(began) !== OK || rebalanced === NO) continue
+    if (!log.commitIs(commit, OWNER)) {
       const description =
         `a consumer committed offset ${offset.get(commit)} after it had been notified that it no longer owns this log; ` +
         'a client must give up its uncommitted work when a partition is revoked'
@@ -84,12 +90,12 @@ export function ignoredOffsets(log: StepLog, offsets: Float64Array, operations: 
   const { commits, starts } = log
   if (starts.length === 0) return []
   // A consumer outside the group may commit for it or for another group, so its commits can only excuse a start.
-  const latest = new LatestCommits(log, operations, 'isSubscribed')
+  const latest = new LatestCommits(log, operations, SUBSCRIBED)
   // Markers of transactions leave gaps, so offsets are compared by the first record that they lead to. The commits
   // that lead to one record form a linked list.
   const [leadingTo, previous] = [unset(offsets.length + 1), unset(commits.by.length)]
-  for (let commit = 0; commit < commits.by.length; commit++) {
-    const rank = firstAtLeast(offsets, commits.offset.get(commit))
+  for (let commit = 0, rank = 0; commit < commits.by.length; commit++) {
+    rank = firstAtLeastNear(offsets, commits.offset.get(commit), rank)
     previous[commit] = leadingTo[rank] as number
     leadingTo[rank] = commit
   }
@@ -128,8 +134,9 @@ export function consumedTwice(
   const [consumers, orderly] = [unset(offsets.length), unset(offsets.length)]
   const oddities: Oddity[] = []
   const repeated = new Set<number>()
+  let rank = 0
   const consume = (offset: number, by: number, isOrderly: boolean) => {
-    const rank = firstAtLeast(offsets, offset)
+    rank = firstAtLeastNear(offsets, offset, rank)
     if (consumers[rank] === by) return
     const first = orderly[rank] as number
     if (isOrderly && first !== NO && !isSetBack(offset, first, by)) {
@@ -142,18 +149,19 @@ export function consumedTwice(
   for (let commit = 0; commit < commits.by.length; commit++) {
     const by = commits.by.get(commit)
     const firstPoll = commits.firstPoll.get(commit)
-    if (firstPoll === NO || commits.isSubscribed.get(commit) === 0 || !operations.hasCommitted(by)) continue
+    if (firstPoll === NO || !log.commitIs(commit, SUBSCRIBED) || !operations.hasCommitted(by)) continue
     for (let poll = firstPoll; poll < polls.by.length && polls.by.get(poll) === by; poll++)
       for (let record = log.firstRecord(poll); record < polls.end.get(poll); record++)
         if (records.offset.get(record) < commits.offset.get(commit))
-          consume(records.offset.get(record), by, commits.isOrderly.get(commit) === 1)
+          consume(records.offset.get(record), by, log.commitIs(commit, ORDERLY))
   }
   return { oddities, excused: repeated.size }
 }
 
 /** Returns a test of whether a commit may have set the group back to `offset` between two operations. */
-function setBacksIn({ commits }: StepLog, operations: Operations) {
-  const disorderly = rowsWhere(commits.by.length, (commit) => commits.isOrderly.get(commit) === 0)
+function setBacksIn(log: StepLog, operations: Operations) {
+  const { commits } = log
+  const disorderly = rowsWhere(commits.by.length, (commit) => !log.commitIs(commit, ORDERLY))
   const beginnings = Float64Array.from(disorderly, (commit) => commits.by.get(commit))
   return (offset: number, first: number, second: number): boolean => {
     const until = Math.max(operations.completion.get(first), operations.completion.get(second))
@@ -168,8 +176,6 @@ function setBacksIn({ commits }: StepLog, operations: Operations) {
 
 const FENCING = "check that offsets are sent in the outputs' transaction, with the consumer's group metadata"
 
-/** A log with the ids of its values. */
-export type ValuedLog = { readonly log: StepLog; readonly values: LogValues }
 type Output = { readonly log: StepLog; readonly send: number }
 
 /**

@@ -3,13 +3,13 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import { Clients } from './clients.ts'
 import { duplicates, inconsistentOffsets, missedRecords, reachedSince, unsentReads } from './contents.ts'
 import { Flows } from './flows.ts'
-import { consumedTwice, formerOwners, ignoredOffsets, processing, type ValuedLog } from './groups.ts'
+import { consumedTwice, formerOwners, ignoredOffsets, processing } from './groups.ts'
 import { FAIL, INFO, NO, OK, RECOVERED, rowsWhere } from './log-columns.ts'
-import { firstAtLeast, LogTable } from './log-table.ts'
+import { firstAtLeast, firstAtLeastNear, LogTable } from './log-table.ts'
 import { LogValues } from './log-values.ts'
 import { type Figures, figuresOf, type JudgedLog, type Oddity } from './oddity.ts'
 import { sendOrder } from './order.ts'
-import type { Operations, StepLog } from './step-log.ts'
+import type { Operations, StepLog, ValuedLog } from './step-log.ts'
 import type { StepOperation } from './steps.ts'
 import { losses, unseen } from './transactions.ts'
 
@@ -36,11 +36,11 @@ export function judgeSteps(given: Iterable<StepOperation>, budget: Budget, final
     return unjudged(`what was sent and polled takes ${bytes} bytes to hold, and there are ${budget.bytes}`)
   const valued = all.map((log) => ({ log, values: valuesOf(log) }))
   const ambiguous = valued.filter(isAmbiguous)
-  const flows = new Flows(operations, all)
+  const flows = new Flows(operations)
   // Every log must be linked before any is judged, since a poll of one log shows that a transaction committed in all.
   const linked = valued
     .filter((each) => !ambiguous.includes(each))
-    .map(({ log, values }) => ({ log, values, precommitted: flows.link(log, values) }))
+    .map(({ log, values }) => ({ log, values, precommitted: flows.link({ log, values }) }))
   const lastSend = all.reduce(
     (last, { sends: { by } }) => (by.length === 0 ? last : Math.max(last, by.get(by.length - 1))),
     NO,
@@ -120,10 +120,11 @@ function tableOf({ sends: { state, by } }: StepLog, values: LogValues, operation
 function incompletePolls({ log, offsets }: LogTable): { readonly incomplete: number[]; readonly passed: number } {
   const { from, next, end } = log.polls
   let passed = 0
+  let first = 0
   const incomplete = rowsWhere(from.length, (poll) => {
     const shown = end.get(poll) - log.firstRecord(poll)
     if (shown === next.get(poll) - from.get(poll)) return false
-    const first = firstAtLeast(offsets, from.get(poll))
+    first = firstAtLeastNear(offsets, from.get(poll), first)
     if (first + shown >= offsets.length || (offsets[first + shown] as number) >= next.get(poll)) return false
     passed += firstAtLeast(offsets, next.get(poll)) - first
     return true

@@ -3,7 +3,6 @@
  * and the garbage collector takes longer than all the rules. A send, poll or record is named by its row, and an
  * operation by the index of its invocation.
  */
-import { Column } from '../../harness/core/history/columns.ts'
 import type { LogHistory } from './log-history.ts'
 
 /** This stands for a missing offset, row or operation. */
@@ -13,30 +12,71 @@ export const NO = -1
 export const [OK, FAIL, INFO, RECOVERED] = [0, 1, 2, 3]
 export const STATE_OF = { ok: OK, fail: FAIL, info: INFO } as const
 
-/** A history may have thousands of short logs, so their columns begin small. */
-const ROOM = 16
-export const floats = () => new Column(Float64Array, ROOM)
-export const integers = () => new Column(Int32Array, ROOM)
-export const bytes = () => new Column(Uint8Array, ROOM)
+/**
+ * A list of numbers that takes four bytes for each, until one of them needs eight. Size matters twice, because V8 collects
+ * its whole heap, with the history in it, for every 64 MB of typed arrays.
+ */
+export class Column {
+  length = 0
+  /** A history may have thousands of short logs, so a column begins small. */
+  #numbers: Int32Array<ArrayBuffer> | Float64Array<ArrayBuffer> = new Int32Array(16)
+  #isWide = false
+
+  get(row: number): number {
+    return this.#numbers[row] as number
+  }
+
+  set(row: number, number: number): void {
+    if ((number | 0) !== number && !this.#isWide) {
+      this.#numbers = new Float64Array(this.#numbers)
+      this.#isWide = true
+    }
+    this.#numbers[row] = number
+  }
+
+  push(number: number): void {
+    if (this.length === this.#numbers.length) this.#grow()
+    this.set(this.length++, number)
+  }
+
+  /** The result is valid until the column changes. */
+  view(): Int32Array | Float64Array {
+    return this.#numbers.subarray(0, this.length)
+  }
+
+  /** `transfer` frees the old buffer at once. */
+  #grow(): void {
+    const { buffer } = this.#numbers
+    const grown = buffer.transfer(8 * Math.ceil((1.5 * buffer.byteLength) / 8))
+    this.#numbers = this.#isWide ? new Float64Array(grown) : new Int32Array(grown)
+  }
+}
+
 export const unset = (length: number) => new Int32Array(length).fill(NO)
 
 /** All rows are in order of invocation. `by` is always an operation. */
 export class LogColumns {
   /** `offset` is the one that the server gave. The sends of one `producer` must keep their order. */
-  readonly sends = { value: floats(), offset: floats(), by: integers(), producer: integers(), state: bytes() }
+  readonly sends = {
+    value: new Column(),
+    offset: new Column(),
+    by: new Column(),
+    producer: new Column(),
+    state: new Column(),
+  }
   /**
    * A poll claims to return every record from the offset `from` up to, but not including, `next`. `after` is the
    * operation that left the client at `from`, and `end` is the row after the poll's last record.
    */
   readonly polls = {
-    by: integers(),
-    completion: floats(),
-    from: floats(),
-    next: floats(),
-    after: integers(),
-    end: integers(),
+    by: new Column(),
+    completion: new Column(),
+    from: new Column(),
+    next: new Column(),
+    after: new Column(),
+    end: new Column(),
   }
-  readonly records = { offset: floats(), value: floats() }
+  readonly records = { offset: new Column(), value: new Column() }
 
   addSend(value: number, offset: number, by: number, producer: number, state: number): void {
     const { sends } = this

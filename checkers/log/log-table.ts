@@ -3,7 +3,7 @@
  * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
  * The cost is O(n log n) for n sends and records polled.
  */
-import { floats, integers, type LogColumns, NO, unset } from './log-columns.ts'
+import { Column, type LogColumns, NO, unset } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'
 
 /** A claim that the value with this id is at an offset. `by` is the first operation that reported it. */
@@ -19,7 +19,7 @@ export class LogTable {
   /** Pairs of claims that put the same value at different offsets, the earlier claim first. */
   readonly copies: (readonly [Claim, Claim])[] = []
   /** The distinct claims, those of sends first. */
-  readonly #claims = { offset: floats(), id: integers(), by: integers() }
+  readonly #claims = { offset: new Column(), id: new Column(), by: new Column() }
   /** The first claim for each value, and for each rank. */
   readonly #firstOf: Int32Array
   readonly #firstAt: Int32Array
@@ -38,12 +38,12 @@ export class LogTable {
     for (let poll = 0, record = 0; poll < polls.by.length; poll++)
       for (; record < polls.end.get(poll); record++)
         this.#add(records.offset.get(record), ofRecord[record] as number, polls.by.get(poll))
-    const claimed = this.#claims.offset.finish()
-    this.offsets = distinct(claimed.toSorted())
+    const claimed = this.#claims.offset
+    this.offsets = distinct(claimed.view().toSorted())
     this.#firstAt = unset(this.offsets.length)
-    for (let claim = 0, rank = NO; claim < claimed.length; claim++) {
-      const offset = claimed[claim] as number
-      rank = this.offsets[rank + 1] === offset ? rank + 1 : firstAtLeast(this.offsets, offset)
+    for (let claim = 0, rank = 0; claim < claimed.length; claim++) {
+      const offset = claimed.get(claim)
+      rank = firstAtLeastNear(this.offsets, offset, rank)
       if (this.#firstAt[rank] === NO) this.#firstAt[rank] = claim
       else this.conflicts.push([this.at(rank), this.#claim(claim)])
     }
@@ -82,13 +82,23 @@ export class LogTable {
   }
 }
 
-/** Removes the repeated numbers in place. */
-function distinct(ascending: Float64Array): Float64Array {
+/** Returns each number once, and overwrites the given list. */
+function distinct(ascending: Int32Array | Float64Array): Float64Array {
   let length = Math.min(1, ascending.length)
   for (let i = 1; i < ascending.length; i++)
     if (ascending[i] !== ascending[length - 1]) ascending[length++] = ascending[i] as number
-  return ascending.subarray(0, length)
+  return new Float64Array(ascending.subarray(0, length))
 }
+
+/** Does what `firstAtLeast` does, but is much faster if the answer is at `near` or a little after it. */
+export function firstAtLeastNear(ascending: Float64Array, least: number, near: number): number {
+  const end = Math.min(near + NEAR, ascending.length)
+  if (near === 0 || (ascending[near - 1] as number) < least)
+    for (let at = near; at < end; at++) if ((ascending[at] as number) >= least) return at
+  return firstAtLeast(ascending, least)
+}
+
+const NEAR = 16
 
 /** Returns the index of the first number that is at least `least`, or the length if there is none. */
 export function firstAtLeast(ascending: ArrayLike<number>, least: number): number {

@@ -1,5 +1,6 @@
 /** Holds what the rules need to know about operations with steps, in columns like those of log-columns.ts. */
-import { bytes, FAIL, floats, INFO, integers, LogColumns, NO, OK, STATE_OF } from './log-columns.ts'
+import { Column, FAIL, INFO, LogColumns, NO, OK, STATE_OF } from './log-columns.ts'
+import type { LogValues } from './log-values.ts'
 import type { Oddity } from './oddity.ts'
 import type { StepOperation } from './steps.ts'
 
@@ -24,20 +25,18 @@ type Commit = {
   readonly isSubscribed: boolean
 }
 
+export const [OWNER, ORDERLY, SUBSCRIBED] = [1, 2, 4]
+
 export class StepLog extends LogColumns {
   readonly name: string
-  /** The log's place among all logs. */
-  readonly number: number
-  /** The columns follow the fields of `Commit`, with 1 for true. */
+  /** The columns follow the fields of `Commit`. `traits` has the bits OWNER, ORDERLY and SUBSCRIBED. */
   readonly commits = {
-    by: integers(),
-    offset: floats(),
-    process: integers(),
-    firstPoll: integers(),
-    rebalancedIn: integers(),
-    isOwner: bytes(),
-    isOrderly: bytes(),
-    isSubscribed: bytes(),
+    by: new Column(),
+    offset: new Column(),
+    process: new Column(),
+    firstPoll: new Column(),
+    rebalancedIn: new Column(),
+    traits: new Column(),
   }
   /** For each input log, the sends that were made from its records, and the offsets of those records. */
   readonly inputs = new Map<string, { readonly sends: number[]; readonly offsets: number[] }>()
@@ -47,10 +46,9 @@ export class StepLog extends LogColumns {
   readonly starts: Start[] = []
   readonly replays: Replay[] = []
 
-  constructor(name: string, number: number) {
+  constructor(name: string) {
     super()
     this.name = name
-    this.number = number
   }
 
   /** Notes the record from which the next send was made. */
@@ -68,39 +66,47 @@ export class StepLog extends LogColumns {
     commits.process.push(process)
     commits.firstPoll.push(firstPoll)
     commits.rebalancedIn.push(rebalance?.by ?? NO)
-    commits.isOwner.push(rebalance?.isOwner ? 1 : 0)
-    commits.isOrderly.push(isOrderly ? 1 : 0)
-    commits.isSubscribed.push(isSubscribed ? 1 : 0)
+    commits.traits.push((rebalance?.isOwner ? OWNER : 0) | (isOrderly ? ORDERLY : 0) | (isSubscribed ? SUBSCRIBED : 0))
+  }
+
+  commitIs(commit: number, trait: number): boolean {
+    return (this.commits.traits.get(commit) & trait) !== 0
   }
 }
 
-const [IS_TXN, IS_COMMIT, HAS_POLL] = [1, 2, 4]
+/** A log with the ids of its values. */
+export type ValuedLog = { readonly log: StepLog; readonly values: LogValues }
+
+/** The traits of an operation are the state of its sends in the lowest bits, and these. */
+const [STATE_BITS, IS_TXN, IS_COMMIT, HAS_POLL] = [3, 4, 8, 16]
 
 /** The row of an operation is the index of its invocation. The rows between those count as failed operations. */
 export class Operations {
-  readonly completion = floats()
-  readonly state = bytes()
+  readonly completion = new Column()
   /** The first operation to end that polled one of this one's records. */
-  readonly seenBy = integers()
+  readonly seenBy = new Column()
   /** The operations of unknown outcome that may have committed any offset, since their polls were not recorded. */
   readonly blindCommits: number[] = []
-  readonly #traits = bytes()
+  readonly #traits = new Column()
 
   get length(): number {
-    return this.state.length
+    return this.#traits.length
   }
 
   add({ f, invocation, completion, outcome, steps }: StepOperation, hasPoll: boolean): void {
-    while (this.length < invocation) this.#push(NO, FAIL, 0)
+    while (this.length < invocation) this.#push(NO, FAIL)
     const kind = f === 'txn' && steps.length > 0 ? IS_TXN : f === 'commit' ? IS_COMMIT : 0
-    this.#push(completion, STATE_OF[outcome], hasPoll ? kind | HAS_POLL : kind)
+    this.#push(completion, STATE_OF[outcome] | kind | (hasPoll ? HAS_POLL : 0))
   }
 
-  #push(completion: number, state: number, traits: number): void {
+  #push(completion: number, traits: number): void {
     this.completion.push(completion)
-    this.state.push(state)
     this.seenBy.push(NO)
     this.#traits.push(traits)
+  }
+
+  state(operation: number): number {
+    return this.#traits.get(operation) & STATE_BITS
   }
 
   isTransaction(operation: number): boolean {
@@ -113,7 +119,7 @@ export class Operations {
 
   /** A transaction of unknown outcome has committed if any poll shows one of its records. */
   hasCommitted(operation: number): boolean {
-    const state = this.state.get(operation)
+    const state = this.state(operation)
     return state === OK || (state === INFO && this.seenBy.get(operation) !== NO)
   }
 
@@ -122,7 +128,7 @@ export class Operations {
    * but a plain commit of unknown outcome may arrive at any later time.
    */
   placedBy(operation: number): number {
-    const isLoose = this.state.get(operation) === INFO && (this.#traits.get(operation) & IS_COMMIT) !== 0
+    const isLoose = this.state(operation) === INFO && (this.#traits.get(operation) & IS_COMMIT) !== 0
     return isLoose ? Number.POSITIVE_INFINITY : this.completion.get(operation)
   }
 }

@@ -63,9 +63,13 @@ export function losses(log: StepLog, table: LogTable, flows: Flows, lastBlindPol
 /** Returns a test of whether the polls together cover all offsets from `first` to `last`. */
 function coverOf(polls: StepLog['polls']): (first: number, last: number) => boolean {
   // Sorted apart, the beginnings and ends of the polls still show every gap between them.
-  const [froms, nexts] = [polls.from.finish().toSorted(), polls.next.finish().toSorted()]
-  const beginnings = froms.filter((from, i) => from > (nexts[i - 1] ?? -1))
-  const ends = nexts.filter((next, i) => next < (froms[i + 1] ?? Number.POSITIVE_INFINITY))
+  const [froms, nexts] = [polls.from.view().toSorted(), polls.next.view().toSorted()]
+  const beginnings: number[] = []
+  const ends: number[] = []
+  for (let i = 0; i < froms.length; i++) {
+    if (i === 0 || (froms[i] as number) > (nexts[i - 1] as number)) beginnings.push(froms[i] as number)
+    if (i === froms.length - 1 || (nexts[i] as number) < (froms[i + 1] as number)) ends.push(nexts[i] as number)
+  }
   return (first, last) => last < (ends[firstAtLeast(beginnings, first + 1) - 1] ?? 0)
 }
 

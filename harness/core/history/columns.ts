@@ -25,13 +25,9 @@ export class Column<Numbers extends NumberArray> {
   #length = 0
   readonly #make: NumberArrayConstructor<Numbers>
 
-  constructor(make: NumberArrayConstructor<Numbers>, room = 1024) {
+  constructor(make: NumberArrayConstructor<Numbers>) {
     this.#make = make
-    this.#numbers = new make(new ArrayBuffer(room * make.BYTES_PER_ELEMENT))
-  }
-
-  get length(): number {
-    return this.#length
+    this.#numbers = new make(new ArrayBuffer(1024 * make.BYTES_PER_ELEMENT))
   }
 
   get(index: number): number {
