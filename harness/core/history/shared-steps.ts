@@ -7,11 +7,11 @@ import type { Json } from '../json.ts'
 
 /** Records are found by their value, which counts up in ordeal's workloads. A value this much higher takes the same slot. */
 const SLOTS = 2 ** 22
+const STEPS_MAX = 2 ** 14
 
 export class SharedSteps {
   readonly #records: (readonly Json[] | undefined)[] = []
-  readonly #poll: Json = ['poll']
-  readonly #commit: Json = ['commit']
+  readonly #steps = new Map<string, Json>()
 
   /** Replaces parts of the value by equal ones. It must be freshly parsed, since it is changed in place. */
   share(value: unknown): void {
@@ -19,11 +19,17 @@ export class SharedSteps {
     for (let i = 0; i < value.length && Array.isArray(value[i]); i++) {
       const step: Json[] = value[i]
       if (step[0] === 'send' && step.length > 2) step[2] = this.#record(step[2] as Json)
-      else if (step[0] === 'commit' && step.length === 1) value[i] = this.#commit
-      else if (step[0] === 'poll' && step.length === 1) value[i] = this.#poll
+      else if (recurs(step)) value[i] = this.#step(step)
       else if (step[0] === 'poll' && typeof step[1] === 'object' && step[1] !== null)
         for (const records of Object.values(step[1])) if (Array.isArray(records)) this.#shareRecords(records)
     }
+  }
+
+  #step(step: Json): Json {
+    const text = JSON.stringify(step)
+    const known = this.#steps.get(text)
+    if (known === undefined && this.#steps.size < STEPS_MAX) this.#steps.set(text, step)
+    return known ?? step
   }
 
   #shareRecords(records: Json[]): void {
@@ -38,4 +44,12 @@ export class SharedSteps {
     this.#records[slot] = record
     return record
   }
+}
+
+/** Returns true for a step without an answer, a poll that returned nothing, and a rebalance. */
+function recurs(step: readonly Json[]): boolean {
+  const { 0: kind, 1: answer } = step
+  if (step.length === 1) return typeof kind === 'string'
+  if (kind === 'poll') return typeof answer === 'object' && Object.keys(answer ?? {}).length === 0
+  return kind === 'assigned' || kind === 'revoked' || kind === 'lost'
 }

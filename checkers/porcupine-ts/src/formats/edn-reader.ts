@@ -155,7 +155,9 @@ export class EdnReader {
     const map: Fields = {}
     for (let at = first; at < this.#height; at += 2) {
       const key = stack[at]
-      setField(map, typeof key === 'string' ? key : JSON.stringify(key), stack[at + 1] ?? null)
+      // An integer has the same text as a field's name, and V8 stores it faster as it is.
+      if (Number.isInteger(key)) map[key as number] = stack[at + 1] ?? null
+      else setField(map, typeof key === 'string' ? key : JSON.stringify(key), stack[at + 1] ?? null)
     }
     this.#height = first
     return map
