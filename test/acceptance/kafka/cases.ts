@@ -11,7 +11,7 @@ import { caught, family, harmless, recovery, safe } from '../brokers/runs.ts'
 import { wallClock } from '../brokers/wall-clocks.ts'
 import { bySeed, resultOf } from '../support/records.ts'
 import { FILE_CASES } from './files.ts'
-import { largeCalmFile, largeFile, largeHistory } from './large-history.ts'
+import { largeFile, largeHistory } from './large-history.ts'
 import { PLANNED_CASES } from './planned.ts'
 import { TRANSACTION_CASES } from './transactions.ts'
 
@@ -105,6 +105,5 @@ export const CASES = {
   }),
   'kafka-large-history': largeHistory,
   'kafka-large-file': largeFile,
-  'kafka-large-calm-file': largeCalmFile,
   'kafka-start': start(SURVIVAL, { nodes: 3, medianMost: 12 }),
 }

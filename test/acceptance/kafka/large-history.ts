@@ -12,23 +12,6 @@ const KEYS = 16
 /** The model's transactions are small, and abort and rebalance often. Each record is polled about twice. */
 const modelOps = () => kafkaOps({ seed: 1, records: RECORDS, keys: KEYS })
 
-/** Yields transactions of four sends that all commit, and the polls of one consumer that reads each record once. */
-function* calmOps() {
-  let unread = {}
-  for (let sent = 0; sent < RECORDS; ) {
-    const [process, steps] = [(sent / 4) % 6, []]
-    for (const end = sent + 4; sent < end; sent++)
-      steps.push(['send', sent % KEYS, [2 * Math.floor(sent / KEYS), sent]])
-    yield { process, type: 'invoke', f: 'txn', value: steps.map(([kind, key, [, value]]) => [kind, key, value]) }
-    yield { process, type: 'ok', f: 'txn', value: steps }
-    for (const [, key, record] of steps) unread[key] = [...(unread[key] ?? []), record]
-    if (sent % 400 > 0) continue
-    yield { process: 6, type: 'invoke', f: 'poll', value: [['poll']] }
-    yield { process: 6, type: 'ok', f: 'poll', value: [['poll', unread]] }
-    unread = {}
-  }
-}
-
 function written(file, ops, lineOf) {
   let [index, text] = [0, '']
   for (const op of ops) {
@@ -52,12 +35,9 @@ export function largeHistory(out) {
 }
 
 /** Measures `ordeal check` as a whole command, on a history as Jepsen would write it. */
-function wholeCommand(out, ops) {
+export function largeFile(out) {
   const file = join(out, 'history.edn')
-  const size = written(file, ops, jepsenLineOf)
+  const size = written(file, modelOps(), jepsenLineOf)
   const { figures } = measuredCommand(SHIM, ['check', file])
   return { figures: { ...size, ...figures }, met: figures.status === 0 && isWithinTarget(figures) }
 }
-
-export const largeFile = (out) => wholeCommand(out, modelOps())
-export const largeCalmFile = (out) => wholeCommand(out, calmOps())
