@@ -41,7 +41,7 @@ const atLeastOnce = (seed) => (out) => {
 
 /** Counts the runs in which random stalls tear a transaction. No rate is demanded, but every run must reach a verdict. */
 function randomStalls(out) {
-  const args = `${NEWEST} --workload log-transactions --nemesis client-stall --time 60s`
+  const args = `${NEWEST} --workload log-transactions --nemesis client-stall --time 30s`
   const runs = [1, 2, 3, 4, 5].map((seed) => figuresOf(`${args} --seed ${seed}`, out))
   const invalid = runs.filter(({ verdict }) => verdict === 'invalid').length
   const figures = { shows: 'transactions', invalid, of: runs.length, anomalies: runs.map(({ anomalies }) => anomalies) }

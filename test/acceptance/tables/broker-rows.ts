@@ -25,7 +25,7 @@ export const BROKERS = [
   ['the same with Java on 3.9.1', 'kafka-late-end-java-3.9', violated],
   ['the same with Java on 4.4.0', 'kafka-late-end-java-4.4', violated],
   [
-    'transactions of @platformatic/kafka under random `client-stall`, 60 s',
+    'transactions of @platformatic/kafka under random `client-stall`, 30 s',
     'kafka-random-stalls',
     ([{ invalid, of }]) => `invalid in ${invalid} of ${of} runs`,
   ],
