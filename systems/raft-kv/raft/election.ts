@@ -10,7 +10,7 @@ import { heartbeatRound } from './heartbeats.ts'
 import type { PreVote, PreVoteReply, RequestVote, Vote } from './messages.ts'
 import { Peers } from './peers.ts'
 import { enterTerm, isLeaderProtected, leftUs, restartElectionTimer, withRole } from './roles.ts'
-import { configurationOf, type LeaderRole, type RaftState } from './state.ts'
+import { configurationOf, type LeaderRole, type RaftState, withLog } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
 /**
@@ -127,8 +127,10 @@ function countVote(state: RaftState, turn: Turn, voter: string): RaftState {
  * Makes the candidate leader, which asserts its leadership at once (Raft paper, Figure 2, Leaders). It appends an entry
  * of the new term, whose commit also commits older entries (section 8).
  */
-function becomeLeader(state: RaftState, turn: Turn): RaftState {
+function becomeLeader(elected: RaftState, turn: Turn): RaftState {
   const { node } = turn.context
+  const { log, commitIndex } = elected
+  const state = withLog(elected, log.truncatedFrom(turn.rules.keptAtElection(commitIndex, log.lastIndex) + 1))
   const peers = membersOf(configurationOf(state)).filter((member) => member !== node)
   const role: LeaderRole = {
     type: 'leader',

@@ -47,6 +47,8 @@ export type Rules = {
   /** Adds a vote to those received. Each server counts only once, and `countVotes` counts only voters (section 5.2). */
   withVote(votes: readonly string[], voter: string): readonly string[]
   countVotes(votes: readonly string[], voters: readonly string[]): number
+  /** Returns the index up to which a new leader keeps its log, which is all of it (Figure 3, Leader Append-Only). */
+  keptAtElection(commitIndex: number, lastIndex: number): number
   /** Returns the entries that a new leader appends at once (section 8). */
   entriesAtElection(term: number): readonly Entry[]
   /**
@@ -162,6 +164,7 @@ export const RAFT_RULES: Rules = {
   voteCounts: (voteTerm, ownTerm) => voteTerm === ownTerm,
   withVote: (votes, voter) => (votes.includes(voter) ? votes : [...votes, voter]),
   countVotes: (votes, voters) => voters.filter((voter) => votes.includes(voter)).length,
+  keptAtElection: (_commitIndex, lastIndex) => lastIndex,
   entriesAtElection: (term) => [{ type: 'no-op', term }],
   protectsLeader: (sinceContactUs, electionTimeoutUs) => sinceContactUs < electionTimeoutUs,
 

@@ -91,6 +91,12 @@ export const ELECTION_DECISIONS: readonly Decision[] = [
     wrong: { 'votes of non-members too': (votes) => votes.length, none: () => 0 },
   },
   {
+    rule: 'keptAtElection',
+    see: (rules) => nodeWith(rules, { entries: entries(1) }).lead().state.log.termAt(1),
+    right: 1,
+    wrong: { 'only what it knows to be committed': (commitIndex) => commitIndex },
+  },
+  {
     rule: 'entriesAtElection',
     see: (rules) => nodeWith(rules, { entries: entries(1) }).lead().state.log.lastTerm,
     right: 2,
