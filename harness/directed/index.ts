@@ -18,6 +18,7 @@ import { minorityWriteCommittedLater } from './minority-write-committed-later.ts
 import { minorityWriteRolledBack } from './minority-write-rolled-back.ts'
 import { oldTermEntryCommittedIndirectly } from './old-term-entry-committed-indirectly.ts'
 import { oldTermEntryOverwritten } from './old-term-entry-overwritten.ts'
+import { powerLossAfterCommit } from './power-loss-after-commit.ts'
 import { staleReadAfterRetry } from './stale-read-after-retry.ts'
 import { staleReadAtRemovedLeader } from './stale-read-at-removed-leader.ts'
 import { txnCompactedRangeDiverges } from './txn-compacted-range-diverges.ts'
@@ -33,6 +34,7 @@ import { youngQueueKilled } from './young-queue-killed.ts'
 
 export const SCENARIOS: readonly DirectedScenario[] = [
   leaderCrashAfterCommit,
+  powerLossAfterCommit,
   minorityWriteRolledBack,
   minorityWriteCommittedLater,
   oldTermEntryOverwritten,

@@ -5,7 +5,7 @@
 
 import type { ScriptContext } from '../contracts/script.ts'
 import { localReads, NEW, type Opening, opening, READ, write } from '../contracts/script-opening.ts'
-import { cut, invoke, kill, now, rules, type Step, succeed } from '../contracts/script-steps.ts'
+import { cut, invoke, kill, now, rules, type Step, sleep, succeed } from '../contracts/script-steps.ts'
 import type { Grudge } from '../core/faults/fault.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import { keepFrom, upToTerm } from './kept-from.ts'
@@ -24,6 +24,7 @@ export type Minority = Opening & {
 const SERVER_ANSWERS_MS = 15_000
 /** This deadline is shorter than etcd's request timeout, but long enough for a write without faults. */
 const CLIENT_DEADLINE_MS = 1_500
+const REPLICATION_MS = 200
 
 function* assignRoles(context: ScriptContext): Step<Minority> {
   const { tell } = context
@@ -70,9 +71,11 @@ export function* minorityWriteByPackets(context: ScriptContext, cutOff: 'togethe
  * Sends a write that should not be acknowledged. If it is, the attempt continues, and the facts report the violation.
  */
 function* refusedWrite({ tell }: ScriptContext, leader: string, deadlineMs: number) {
-  const { operation } = yield* invoke(leader, write(NEW), deadlineMs)
+  const { operation, completion } = yield* invoke(leader, write(NEW), deadlineMs)
   tell.operation('write', operation)
   tell.moment('write ended', yield* now())
+  // A premature acknowledgement can overtake the entry, which must reach the follower before the leader is killed.
+  if (completion.type === 'ok') yield* sleep(REPLICATION_MS)
 }
 
 /** Returns a partition in which every node drops the packets from all other groups. */

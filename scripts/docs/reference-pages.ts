@@ -20,6 +20,7 @@ import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { STYLES } from '../../nemesis/intensity.ts'
 import { DEFAULT_PACE, type Span } from '../../nemesis/pace.ts'
 import { SYSTEMS } from '../../systems/index.ts'
+import { CONVICTIONS } from '../../systems/raft-kv/bugs/convictions.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'
@@ -155,6 +156,15 @@ function bugsPage(): string {
   return [
     '# Deliberate defects of raft-kv\n\nSwitched on by `--set bug=NAME`; see [adding a bug](../extend/adding-a-bug.md).\n\n',
     markdownTable(['bug', 'story', 'what it breaks'], rows),
+    '\n## Which form convicts which defect\n\n',
+    'Each form of a [directed scenario](../guide/directed-scenarios.md) holds on the correct store. With one of the defects beside it, the\n',
+    'form reaches its situation and is violated. `npm run acceptance raft-kv-convictions` checks both for the seeds 1 to 100.\n',
+    'Other defects may violate a form too.\n\n',
+    '    npx ordeal guarantees power-loss-after-commit:bare-majority --system raft-kv --set bug=log-before-fsync\n\n',
+    markdownTable(
+      ['form', 'defects'],
+      Object.entries(CONVICTIONS).map(([form, bugs]) => [code(form), codes(bugs)]),
+    ),
   ].join('')
 }
 

@@ -16,4 +16,5 @@ export const FIRST_FAILING_SEEDS: { readonly [bug: string]: number } = {
   'truncate-on-any-append': 2,
   'apply-uncommitted': 0,
   'retry-applied-twice': 18,
+  'new-leader-drops-uncommitted': 2,
 }

@@ -8,6 +8,7 @@ import { forgetVoteOnRestart } from './forget-vote-on-restart.ts'
 import { leaderLocalRead } from './leader-local-read.ts'
 import { leaseReadSkew } from './lease-read-skew.ts'
 import { logBeforeFsync } from './log-before-fsync.ts'
+import { newLeaderDropsUncommitted } from './new-leader-drops-uncommitted.ts'
 import { noConflictTruncation } from './no-conflict-truncation.ts'
 import { readindexBeforeOwnTermCommit } from './readindex-before-own-term-commit.ts'
 import { retryAppliedTwice } from './retry-applied-twice.ts'
@@ -27,4 +28,5 @@ export const BUGS: readonly Bug[] = [
   truncateOnAnyAppend,
   applyUncommitted,
   retryAppliedTwice,
+  newLeaderDropsUncommitted,
 ]

@@ -6,6 +6,7 @@
 
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
+import { CONVICTIONS } from '../../../systems/raft-kv/bugs/convictions.ts'
 import { median, rounded, sum } from '../../bench/numbers.ts'
 import { buildImages, recorded } from '../support/records.ts'
 import { runScript, scriptCase } from '../support/script-case.ts'
@@ -80,29 +81,46 @@ function simulated(out) {
 }
 
 /**
- * Returns a case in which the scenario variant `form` must expose a deliberate bug of raft-kv in at least 95 of 100
- * repeats. In the others, a read may come just too late to show the bug.
+ * Runs all forms on raft-kv with a hundred seeds, first without a bug and then with each bug of the table of convictions.
+ * The correct store must always hold, and each pair of the table must always be reached and violated.
  */
-function simulatedBug(bug, form) {
-  return (out) => {
-    const repeats = 100
-    const run = recorded(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${repeats}`, out)
-    const violated = run.record[0].violated
-    return {
-      figures: { exit: run.status, form, repeats, violated, seconds: run.seconds },
-      met: violated >= 0.95 * repeats,
-    }
+function convictions(out) {
+  const seeds = 100
+  const run = (bug, forms) =>
+    recorded(`guarantees ${forms.join(' ')} --system raft-kv --set bug=${bug} --seed 1 --repeat ${seeds}`, out).record
+  const nameOf = ({ plan }) => `${plan.scenario}:${plan.form}`
+  const forms = Object.keys(CONVICTIONS)
+  const bugs = [...new Set(Object.values(CONVICTIONS).flat())]
+  const correct = run('none', forms)
+  const pairs = bugs.flatMap((bug) =>
+    run(
+      bug,
+      forms.filter((form) => CONVICTIONS[form].includes(bug)),
+    ),
+  )
+  const missed = [
+    ...correct.filter(({ held }) => held < seeds),
+    ...pairs.filter(({ reached, violated }) => reached < seeds || violated < seeds),
+  ].map((form) => `${nameOf(form)} with ${form.plan.settings.bug}: reached ${form.reached}, violated ${form.violated}`)
+  const figures = {
+    seeds,
+    forms: correct.length,
+    bugs: bugs.length,
+    pairs: pairs.length,
+    heldLeast: Math.min(...correct.map(({ held }) => held)),
+    violatedLeast: Math.min(...pairs.map(({ violated }) => violated)),
+    missed,
   }
+  return { figures, met: missed.length === 0 }
 }
 
-/** This maps each deliberate bug of raft-kv to the directed scenario that exposes it, written as SCENARIO:VARIANT. */
-const BUGS = {
-  'commit-old-term-by-count': 'old-term-entry-overwritten:figure-8d',
-  'vote-without-log-check': 'leader-crash-after-commit:full',
-  'ack-on-leader-write': 'minority-write-rolled-back:client-deadline',
-  'no-conflict-truncation': 'old-term-entry-overwritten:figure-8d',
-  'readindex-before-own-term-commit': 'minority-write-committed-later:packets',
-  'apply-uncommitted': 'minority-write-rolled-back:client-deadline',
+/** The read that shows this bug may come just too late, so it must be exposed in only 95 of 100 repeats. */
+function earlyReadIndex(out) {
+  const [form, repeats] = ['minority-write-committed-later:packets', 100]
+  const bug = 'readindex-before-own-term-commit'
+  const run = recorded(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${repeats}`, out)
+  const { violated } = run.record[0]
+  return { figures: { exit: run.status, form, repeats, violated, seconds: run.seconds }, met: violated >= 95 }
 }
 
 /**
@@ -136,7 +154,8 @@ export const CASES = {
   'minority-write-rolled-back-packets': byPackets('minority-write-rolled-back:packets'),
   'minority-write-committed-later-packets': byPackets('minority-write-committed-later:packets'),
   'raft-kv-1000-repeats': simulated,
-  ...Object.fromEntries(Object.entries(BUGS).map(([bug, form]) => [`raft-kv-${bug}`, simulatedBug(bug, form)])),
+  'raft-kv-convictions': convictions,
+  'raft-kv-readindex-before-own-term-commit': earlyReadIndex,
   'wal-1gb': scriptCase('raft-guarantees/measure-wal.ts', [], ({ bytes, peakMb }) => bytes >= 1e9 && peakMb < 200),
   'wal-as-etcd-reads-it': sameAsEtcd,
   'peer-proxy': scriptCase(

@@ -63,8 +63,10 @@ describe('the attempts that `ordeal guarantees` plans', () => {
 describe('the attempts planned for a simulated system', () => {
   const SIMULATED = { system: 'raft-kv' }
 
-  it('cover the same forms as in containers', () => {
-    expect(shown([], SIMULATED)).toEqual(shown([]))
+  it('cover the same forms as in containers, and the one that cuts the power', () => {
+    const power = 'power-loss-after-commit:bare-majority'
+    expect(shown([], SIMULATED)).toContain(power)
+    expect(shown([], SIMULATED).filter((form) => form !== power)).toEqual(shown([]))
   })
 
   it('have the given seed or a random one, and neither a version nor a proxy', () => {
@@ -102,6 +104,7 @@ describe('ordeal guarantees refuses', () => {
     [['--system', 'raft-kv', '--seed', '-1'], 'BAD_OPTION', 'seed'],
     [['--system', 'raft-kv', '--version', '3.5.16'], 'SIMULATED', 'raft-kv is simulated'],
     [['--system', 'raft-kv', 'watch-from-future-revision'], 'NOT_ON_SYSTEM', 'it is about etcd'],
+    [['power-loss-after-commit'], 'NOT_ON_SYSTEM', 'it is about raft-kv'],
     [['--version', 'v3.5.16'], 'UNKNOWN_VERSION', '3.5.16'],
     [['--system', 'etdc'], 'UNKNOWN_SYSTEM', 'etcd'],
     [['--repeat', '0'], 'BAD_OPTION', 'repeat'],

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
 import { simulate } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { type SimulatedForm, simulatedForms } from '../../../../harness/execute/directed/simulated-attempts.ts'
@@ -18,9 +17,7 @@ async function forms(names: readonly string[], repeat: number, out = temporaryFo
 }
 
 describe('every form of every guarantee on raft-kv', () => {
-  const names = SCENARIOS.filter(({ upstream, systems }) => upstream === undefined && systems === undefined).flatMap(
-    ({ name, forms: each }) => each.map((form) => `${name}:${form.name}`),
-  )
+  const names = planScripts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
   it.each(names)('%s reaches its situation at the first try and holds, for each of ten seeds', async (name) => {
     const [form] = await forms([name], 10)
@@ -30,19 +27,6 @@ describe('every form of every guarantee on raft-kv', () => {
   })
 })
 
-it.each(['server-answers', 'client-deadline', 'packets'])(
-  'no-conflict-truncation violates minority-write-rolled-back:%s at the first try, although the cluster never recovers',
-  { timeout: 120_000 },
-  (form) => {
-    const plans = planScripts(
-      [`minority-write-rolled-back:${form}`],
-      { ...SYSTEM, set: ['bug=no-conflict-truncation'] },
-      1,
-    )
-    expect(plans.map((plan) => simulate(plan))).toMatchObject([{ outcome: 'violated', verdict: 'invalid', tries: 1 }])
-  },
-)
-
 describe('a directed scenario catches a planted bug and names the affected log entry', () => {
   it.each<readonly [bug: string, scenario: string, fact: string]>([
     ['commit-old-term-by-count', 'old-term-entry-overwritten:figure-8d', 'never-committed'],
@@ -51,6 +35,8 @@ describe('a directed scenario catches a planted bug and names the affected log e
     ['no-conflict-truncation', 'old-term-entry-overwritten:figure-8d', 'd-overwritten-by-the-rival'],
     ['readindex-before-own-term-commit', 'leader-crash-after-commit:full', 'first-read-sees-it'],
     ['apply-uncommitted', 'minority-write-rolled-back:client-deadline', 'never-seen'],
+    ['log-before-fsync', 'power-loss-after-commit:bare-majority', 'follower-kept-it-on-disk'],
+    ['new-leader-drops-uncommitted', 'leader-crash-after-commit:packets', 'entry-survives'],
   ])('%s by %s', async (bug, scenario, name) => {
     const out = temporaryFolder()
     const args = ['guarantees', scenario, '--system', 'raft-kv', '--set', `bug=${bug}`, '--seed', '1', '--out', out]

@@ -1,0 +1,19 @@
+import { describe, expect, it } from 'vitest'
+import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
+import { CONVICTIONS } from '../../../systems/raft-kv/bugs/convictions.ts'
+
+const SYSTEM = { system: 'raft-kv' }
+const PAIRS = Object.entries(CONVICTIONS).flatMap(([form, bugs]) => bugs.map((bug) => [form, bug]))
+
+describe('the table of the defects that each form convicts', () => {
+  it('has a defect for every form that `ordeal guarantees` runs on raft-kv', () => {
+    const forms = planScripts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+    expect([...new Set(PAIRS.map(([form]) => form))]).toEqual(forms)
+  })
+
+  it.each(PAIRS)('rightly says that %s reaches its situation and is violated with %s', (form, bug) => {
+    const plans = planScripts([form], { ...SYSTEM, set: [`bug=${bug}`] }, 1)
+    expect(plans.map((plan) => simulate(plan))).toMatchObject([{ outcome: 'violated', verdict: 'invalid', tries: 1 }])
+  })
+})
