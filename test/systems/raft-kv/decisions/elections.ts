@@ -92,7 +92,10 @@ export const ELECTION_DECISIONS: readonly Decision[] = [
   },
   {
     rule: 'keptAtElection',
-    see: (rules) => nodeWith(rules, { entries: entries(1) }).lead().state.log.termAt(1),
+    see: (rules) =>
+      nodeWith(rules, { entries: entries(1) })
+        .lead()
+        .state.log.termAt(1),
     right: 1,
     wrong: { 'only what it knows to be committed': (commitIndex) => commitIndex },
   },
