@@ -4,10 +4,10 @@
  */
 import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
+import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
 import { heldBy, lackedBy } from '../../../checkers/raft/facts/holding-facts.ts'
 import { type Finding, fact, fromLogs, idText, proved, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { acknowledgedTo } from '../../../checkers/raft/facts/trace-facts.ts'
-import { entryWritten } from '../../../checkers/raft/log-view.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
@@ -43,7 +43,7 @@ function confirmed(raft: RaftEvidence, { id, role }: Subject): Finding {
 function keptOnDisk(raft: RaftEvidence, { id, write, role }: Subject): Finding {
   const F = role('F')
   return fromLogs(raft, [F], (logs) =>
-    logs.some((log) => entryWritten(log, id) === undefined)
+    logs.some((log) => holdingInTerm(raft, log, id).entry === undefined)
       ? witnessed(`the entry ${idText(id)} was not on the disk of ${F} after the power loss`)
       : heldBy(raft, [F], id, write),
   )
