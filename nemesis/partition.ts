@@ -14,7 +14,7 @@ export const partition: BuiltInFamily = {
   type: 'partition',
   summary: 'cuts nodes off from the others, in both directions or in one',
   group: 'partition',
-  sentence: 'A partition cut off {nodes}',
+  sentence: 'A partition separated {nodes} from the rest',
   needs: ['links'],
   targets: TARGETS,
   minNodes: 2,

@@ -19,15 +19,9 @@ export function nodesText(summary: FaultSummary): string {
   return cut.isOneWay ? `${from} → ${to}, one-way` : `${from} ↔ ${to}`
 }
 
-/** Returns the start of a sentence about a cut or a one-way fault, or undefined for any other fault. */
+/** Returns the start of a sentence about a one-way fault, or undefined for any other fault. */
 export function linkSentence(summary: FaultSummary): string | undefined {
-  const [cut, direction] = [cutOf(summary), directionOf(summary)]
-  if (cut?.isOneWay === true) return `A one-way cut dropped the packets from ${named(cut.from)} to ${named(cut.to)}`
-  if (cut !== undefined) {
-    const isOne = cut.from.length === 1 && cut.to.length === 1
-    const links = isOne ? 'The link' : 'The links'
-    return `${links} between ${cut.from.map(short).join('/')} and ${cut.to.map(short).join('/')} ${isOne ? 'was' : 'were'} cut both ways`
-  }
+  const direction = directionOf(summary)
   if (direction === undefined) return undefined
   const way =
     direction === 'outbound' ? `from ${named(summary.nodes)} to its peers` : `to ${named(summary.nodes)} from its peers`

@@ -6,7 +6,7 @@
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { nodesText } from './fault-links.ts'
-import { listed } from './format.ts'
+import { count, listed } from './format.ts'
 import { withNodes } from './plan-steps.ts'
 
 /** `starting` means that the fault is due but not yet fully applied (see `begunFaults`). */
@@ -27,6 +27,8 @@ export type FaultView = {
   readonly endNs?: number
   /** The step of a plan that injected the fault. */
   readonly step?: StepRecord
+  /** This is set in a simulated run, where steps take no time. A fault that came late there had waited for an election. */
+  readonly isSimulated?: true
   /** What the schedule or the step asked for, such as 'kill leader'. */
   readonly asked: string
   /** The nodes that were hit, with the direction of a one-way fault. */
@@ -53,6 +55,7 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
         ? {}
         : { startNs: beganNs ?? applied, endNs: Math.max(applied, healed ?? record.durationNs) }),
       ...(step === undefined ? {} : { step }),
+      ...((record.inside ?? record.nodeRoles) !== undefined && { isSimulated: true as const }),
       asked,
       hit,
       label: flapNs === undefined ? label : `${label}, flapping`,
@@ -83,7 +86,7 @@ export function begunFaults(faults: readonly FaultView[]): readonly FaultView[] 
     const { applied } = fault.summary.phases
     // A step of a plan may have waited for a role after it was due.
     const planned = fault.step?.beganNs ?? fault.summary.phases.planned
-    if (fault.summary.beganNs !== undefined) return []
+    if (fault.summary.beganNs !== undefined || fault.isSimulated) return []
     if (planned === undefined || applied === undefined || applied - planned < LONG_NS) return []
     return [{ ...fault, state: 'starting', startNs: planned, endNs: applied }]
   })
@@ -137,4 +140,12 @@ export function faultTotals(record: RunRecord): readonly string[] {
     })
     return `${kind} ${inForce} of ${ofKind.length} in force (${listed(others)})`
   })
+}
+
+/** Lists the totals of each kind of fault. With more than `mostKinds` kinds it gives their sum, so that no list is cut short. */
+export function faultsText(record: RunRecord, mostKinds: number): string {
+  const kinds = faultTotals(record)
+  if (kinds.length <= mostKinds) return kinds.join(', ')
+  const inForce = faultViews(record).filter(({ state }) => state === 'in force').length
+  return `${count(inForce)} of ${count(record.faults.length)} in force, of ${kinds.length} kinds`
 }

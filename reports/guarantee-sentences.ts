@@ -2,7 +2,7 @@
  * Explains each checker's guarantee in plain words, for a reader who does not know the checker. A checker that is not
  * listed here gets a generic sentence for its verdict.
  */
-import type { CheckResult } from '../harness/core/verdict.ts'
+import type { CheckResult, Verdict } from '../harness/core/verdict.ts'
 
 const HOLDS: Readonly<Record<string, string>> = {
   linearizability: 'every operation takes effect at one moment between its call and its answer; no read is stale',
@@ -18,7 +18,6 @@ const HOLDS: Readonly<Record<string, string>> = {
   isolation: 'some order of the transactions explains every read, by the rules of the isolation level',
   'settled-linearizability':
     'linearizability again, now that the logs show which writes of unknown outcome never happened',
-  stats: 'the test was not empty: every function succeeded, every kind of fault was in force, final reads were made',
   recovery: 'the system answered again after everything was healed',
   'raft-log': 'the members’ logs agree, and have every acknowledged write on a majority',
   'broker-logs': 'the nodes’ files agree, and have every acknowledged or received message, but no failed one',
@@ -32,14 +31,15 @@ const HOLDS: Readonly<Record<string, string>> = {
   liveness: 'after everything was healed the cluster elects a leader and serves everyone',
 }
 
-/** Returns one or two sentences that state the verdict and explain the guarantee. */
-export function guaranteeText({ checker, verdict, anomalies, reason }: CheckResult): string {
+/** Returns one or two sentences that state the verdict and explain the guarantee. In a run without a verdict, nothing is said to have held. */
+export function guaranteeText({ checker, verdict, anomalies, reason }: CheckResult, ofRun?: Verdict): string {
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 6)
   const holds = Object.hasOwn(HOLDS, checker) ? HOLDS[checker] : undefined
   const why = reason === undefined ? '' : `: ${reason}`
   switch (verdict) {
     case 'valid':
-      return holds === undefined ? 'No violation was found.' : `Held in this run: ${holds}.`
+      if (holds === undefined) return 'No violation was found.'
+      return ofRun === 'unknown' ? `No violation was found. Checked: ${holds}.` : `Held in this run: ${holds}.`
     case 'invalid':
       return `Broken${names.length === 0 ? '' : ` (${names.join(', ')})`}${holds === undefined ? '.' : `. What must hold: ${holds}.`}`
     case 'unknown':

@@ -2,7 +2,10 @@
  * Turns the record of a run into a row of the index, or explains why that is not possible. No field of the record is
  * trusted, because a folder may be half written, come from another version, or not be a run at all.
  */
+
+import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
+import { outcomeWord } from '../harness/core/results/script-record.ts'
 import { chosenSettings } from './chosen-settings.ts'
 
 export type IndexRow = {
@@ -55,7 +58,10 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
   ]
   const why = worst === undefined ? reasons.map(text).find((reason) => reason !== '') : headlineIn(results, worst)
   const isScript = typeof plan === 'object' && plan !== null
-  const found = [isScript ? text(outcome) : '', verdict === 'valid' ? '' : (why ?? '')]
+  const found = [
+    isScript ? outcomeWord({ outcome: text(outcome) as ScenarioOutcome, verdict }) : '',
+    verdict === 'valid' ? '' : (why ?? ''),
+  ]
   const run = fields(isScript ? plan : scenario)
   const { ok, fail, info } = fields(fields(rest['counts'])['all'])
   return {

@@ -36,9 +36,10 @@ export function anomalyText({ name, isolation }: Anomaly): string {
   return `${name.replace(/(?<!^non|^anti)-/g, ' ')}${phenomenon}`
 }
 
-/** The headline names the weakest isolation level that the anomaly breaks. */
-export function isolationHeadline(anomaly: Anomaly, { breaks }: IsolationWitness): string {
-  return `${levelText(breaks).replace(/^./, (letter) => letter.toUpperCase())} is broken: ${anomalyText(anomaly)}`
+/** The headline names the level that was checked. The weakest level that the anomaly breaks may be one that the reader has never heard of. */
+export function isolationHeadline({ results }: RunRecord, anomaly: Anomaly, { breaks }: IsolationWitness): string {
+  const checked = results.find(({ checker }) => checker === 'isolation')?.stats['level']
+  return `${levelText(typeof checked === 'string' ? checked : breaks).replace(/^./, (letter) => letter.toUpperCase())} is broken: ${anomalyText(anomaly)}`
 }
 
 /**
@@ -61,7 +62,7 @@ export function levelSentences({ results, scenario }: RunRecord): readonly strin
 }
 
 /**
- * Explains that the checked level implies the weaker level that the headline names. The text is empty if both levels
+ * Explains that the checked level implies the weakest level that the anomaly breaks. The text is empty if both levels
  * are the same.
  */
 function relationText(checked: string, broken = checked): string {

@@ -3,7 +3,7 @@
 import { quoted } from '../harness/core/replay-command.ts'
 import { NEMESIS_CHECKER, type OpCounts, type RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
-import { count, counted, seconds } from './format.ts'
+import { count, counted, listed, seconds } from './format.ts'
 import { PLAN_CHECKER, plansText } from './plan-steps.ts'
 
 /** Each verdict has a symbol, so that it never depends on colour alone. */
@@ -41,9 +41,21 @@ export function shrinkCommand(folder: string | undefined): string {
   return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
 }
 
-/** Returns the results that are about the system. Whether the faults went as intended is no guarantee that could hold or break. */
-export function guaranteesOf({ results }: Pick<RunRecord, 'results'>): readonly CheckResult[] {
+/** Returns the results without those that say whether the faults went as intended, which reports show with the faults. */
+export function checksOf({ results }: Pick<RunRecord, 'results'>): readonly CheckResult[] {
   return results.filter(({ checker }) => checker !== PLAN_CHECKER && checker !== NEMESIS_CHECKER)
+}
+
+/** Returns the results that are about the system. `stats` says only that the test was not empty, which is no guarantee. */
+export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly CheckResult[] {
+  return checksOf(record).filter(({ checker }) => checker !== 'stats')
+}
+
+/** Returns a text such as 'linearizability (stale-read); 1 held', which counts the guarantees that held. */
+export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string): string {
+  const broken = record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
+  const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
+  return `${listed(broken)} (${anomalies})${held === 0 ? '' : `; ${held} held`}`
 }
 
 /** Says in one line how hard the run tried, such as '8 120 operations succeeded under faults, 3 failovers, 2 restarts'. */

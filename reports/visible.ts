@@ -8,13 +8,19 @@ export function visibleLine(text: string): string {
   return visible(text).replaceAll('\t', '\\t').replaceAll('\n', '\\n')
 }
 
+/** A run of more characters than this without a space is a value or a path, which may be cut anywhere. */
+const LONGEST_WORD = 32
+
 /**
- * Cuts text to at most `length` characters, and ends it with an ellipsis if anything was cut. It never splits a
- * surrogate pair.
+ * Cuts text to at most `length` characters, and ends it with an ellipsis if anything was cut. It cuts after a word,
+ * since half a word or number reads as another one, and it never splits a surrogate pair.
  */
 export function clipped(text: string, length: number): string {
   if (text.length <= length) return text
   const end = Math.max(0, length - 1)
+  const space = text.slice(0, end + 1).search(/\s\S*$/)
+  const [word = ''] = text.slice(space + 1, space + 2 + LONGEST_WORD).split(/\s/)
+  if (space > 0 && word.length <= LONGEST_WORD) return `${text.slice(0, space)}…`
   const last = text.charCodeAt(end - 1)
   return `${text.slice(0, last >= 0xd800 && last <= 0xdbff ? end - 1 : end)}…`
 }

@@ -8,7 +8,8 @@ const read = (value: number): SampleOperation => ({ f: 'read', returns: [value, 
 
 export const WRITE_ANOMALIES: DeclaredAnomalies = {
   'lost-write': {
-    meaning: 'an acknowledged write that no later answer shows',
+    meaning:
+      'an acknowledged write is gone: no later answer shows it or a newer one, a later write ignored it, or the logs lost it',
     samples: [
       { facts, invalid: [write(1), write(2), 'final', read(1)], valid: [write(1), write(2), 'final', read(2)] },
     ],
@@ -22,7 +23,7 @@ export const WRITE_ANOMALIES: DeclaredAnomalies = {
     samples: [{ facts, invalid: [write(1), read(2)], valid: [write(1), read(1)] }],
   },
   'stale-read': {
-    meaning: 'an answer misses an acknowledged write that a later answer shows',
+    meaning: 'an answer misses an acknowledged write, and a later answer shows that write or a newer one',
     samples: [
       { facts, invalid: [write(1), write(2), read(1), read(2)], valid: [write(1), read(1), write(2), read(2)] },
     ],

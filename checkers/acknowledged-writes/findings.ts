@@ -7,7 +7,7 @@
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
-import { type Miss, type Observation, observationsOf, type Sweep, type UnwrittenRead } from './sweep.ts'
+import { type Miss, type Observation, observationsOf, type Sweep, sawValueOf, type UnwrittenRead } from './sweep.ts'
 
 /** At most this many anomalies of each kind are reported. All of them are counted. */
 const REPORTED_MAX = 5
@@ -25,7 +25,7 @@ export function findings(history: History, { misses, unwrittenReads }: Sweep): F
   const [lost, stale]: [MissedWrite[], MissedWrite[]] = [[], []]
   const observations = misses.length === 0 ? new Map() : observationsOf(history)
   for (const missed of missedWrites(misses)) {
-    const shown = shownAgain(missed, observations.get(missed.last.key) ?? [])
+    const shown = shownAgain(history, missed, observations.get(missed.last.key) ?? [])
     const write = shown === undefined ? missed : { ...missed, shown }
     if (shown === undefined || missed.last.isChange) lost.push(write)
     else stale.push(write)
@@ -59,8 +59,21 @@ function missedWrites(misses: readonly Miss[]): Iterable<MissedWrite> {
   return writes.values()
 }
 
-function shownAgain({ last }: MissedWrite, observations: readonly Observation[]): Observation | undefined {
-  return observations.find(({ invocation, revision }) => invocation > last.invocation && revision >= last.due.revision)
+/** An operation that saw the write itself proves more than one that saw a newer write, so it is preferred. */
+function shownAgain(
+  history: History,
+  { last }: MissedWrite,
+  observations: readonly Observation[],
+): Observation | undefined {
+  const isLater = ({ invocation, revision }: Observation) =>
+    invocation > last.invocation && revision >= last.due.revision
+  const first = observations.find(isLater)
+  return first && (observations.find((each) => isLater(each) && isTheWrite(history, each, last)) ?? first)
+}
+
+/** A system that has lost a write may give its revision to another one, so the value must match too. */
+function isTheWrite(history: History, { invocation, revision }: Observation, { due }: Miss): boolean {
+  return revision === due.revision && sawValueOf(history, invocation, due.invocation)
 }
 
 function missedAnomaly(
@@ -75,7 +88,9 @@ function missedAnomaly(
     `but ${whoWhen(history, invocation)}, which began after that, ${isChange ? 'made' : 'saw'} revision ${revision}${others}; ` +
     (shown === undefined
       ? 'nothing that began later saw it or a later one'
-      : `revision ${shown.revision} was seen later by ${whoWhen(history, shown.invocation)}`)
+      : isTheWrite(history, shown, last)
+        ? `revision ${shown.revision} was seen later by ${whoWhen(history, shown.invocation)}`
+        : `nothing that began later saw that write, but ${whoWhen(history, shown.invocation)} saw another at revision ${shown.revision}`)
   const proof = [due.invocation, invocation, ...(shown === undefined ? [] : [shown.invocation])]
   return { name, sentence, ops: opsOf(history, proof), ...keyOf(history, invocation) }
 }

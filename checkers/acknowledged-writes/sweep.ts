@@ -146,6 +146,14 @@ const INVOKE = 0
 const OK = 1
 const FAIL = 2
 
+/** Returns true if the operation that was invoked at `reader` saw the value that the one at `writer` wrote. */
+export function sawValueOf({ columns }: History, reader: number, writer: number): boolean {
+  const { f, functions, value, pair } = columns
+  const nameAt = (index: number) => functions[f[index] as number] as string
+  const seen = observedBy(nameAt(reader), value[pair[reader] as number] as Json)
+  return seen?.[1] === writtenBy(nameAt(writer), value[writer] as Json)
+}
+
 // The functions below extract what an operation on a versioned register wrote or saw. The values have the shapes that
 // harness/workloads/register-schema.ts defines.
 

@@ -18,6 +18,8 @@ type Problem = {
   readonly about: readonly (KnownEvent | undefined)[]
   /** The event that the watch should have received by then, but did not. */
   readonly absent?: KnownEvent
+  /** The number of further known events that were due after `absent` and before what the watch received next. */
+  readonly moreAbsent?: number
 }
 
 /**
@@ -106,16 +108,29 @@ class Cursor {
   }
 
   #skipped(absent: KnownEvent, later: KnownEvent): Problem {
-    if (absent.revision === this.#revision) return torn(absent)
-    const comesLater = eventsOf(this.#watch).some(
-      ([revision, key]) => revision === absent.revision && key === absent.key,
-    )
+    const arrived = new Set(eventsOf(this.#watch).map(([revision, key]) => this.#revisions.at(revision, key)))
+    const comesLater = arrived.has(absent)
+    if (absent.revision === this.#revision) {
+      const text = `received revision ${later.revision} in the middle of a transaction, before ${eventText(absent)}`
+      return comesLater ? { ...torn(absent), text } : torn(absent)
+    }
+    const others = this.#dueAfterAbsent(later.revision - 1)
+    const never = others.filter((event) => !arrived.has(event)).length
+    const nor =
+      comesLater || never === 0 ? '' : `, nor at least ${never} more event${never === 1 ? '' : 's'} before that`
     return {
       name: comesLater ? 'reordered-event' : 'missing-event',
-      text: `received revision ${later.revision}${comesLater ? ' before' : ', but never'} ${eventText(absent)}`,
+      text: `received revision ${later.revision}${comesLater ? ' before' : ', but never'} ${eventText(absent)}${nor}`,
       about: [absent],
       absent,
+      moreAbsent: others.length,
     }
+  }
+
+  #dueAfterAbsent(revision: number): readonly KnownEvent[] {
+    return this.#expected
+      .slice(this.#next + 1)
+      .filter((event) => event.revision <= revision && !this.#received.has(event))
   }
 
   /**
@@ -139,6 +154,7 @@ class Cursor {
         text: `${text}, but had not received ${eventText(absent)}`,
         about: [absent],
         absent,
+        moreAbsent: this.#dueAfterAbsent(revision).length,
       }
     // A progress notification with too low a revision is a violation. A client that resumed from it would get events
     // twice, or events from before its start.

@@ -12,7 +12,7 @@ const LINES_AFTER = 2
 type Line = WatchEvent | Extract<WatchMessage, { progress: number } | { compacted: number }>
 
 export function anomalyOf(watch: WatchCall, violation: Violation, revisions: Revisions): KnownAnomaly {
-  const { name, text, about, absent, at } = violation
+  const { name, text, about, absent, moreAbsent = 0, at } = violation
   const lines = watch.messages.flatMap(linesOf)
   const from = Math.max(0, at - LINES_BEFORE)
   const rows = lines.slice(from, at + 1 + LINES_AFTER).map((line, offset) => ({
@@ -21,7 +21,7 @@ export function anomalyOf(watch: WatchCall, violation: Violation, revisions: Rev
   }))
   if (absent !== undefined) {
     const row = { revision: absent.revision, history: writeText(absent.key, absent.value), received: '', isWrong: true }
-    rows.splice(at - from, 0, row)
+    rows.splice(at - from, 0, { ...row, ...(moreAbsent > 0 && { moreAbsent }) })
   }
   return {
     name,

@@ -5,7 +5,7 @@
 import type { Case } from '../core/case.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
-import { judge } from '../run/judge.ts'
+import { judge, withInside } from '../run/judge.ts'
 import type { CaseRun } from './run-case.ts'
 
 const NS_PER_MS = 1_000_000
@@ -44,5 +44,5 @@ export function recordOf(
 ): RunRecord {
   const { inside, ...common } = circumstances
   const record = judge(scenarioOf(planned, name), history, result.results, { ...common, leftOut: [] })
-  return inside === undefined ? record : { ...record, inside }
+  return inside === undefined ? record : withInside(record, inside)
 }

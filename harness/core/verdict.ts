@@ -8,6 +8,8 @@ export type Verdict = 'valid' | 'invalid' | 'unknown'
 export type Anomaly = {
   /** The anomaly's name from the literature, in kebab-case, such as 'stale-read', 'nonlinearizable' or 'lost-write'. */
   readonly name: string
+  /** The name that the checker gave, if evidence from inside the nodes has led to a more exact one. */
+  readonly formerName?: string
   /** A self-contained sentence that describes the anomaly and names the key, values and processes. */
   readonly sentence: string
   /**
@@ -28,6 +30,11 @@ export type Anomaly = {
    */
   readonly meaning?: string
   readonly headline?: string
+}
+
+/** Returns every name under which `--expect` and `shrink --anomaly` accept the anomaly. */
+export function namesOf({ name, formerName }: Pick<Anomaly, 'name' | 'formerName'>): readonly string[] {
+  return formerName === undefined ? [name] : [name, formerName]
 }
 
 export type IsolationWitness = {

@@ -96,6 +96,8 @@ export type WatchWitness = {
     readonly history: string
     readonly received: string
     readonly isWrong: boolean
+    /** The number of further known events that were due between this row and the next. */
+    readonly moreAbsent?: number
   }[]
 }
 

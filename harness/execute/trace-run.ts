@@ -9,6 +9,7 @@ import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
+import { withInside } from '../run/judge.ts'
 import { runFacts } from '../run/run-facts.ts'
 import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run-scenario.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
@@ -17,7 +18,7 @@ import { focusOfRecord } from '../trace/focus-of-record.ts'
 import { InsideRecorder } from '../trace/inside-recorder.ts'
 import { RoleRecorder } from '../trace/role-recorder.ts'
 
-/** The repeated run that records events inside the nodes stops this long after the violation. */
+/** The repeated run that records events inside the nodes stops this long after the violation, unless the fate of a write is still open. */
 const AFTER_VIOLATION_NS = 200e6
 
 export function runTraced(system: System, parts: RunParts): Promise<RunResult> {
@@ -55,8 +56,9 @@ async function runWithRecorders(system: SimSystem, raft: SimRaft, parts: RunPart
   if (record.verdict !== 'invalid' || focus === undefined) return { record, history }
   const recorder = new InsideRecorder(raft, focus, originUs)
   const cluster = start(recorder)
-  if (await repeats(parts, run, cluster, focus.violationNs + AFTER_VIOLATION_NS))
-    return { record: { ...record, inside: recorder.finish(cluster.nowNs()) }, history }
+  const isEnough = () => cluster.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
+  if (await repeats(parts, run, cluster, isEnough))
+    return { record: withInside(record, recorder.finish(cluster.nowNs())), history }
   const leftOut = [...record.leftOut, 'events inside the nodes: the run did not repeat exactly']
   return { record: { ...record, leftOut }, history }
 }
@@ -69,7 +71,7 @@ async function repeats(
   parts: RunParts,
   { history }: RunResult,
   cluster: ObservableSimCluster,
-  untilNs: number,
+  isEnough: () => boolean,
 ): Promise<boolean> {
   const { scenario, workload, signal } = parts
   const watch = parts.watch && watchOf(workload.checkers, runFacts(scenario, workload))
@@ -78,7 +80,7 @@ async function repeats(
     isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)
   }
   for (const _ of repeatInSimulator({ ...parts, ...(watch && { watch }) }, cluster, compare)) {
-    if (!isSame || cluster.nowNs() > untilNs) break
+    if (!isSame || isEnough()) break
     await nextTurn()
     signal?.throwIfAborted()
   }

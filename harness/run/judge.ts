@@ -5,10 +5,12 @@
 
 import type { History } from '../core/history/history.ts'
 import { refuseUnknown } from '../core/nearest.ts'
+import type { InsideRecord } from '../core/results/inside-record.ts'
 import { RECORD_FORMAT, type RunRecord } from '../core/results/record.ts'
 import type { Expectation, Scenario } from '../core/scenario.ts'
-import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict.ts'
+import { type CheckResult, mergeVerdicts, namesOf, type Verdict } from '../core/verdict.ts'
 import { availabilityOf, errorClasses } from './availability.ts'
+import { withLostWrite } from './lost-write.ts'
 import { summarize } from './summary.ts'
 
 /**
@@ -150,7 +152,8 @@ export function judge(
 ): RunRecord {
   refuseUnknown('judge()', given, CIRCUMSTANCES)
   const { notRecovered, ...circumstances } = given
-  const results = notRecovered === undefined ? checked : [...checked, notLive(notRecovered)]
+  const named = withLostWrite(checked, given.inside?.lostWrite)
+  const results = notRecovered === undefined ? named : [...named, notLive(notRecovered)]
   const counting = results.filter(({ verdict }) => verdict !== 'not-applicable')
   const verdict = mergeVerdicts(counting.map((result) => result.verdict as Verdict))
   const summary = summarize(history)
@@ -177,6 +180,13 @@ export function judge(
   }
 }
 
+/** Adds what happened inside the nodes to a record. That may make the name of an anomaly more exact, but keeps the verdict. */
+export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
+  const { expect } = record.scenario
+  const results = withLostWrite(record.results, inside.lostWrite)
+  return { ...record, results, ...(expect && { expectationMet: meets(expect, record.verdict, results) }), inside }
+}
+
 /**
  * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
  */
@@ -192,6 +202,6 @@ function notLive(reason: string): CheckResult {
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
   if (verdict !== expected.verdict) return false
-  if (expected.anomaly === undefined) return true
-  return results.some(({ anomalies }) => anomalies.some(({ name }) => name === expected.anomaly))
+  const names = results.flatMap(({ anomalies }) => anomalies.flatMap(namesOf))
+  return expected.anomaly === undefined || names.includes(expected.anomaly)
 }

@@ -14,7 +14,7 @@ import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
 import type { Failure, JudgedRun } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
-import type { Verdict } from '../core/verdict.ts'
+import { namesOf, type Verdict } from '../core/verdict.ts'
 
 const CAUSE_LENGTH = 800
 const WITNESS_LENGTH = 4_000
@@ -58,7 +58,7 @@ export function judgedRun(found: Found, expected: Expectation | undefined, expla
 export function kindsOf(
   record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,
 ): readonly string[] {
-  return brokenIn(record).map(({ name }) => name)
+  return brokenIn(record).flatMap(namesOf)
 }
 
 /**

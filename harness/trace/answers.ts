@@ -31,8 +31,8 @@ export function answerNote(
   const asked = nodes.find((each) => each.node === node)
   if (outcome !== 'ok')
     return { ...base, weight: 'relevant', entries, sentence: 'Its client does not know whether it took effect.' }
-  const isWrite = operation.writes !== undefined
-  const moment = `${node ?? 'a node'} answered a ${isWrite ? 'write' : 'read'}`
+  const noun = operation.isRefused ? 'compare-and-set' : operation.writes === undefined ? 'read' : 'write'
+  const moment = `${node ?? 'a node'} answered a ${noun}`
   const [entry] = entries
   if (entry !== undefined && entries.every((id) => !isCommitted(committed, id))) {
     const holders = nodes.filter(({ log }) => log.termAt(entry.index) === entry.term).map((each) => each.node)

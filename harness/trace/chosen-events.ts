@@ -110,7 +110,11 @@ function plain({ timeNs, kind, nodes, sentence, op, weight }: Note): InsideEvent
  * skips faults that are already recorded as a node's kill, pause or restart. A fault that immediately replaces another
  * appears as a single change.
  */
-function faultNotes({ faults, violationNs }: InsideFocus, notes: readonly Note[], fromNs: number): readonly Note[] {
+function faultNotes(
+  { nodes: all, faults, violationNs }: InsideFocus,
+  notes: readonly Note[],
+  fromNs: number,
+): readonly Note[] {
   const seen = notes.filter(({ kind }) => kind === 'fault')
   const inForce = faults.filter(({ nodes, beganNs, phases: { applied, verified, impugned, healed } }) => {
     const isSeen = ({ timeNs, nodes: [node] }: Note) => timeNs === applied && node !== undefined && nodes.includes(node)
@@ -120,11 +124,13 @@ function faultNotes({ faults, violationNs }: InsideFocus, notes: readonly Note[]
   const acted = inForce.slice(-FAULTS_MAX)
   const at = (
     timeNs: number | undefined,
-    { type, target, nodes, chosen }: FaultSummary,
+    { type, target, nodes, chosen, parameters }: FaultSummary,
     what: string,
   ): readonly Note[] => {
     if (timeNs === undefined) return []
-    const whom = nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`
+    const direction = nodes.length < all.length ? parameters?.['direction'] : undefined
+    const way = direction === 'inbound' || direction === 'outbound' ? ` (${direction} only)` : ''
+    const whom = nodes.length === 0 ? '' : ` on ${nodes.join(', ')}${way}`
     const sentence = `${type}${target === 'plan' || chosen !== undefined ? '' : ` ${target}`} ${what}${whom}.`
     return [{ timeNs, kind: 'fault', nodes, sentence, weight: 'context', entries: [] }]
   }

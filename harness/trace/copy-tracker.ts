@@ -8,6 +8,8 @@ type Entry = EntryId & { readonly description: string }
 
 export class CopyTracker {
   readonly #changes = new Map<Entry, CopyChange[]>()
+  /** For each entry, the first node that committed an entry of a later term at its index. */
+  readonly #replacements = new Map<Entry, { readonly node: string; readonly term: number }>()
   readonly #describe: (command: unknown) => string
 
   constructor(describe: (command: unknown) => string) {
@@ -18,14 +20,40 @@ export class CopyTracker {
   note(timeNs: number, { node, log }: NodeNow, hasRestarted: boolean, entries: Iterable<Entry>): void {
     for (const entry of entries) {
       const { term, index, description } = entry
+      const held = log.termAt(index)
       // Skip an entry that the snapshot covers, because a snapshot does not show which entries it holds.
       if (index <= log.snapshot.index) continue
       const changes = this.#changes.get(entry) ?? []
       this.#changes.set(entry, changes)
       const had = changes.findLast((change) => change.node === node)?.how === 'appended'
-      const has = log.termAt(index) === term && this.#describe(commandAt(log, index)) === description
-      if (has !== had) changes.push({ timeNs, node, how: has ? 'appended' : hasRestarted ? 'restarted' : 'overwrote' })
+      const has = held === term && this.#describe(commandAt(log, index)) === description
+      if (has === had) continue
+      const how = has ? 'appended' : hasRestarted ? 'restarted' : 'overwrote'
+      changes.push({ timeNs, node, how, ...(how === 'overwrote' && held === undefined && { isDropped: true }) })
     }
+  }
+
+  /** Records the entries in whose place the node has committed one of a later term. */
+  noteReplacements({ node, log, commit }: NodeNow, entries: Iterable<Entry>): void {
+    for (const entry of entries) {
+      const term = log.termAt(entry.index) ?? 0
+      if (term > entry.term && commit >= entry.index && !this.#replacements.has(entry))
+        this.#replacements.set(entry, { node, term })
+    }
+  }
+
+  /** Returns a clause that shows that no entry with this command can take effect any more, or undefined if one still can. */
+  proofOfLoss(description: string): string | undefined {
+    const proofs = [...this.#changes]
+      .filter(([entry]) => entry.description === description)
+      .map(([entry, changes]) => {
+        const name = `log entry ${entry.index} of term ${entry.term} (${description})`
+        const by = this.#replacements.get(entry)
+        if (by !== undefined) return `${by.node} committed an entry of term ${by.term} in place of ${name}`
+        const gains = changes.filter(({ how }) => how === 'appended').length
+        return gains > 0 && 2 * gains === changes.length ? `no node has ${name} any more` : undefined
+      })
+    return proofs.includes(undefined) ? undefined : proofs.at(-1)
   }
 
   finish(): readonly TrackedEntry[] {

@@ -64,13 +64,15 @@ function operationsOf({ ops }: Anomaly, history: History, raft: Pick<SimRaft, 'l
     const pair = history.columns.pair[invocation] ?? NO_PAIR
     const ended = pair === NO_PAIR ? undefined : (history.op(pair) as ClientOp)
     const { f, value, key } = begun
-    const written = raft.logged({ f, value, ...(key === undefined ? {} : { key }) })
+    const isRefused = ended?.type === 'ok' && (ended.value as { readonly applied?: unknown } | null)?.applied === false
+    const written = isRefused ? undefined : raft.logged({ f, value, ...(key === undefined ? {} : { key }) })
     return {
       op: invocation,
       ...(begun.node === undefined ? {} : { node: begun.node }),
       startNs: begun.time,
       ...(ended === undefined ? {} : { endNs: ended.time }),
       outcome: ended === undefined || ended.type === 'invoke' ? 'info' : ended.type,
+      ...(isRefused && { isRefused }),
       ...(written === undefined ? {} : { writes: writeText(written) }),
     }
   })

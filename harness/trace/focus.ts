@@ -14,8 +14,10 @@ export type FocusOperation = {
   /** The time of the completion. It is absent if the operation never completed. */
   readonly endNs?: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** The description of the command that the operation writes to the log. It is absent for reads. */
+  /** The description of the command that the operation writes to the log. It is absent if the operation changed nothing. */
   readonly writes?: string
+  /** This is set for a compare-and-set that was refused. Its log entry changes nothing, so the loss of that entry explains nothing. */
+  readonly isRefused?: true
 }
 
 /** A violation that a monitor found. `indexes` holds the indexes of the log entries that it concerns. */

@@ -8,11 +8,11 @@
 import type { SimRaft } from '../contracts/sim-system.ts'
 import type { InsideRecord } from '../core/results/inside-record.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
-import { answerNote } from './answers.ts'
+import { answerNote, isCommitted } from './answers.ts'
 import { chosenEvents } from './chosen-events.ts'
 import { CopyTracker } from './copy-tracker.ts'
 import { EventLog, type Watched } from './event-log.ts'
-import { type InsideFocus, instantsOf, isNear } from './focus.ts'
+import { type FocusOperation, type InsideFocus, instantsOf, isNear } from './focus.ts'
 import { KeptMoments } from './log-moments.ts'
 import { MessageTracker } from './message-tracker.ts'
 import { type NodeNow, seen } from './node-now.ts'
@@ -58,6 +58,8 @@ export class InsideRecorder implements SimObserver {
   readonly #eventLog: EventLog
   readonly #copies: CopyTracker
   readonly #notes: Note[] = []
+  /** The write that a later operation missed is the last one of the witness that was acknowledged before another began. */
+  readonly #missed: FocusOperation | undefined
   #answersDue: InsideFocus['operations']
 
   /** `originUs` is the start of the run on the simulator's clock. */
@@ -72,6 +74,10 @@ export class InsideRecorder implements SimObserver {
     this.#messages = new MessageTracker(this.#instants)
     this.#eventLog = new EventLog(watchedOf(focus), focus.describe, (note) => this.#keep(note))
     this.#copies = new CopyTracker(focus.describe)
+    this.#missed = focus.operations.findLast(
+      ({ writes, outcome, endNs = 0 }) =>
+        writes !== undefined && outcome === 'ok' && focus.operations.some(({ startNs }) => startNs >= endNs),
+    )
     this.#answersDue = [...focus.operations].sort((a, b) => (a.endNs ?? a.startNs) - (b.endNs ?? b.startNs))
   }
 
@@ -84,6 +90,7 @@ export class InsideRecorder implements SimObserver {
     const first = before === undefined || before.role === 'down'
     if (!first) this.#eventLog.stepped(timeNs, before, now, this.#all())
     else if (before !== undefined) this.#eventLog.cameBack(timeNs, before, now)
+    if (now.commit !== before?.commit) this.#copies.noteReplacements(now, this.#eventLog.watchedEntries())
     if (now.log !== before?.log && timeNs <= this.#focus.violationNs)
       this.#copies.note(timeNs, now, first, this.#eventLog.watchedEntries())
   }
@@ -143,11 +150,28 @@ export class InsideRecorder implements SimObserver {
       violationNs,
       ...(gist === undefined ? {} : { gist }),
       tracked: this.#copies.finish(),
+      ...this.#lostWrite(),
       events,
       moments: this.#moments.finish(subjects, this.#focus.describe),
       messages,
       messagesLeftOut: leftOut,
     }
+  }
+
+  /**
+   * Returns true while the missed write is neither committed nor lost. A leader that is cut off may keep such a write
+   * for seconds after the violation, so the repeated run must go on to learn its fate.
+   */
+  isFateOpen(): boolean {
+    const ids = this.#missed?.writes === undefined ? [] : this.#eventLog.idsOf(this.#missed.writes)
+    const isOpen = ids.length > 0 && !ids.some((id) => isCommitted(this.#eventLog.committed, id))
+    return isOpen && this.#lostWrite().lostWrite === undefined
+  }
+
+  #lostWrite(): Pick<InsideRecord, 'lostWrite'> {
+    const missed = this.#missed
+    const proof = missed?.writes === undefined ? undefined : this.#copies.proofOfLoss(missed.writes)
+    return missed === undefined || proof === undefined ? {} : { lostWrite: { op: missed.op, proof } }
   }
 
   /**

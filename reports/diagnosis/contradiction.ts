@@ -19,7 +19,7 @@ export type Contradiction = {
    * True if the stale value existed before the newer one. Otherwise it was written after the newer value had been lost.
    */
   readonly isOlder: boolean
-  /** True if no operation that began after `later` shows the newer value again. */
+  /** True if no operation that was answered after `later` began shows the newer value again. */
   readonly isGone: boolean
 }
 
@@ -36,8 +36,8 @@ export function contradictionOf(history: History, anomaly: Anomaly): Contradicti
     .sort((a, b) => revisionOf(b) - revisionOf(a) || (b.endNs ?? 0) - (a.endNs ?? 0))[0]
   const newerValue = newer === undefined ? undefined : shownBy(newer)
   if (newer === undefined || newerValue === undefined) return undefined
-  const isGone = !isShown(history, anomaly.key, newerValue, later.index + 1, history.length)
-  const isOlder = oldValue.value === null || isShown(history, anomaly.key, oldValue, 0, newer.index)
+  const isGone = !isShown(history, anomaly.key, newerValue, (_, answer) => answer > later.index)
+  const isOlder = oldValue.value === null || isShown(history, anomaly.key, oldValue, (call) => call < newer.index)
   return { newer, newerValue, later, oldValue, isOlder, isGone }
 }
 
@@ -54,20 +54,20 @@ function isNewer(value: RegisterValue | undefined, than: RegisterValue): boolean
   return value.revision === undefined || than.revision === undefined || value.revision > than.revision
 }
 
-/** Returns whether a completed operation that was invoked between these indexes read or wrote the value. */
+/** Returns whether a completed operation read, replaced or wrote the value. `counts` selects operations by the indexes of their ops. */
 function isShown(
   history: History,
   key: string | undefined,
   { value }: RegisterValue,
-  from: number,
-  to: number,
+  counts: (invocation: number, completion: number) => boolean,
 ): boolean {
   const wanted = keyNumber(history, key)
-  for (let index = from; index < to; index++) {
-    if (!isInvocation(history, index) || history.columns.pair[index] === NO_PAIR) continue
+  for (let index = 0; index < history.length; index++) {
+    const completion = history.columns.pair[index] as number
+    if (!isInvocation(history, index) || completion === NO_PAIR || !counts(index, completion)) continue
     if (wanted !== undefined && history.columns.key[index] !== wanted) continue
-    const { saw, wrote } = registerOperation(history, index) ?? {}
-    if (saw?.value === value || wrote?.value === value) return true
+    const { saw, wrote, replaced } = registerOperation(history, index) ?? {}
+    if (saw?.value === value || replaced === value || wrote?.value === value) return true
   }
   return false
 }

@@ -23,6 +23,8 @@ import { settingSentences } from './setting-sentences.ts'
 
 export type Diagnosis = {
   readonly headline: string
+  /** The name of the headline's anomaly, and that of `lead` if it differs. */
+  readonly names: readonly string[]
   readonly what: string
   /** The likely cause of the violation. It is absent if nothing points to a cause. */
   readonly why?: string
@@ -37,14 +39,6 @@ export type Diagnosis = {
   readonly faults: readonly FaultView[]
 }
 
-/** The anomalies that mean that acknowledged data was lost. */
-const LOSSES: ReadonlySet<string> = new Set([
-  'lost-write',
-  'acknowledged-entry-lost',
-  'committed-entry-lost',
-  'committed-entry-overwritten',
-  'leader-lacks-committed-entry',
-])
 const SENTENCE_LENGTH = 500
 const MOST_OPERATIONS = 40
 
@@ -59,8 +53,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const contradiction = contradictionOf(history, lead.anomaly)
   const write = contradiction && `${lead.anomaly.key}=${String(contradiction.newerValue.value)}`
   const copies = record.inside === undefined || write === undefined ? undefined : entryCopies(record.inside, write)
-  const isLost =
-    contradiction?.isGone === true && (copies !== undefined || all.some(({ anomaly }) => LOSSES.has(anomaly.name)))
+  const isLost = contradiction?.isGone === true && lead.anomaly.name === 'lost-write'
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
   const faults = explainingFaults(record, faultViews(record).map(fromItsBeginning), operations, contradiction, copies)
   const why = [
@@ -71,7 +64,8 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...settingSentences(record.scenario),
   ].join(' ')
   return {
-    headline: headlineOf(isLost ? 'lost-write' : worst.anomaly),
+    headline: headlineOf(worst.anomaly),
+    names: [...new Set([worst.anomaly.name, lead.anomaly.name])],
     what: contradiction === undefined ? sentenceOf(lead) : contradictionText(lead.anomaly.key, contradiction, isLost),
     ...(why === '' ? {} : { why }),
     lead,
@@ -103,7 +97,8 @@ function transactionDiagnosis(
     ...settingSentences(record.scenario),
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')
-  return { headline: isolationHeadline(lead.anomaly, witness), what, why: why.join(' '), lead, faults }
+  const headline = isolationHeadline(record, lead.anomaly, witness)
+  return { headline, names: [lead.anomaly.name], what, why: why.join(' '), lead, faults }
 }
 
 /** Returns true if the run has faults, but the witness ended before the first one began. */
@@ -121,12 +116,16 @@ function contradictionText(key: string | undefined, contradiction: Contradiction
   const { newer, newerValue, later, oldValue, isOlder } = contradiction
   const subject = key === undefined ? 'The register' : `Key ${clipped(key, 80)}`
   const [now, old] = [newerValue, oldValue].map((each) => (each.value === null ? 'no value' : value(each.value, 40)))
+  // Two times that are equal when rounded would hide which came first.
+  const decimals = newer.endNs !== later.startNs && seconds(newer.endNs ?? 0) === seconds(later.startNs) ? 6 : 3
+  const [answered, began] = [newer.endNs ?? 0, later.startNs].map((timeNs) => seconds(timeNs, decimals))
   const known =
     newer.wrote === undefined
-      ? `a ${newer.noun} returned ${now} by ${seconds(newer.endNs ?? 0)}`
-      : `the write of ${now} was acknowledged at ${seconds(newer.endNs ?? 0)}`
+      ? `a ${newer.noun} returned ${now} by ${answered}`
+      : `the write of ${now} was acknowledged at ${answered}`
+  const when = newer.endNs === later.startNs ? 'right after that' : `at ${began}`
   const place = later.node === undefined ? '' : ` from ${later.node}`
-  const seen = `A ${later.noun} that began at ${seconds(later.startNs)} ${isOlder ? 'still got' : 'got'} ${old}${place}`
+  const seen = `A ${later.noun} that began ${when} ${isOlder ? 'still got' : 'got'} ${old}${place}`
   return `${subject}: ${known}. ${seen}${isLost ? `, and no later answer shows ${now}` : ''}.`
 }
 

@@ -32,6 +32,8 @@ export function entryCopies({ tracked = [], nodes }: InsideRecord, write: string
     holders += how === 'appended' ? 1 : -1
     return { timeNs, nodes: holders }
   })
-  const losers = losses.filter(({ how }) => how === loss.how).map(({ node }) => node)
+  const losers = losses
+    .filter(({ how, isDropped }) => how === loss.how && isDropped === loss.isDropped)
+    .map(({ node }) => node)
   return { index, of: nodes.length, counts, loss, losers: losers.sort() }
 }

@@ -8,17 +8,22 @@ import { lifeLines } from '../life-lines/life-lines.ts'
 import { type EntryCopies, isWrite } from './entry-copies.ts'
 import { loggedWriteSentence } from './logged-write.ts'
 
+/** A report speaks of a lost write only if `--expect` would find it under one of these names. */
+const LOSSES: readonly string[] = ['lost-write', 'lost-element']
+
 /**
  * Returns sentences on what happened inside the nodes. `write` is the write that a later result contradicts, such as
  * 'k1=28'.
  */
 export function insideSentences(
-  { inside, finalLogs }: RunRecord,
+  { inside, finalLogs, results }: RunRecord,
   write: string | undefined,
   copies: EntryCopies | undefined,
 ): readonly string[] {
   if (inside !== undefined && copies !== undefined)
     return [lossSentence(inside, copies, `log entry ${copies.index} (${write})`)]
+  const isLoss = results.some(({ anomalies }) => anomalies.some(({ name }) => LOSSES.includes(name)))
+  const loss = isLoss && inside?.lostWrite !== undefined ? [`A write was lost: ${inside.lostWrite.proof}.`] : []
   // The notation (term, index) is spelled out, because the report's first screen has no legend for it.
   if (inside?.gist !== undefined)
     return [
@@ -26,7 +31,9 @@ export function insideSentences(
         /\((\d+), (\d+)\)(?: (\S+=\w+|no-op|configuration))?/g,
         (_, term, index, what) => `log entry ${index} of term ${term}${what ? ` (${what})` : ''}`,
       ),
+      ...loss,
     ]
+  if (inside !== undefined) return loss
   if (finalLogs?.transaction !== undefined) return [`Compared with the markers: ${finalLogs.transaction}.`]
   if (finalLogs?.log !== undefined && finalLogs.writes.length === 1)
     return finalLogs.writes.map((each) => loggedWriteSentence(each, finalLogs))
@@ -45,7 +52,7 @@ function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: En
     ({ kind, wrong, timeNs, sentence }) =>
       kind === 'election' && wrong && sentence.includes(' lacks ') && sinceNs <= timeNs && timeNs <= loss.timeNs,
   )
-  if (election === undefined) return `${listed(losers)} overwrote ${held}.`
+  if (election === undefined) return `${listed(losers)} ${loss.isDropped ? 'dropped' : 'overwrote'} ${held}.`
   return `At ${seconds(election.timeNs)} ${listed(election.nodes)} became leader without ${held}.`
 }
 

@@ -6,12 +6,16 @@ import { linkSentence } from '../fault-links.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
+import { partitionOf, partitionText } from './partition.ts'
 
-type Requests = Pick<Scenario, 'nemeses' | 'plans' | 'nodes'>
+type Requests = Pick<Scenario, 'nemeses' | 'plans' | 'nodes' | 'attached'>
 
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
 export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, scenario: Requests): string {
   const { type, nodes, target, chosen, beganNs, flapNs } = summary
+  const partition = partitionOf(summary, scenario)
+  if (partition !== undefined)
+    return `From ${seconds(startNs)} to ${seconds(endNs)}, ${flapNs === undefined ? '' : 'on and off, '}${partitionText(partition)}.`
   const family = familyIn(scenario, type)
   const named = nodes.length === 0 ? target : listed(nodes.map((node) => clipped(node, 40)))
   const isLeader = target === 'leader' && nodes.length > 0 && chosen === undefined

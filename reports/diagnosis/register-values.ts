@@ -19,6 +19,8 @@ export type RegisterOperation = {
   readonly endNs?: number
   readonly wrote?: RegisterValue
   readonly saw?: RegisterValue
+  /** The value that an applied compare-and-set found and replaced. */
+  readonly replaced?: Json
   /** The operation's name in a sentence: 'read', 'write' or 'compare-and-set'. */
   readonly noun: string
 }
@@ -44,7 +46,7 @@ export function registerOperation(history: History, index: number): RegisterOper
 function effectOf(
   { f, value }: ClientOp,
   completion: ClientOp | undefined,
-): Pick<RegisterOperation, 'wrote' | 'saw' | 'noun'> | undefined {
+): Pick<RegisterOperation, 'wrote' | 'saw' | 'replaced' | 'noun'> | undefined {
   if (completion?.type === 'fail') return undefined
   const answer = completion?.type === 'ok' ? completion.value : undefined
   if (f === 'read') return answer === undefined ? undefined : { noun: 'read', saw: versionOf(answer) }
@@ -55,7 +57,11 @@ function effectOf(
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) return { noun, wrote: { value: to } }
   const { applied, revision, seen } = answer as { readonly [field: string]: Json }
   if (applied === false) return seen === undefined ? undefined : { noun, saw: versionOf(seen) }
-  return { noun, wrote: { value: to, ...(typeof revision === 'number' ? { revision } : {}) } }
+  return {
+    noun,
+    replaced: value[0] as Json,
+    wrote: { value: to, ...(typeof revision === 'number' ? { revision } : {}) },
+  }
 }
 
 function versionOf(answer: Json): RegisterValue {

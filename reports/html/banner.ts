@@ -9,7 +9,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { chosenSettings } from '../chosen-settings.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
-import { type FaultView, faultTotals } from '../fault-view.ts'
+import { type FaultView, faultsText } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
@@ -36,11 +36,12 @@ import { html, NEWLINE, ownLines } from './markup.ts'
 import { type Column, table } from './table.ts'
 
 const MOST_REASONS = 30
+const MOST_KINDS = 6
 
-const GUARANTEE_COLUMNS: readonly Column<CheckResult>[] = [
+const guaranteeColumns = (ofRun: Verdict): readonly Column<CheckResult>[] => [
   { head: 'Guarantee', isRowHeader: true, cell: ({ checker }) => checker },
   { head: 'Verdict', cell: ({ verdict }) => verdictTag(verdict) },
-  { head: 'What it means', cell: (result) => clipped(guaranteeText(result), 600) },
+  { head: 'What it means', cell: (result) => clipped(guaranteeText(result, ofRun), 600) },
 ]
 
 const HEADLINE: Readonly<Record<Verdict, string>> = {
@@ -94,11 +95,11 @@ function meaning(record: RunRecord): string {
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'
   const judged = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable').length
-  const faults = clipped(faultTotals(record).join(', '), 200) || 'none'
+  const faults = faultsText(record, MOST_KINDS)
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`
   const effort = effortText(record)
   const tried = effort === undefined ? [] : [`How hard it tried: ${effort}.`]
-  return [found, `Faults: ${faults}.`, ...tried, ...levelSentences(record)].join(' ')
+  return [found, `Faults: ${clipped(faults, 600) || 'none'}.`, ...tried, ...levelSentences(record)].join(' ')
 }
 
 /**
@@ -111,8 +112,8 @@ function guarantees(record: RunRecord): Content {
   const broken = results.filter(({ verdict }) => verdict === 'invalid')
   const others = results.filter(({ verdict }) => verdict !== 'invalid')
   const held = others.filter(({ verdict }) => verdict === 'valid').length
-  // Checks that pass say little if the faults that should have tested them never came.
-  const isUntested = verdict === 'unknown' && isPlanInDoubt(record)
+  // Checks that pass say little about a run without a verdict, such as one whose faults never came.
+  const isUntested = verdict === 'unknown'
   const passed = isUntested ? `${counted(held, 'check')} found no violation` : `${counted(held, 'guarantee')} held`
   const isGreen = held > 0 && !isUntested
   const rest = [
@@ -123,7 +124,7 @@ function guarantees(record: RunRecord): Content {
     broken.map(({ checker }) => [tag('invalid', `${VERDICT_SYMBOL.invalid} ${checker}`), ' ']),
     rest.length > 0 && tag(isGreen ? 'valid' : 'unknown', [isGreen && `${VERDICT_SYMBOL.valid} `, rest.join(', ')]),
   ]
-  const body = scrollable('Guarantees', table(GUARANTEE_COLUMNS, [...broken, ...others]), 'stacked')
+  const body = scrollable('Guarantees', table(guaranteeColumns(verdict), [...broken, ...others]), 'stacked')
   return details(summary, [NEWLINE, body], 'guarantees', verdict === 'valid')
 }
 

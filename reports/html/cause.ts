@@ -19,6 +19,7 @@ import { LANES_END, LANES_START } from './lane-labels.ts'
 import { type BandColour, lanes } from './lanes.ts'
 import { lifeSection } from './life-lines/section.ts'
 import { type Content, html, lines, type Markup } from './markup.ts'
+import { partitionPictures } from './partition-picture.ts'
 import { operationStep, stepList } from './step-list.ts'
 import { transactionsPicture } from './transactions.ts'
 import { watchTable } from './watch-table.ts'
@@ -44,7 +45,12 @@ export function cause(record: RunRecord, history: History, diagnosis: Diagnosis,
     why !== undefined && definition('Why', clipped(why, 700)),
     also.length > 0 && definition('Also', `${clipped(also.join('. '), 300)}.`),
   ]
-  return lines(html`<dl class="cause">${sentences}</dl>`, picture(record, history, diagnosis, colour))
+  const text = html`<dl class="cause">${sentences}</dl>`
+  const partitions = partitionPictures(diagnosis.faults, record.scenario)
+  return lines(
+    partitions ? html`<div class="beside">${text}${partitions}</div>` : text,
+    picture(record, history, diagnosis, colour),
+  )
 }
 
 function picture(record: RunRecord, history: History, diagnosis: Diagnosis, colour: BandColour): Content {

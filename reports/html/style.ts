@@ -76,7 +76,12 @@ h1 + p { color: var(--soft); margin-top: 2px; }
 .witness-sentence { font-size: 18px; line-height: 1.45; } .witness-sentence + p { margin-top: 6px; }
 .cause { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 8px 22px; margin-top: 16px;\
  font-size: 16px; line-height: 1.5; } .cause dt { color: var(--soft); }
-.cause-picture, .cause + .life-figure { margin-top: 14px; }
+.cause-picture, :is(.cause, .beside) + .life-figure { margin-top: 14px; }
+.beside { display: flex; flex-wrap: wrap; gap: 0 24px; align-items: flex-start; } .beside > .cause { flex: 1 1 480px; }
+.partitions { display: flex; gap: 12px; margin-top: 8px; } .partitions figure { width: 150px; margin: 0; }
+.partitions figcaption { font-size: 12px; line-height: 1.3; text-align: center; } .partition { display: block; }
+.partition .link { fill: none; stroke: var(--text); stroke-width: 1.5; } .partition .one-way { stroke: var(--witness); }
+.partition .cut { stroke: var(--witness); stroke-dasharray: 2 4; } .partition .node { fill: var(--card); stroke: var(--soft); }
 .guarantees { margin-top: 14px; } .guarantees summary { width: auto; line-height: 2; }\
  .guarantees td, .guarantees th { padding-top: 5px; padding-bottom: 5px; }
 button { font: inherit; font-size: 13px; color: var(--link); background: var(--card); border: 1px solid var(--line);\
@@ -217,6 +222,7 @@ svg .found { fill: var(--witness); }
   h1 { font-size: 25px; }
   .scroll > table { width: max-content; min-width: 100%; }
   .scroll td, .scroll th { max-width: 240px; padding-right: 12px; }
+  .fitted > table { width: 100%; } .fitted thead th { white-space: normal; }
   .stacked > table { width: 100%; } .stacked thead, .stacked td:empty { display: none; }
   .stacked tbody tr { display: grid; grid-template-columns: minmax(0, 1fr) auto; padding: 6px 0;\
  border-bottom: 1px solid var(--line); }

@@ -70,7 +70,7 @@ function withinLength(annotation: Annotation): Annotation {
   if (message.length <= GITHUB_CHARACTERS) return annotation
   const lastLine = message.slice(message.lastIndexOf('\n'))
   const end = message.includes('\n') && lastLine.length < GITHUB_CHARACTERS / 2 ? lastLine : ''
-  return { ...annotation, message: `${message.slice(0, GITHUB_CHARACTERS - end.length - 1)}…${end}` }
+  return { ...annotation, message: `${clipped(message, GITHUB_CHARACTERS - end.length)}${end}` }
 }
 
 /** Renders the annotations in the format of GitLab's code quality reports. */

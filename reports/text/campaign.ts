@@ -92,7 +92,9 @@ function failingLines({ seed, verdict, anomaly, reason, folder, cause }: Failing
   return [
     ...rows(`seed ${seed}`, clipped(visibleLine(what), SENTENCE_LENGTH)),
     ...(cause?.why === undefined ? [] : rows('why', clipped(visibleLine(cause.why), 2 * SENTENCE_LENGTH))),
-    ...(anomaly === undefined ? [] : rows('anomaly', clipped(visibleLine(anomaly.name), 60))),
+    ...(anomaly === undefined
+      ? []
+      : rows('anomaly', clipped(visibleLine(cause?.anomalies?.join(', ') ?? anomaly.name), 60))),
     ...(folder === undefined ? [] : rows('report', `${folder}/report.html`)),
   ]
 }

@@ -11,7 +11,7 @@ import { confirmationRows } from '../confirmation-sentences.ts'
 import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { faultRows } from '../fault-rows.ts'
 import { faultTotals, whyNoFaults } from '../fault-view.ts'
-import { count, counted, listed, seconds, wrapped } from '../format.ts'
+import { count, counted, seconds, wrapped } from '../format.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
@@ -19,9 +19,10 @@ import { hasFaults, isWorthShrinking, PLAN_CHECKER, PLAN_REASON_LENGTH, stepSumm
 import {
   againCommand,
   anomaliesOf,
+  brokenText,
+  checksOf,
   effortText,
   expectationText,
-  guaranteesOf,
   outcomeOf,
   outcomeText,
   reasonsOf,
@@ -184,18 +185,16 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
 function brokenLines(
   record: RunRecord,
   history: History,
-  { what, why, lead }: Diagnosis,
+  { what, why, lead, names }: Diagnosis,
   paint: Paint,
 ): readonly string[] {
-  const broken = record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
-  const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
-  const found = anomaliesOf(record).length
-  const more = found > 1 ? `, ${counted(found - 1, 'more anomaly', 'more anomalies')}` : ''
+  const found = anomaliesOf(record).length - names.length
+  const more = found > 0 ? `, ${counted(found, 'more anomaly', 'more anomalies')}` : ''
   return [
     ...rows('what', what, paint),
     ...(why === undefined ? [] : rows('why', why, paint, 300)),
     ...witnessLines(record, history, lead.anomaly).map((text) => line(text, 160)),
-    ...rows('broken', `${listed(broken)} (${lead.anomaly.name}${more}); ${held} held`, paint, 130),
+    ...rows('broken', brokenText(record, names.join(', ') + more), paint, 130),
   ]
 }
 
@@ -215,7 +214,7 @@ function reasonLines(record: RunRecord, paint: Paint): string[] {
 function figureLines(record: RunRecord, paint: Paint): string[] {
   const { all, byFunction } = record.counts
   const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeText(counts)})`)
-  const applied = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = checksOf(record).filter(({ verdict }) => verdict !== 'not-applicable')
   const faults = faultTotals(record)
   const changes = record.leaderChanges
   const effort = effortText(record)

@@ -6,14 +6,14 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { errorRow } from '../availability-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
-import { faultTotals, faultViews, whyNoFaults } from '../fault-view.ts'
-import { count, counted, listed, seconds } from '../format.ts'
+import { faultsText, whyNoFaults } from '../fault-view.ts'
+import { count, counted, seconds } from '../format.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { operationLabel, operationsOf } from '../operation-view.ts'
-import { effortText, guaranteesOf, outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
+import { brokenText, checksOf, effortText, outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
 /** If a run has more kinds of fault than this, only their totals are shown. */
@@ -39,9 +39,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   return rows.filter(({ text }) => text !== '')
 }
 
-function brokenRows({ results }: RunRecord, history: History, { what, why = '', lead }: Diagnosis): readonly Row[] {
-  const broken = results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
-  const held = guaranteesOf({ results }).filter(({ verdict }) => verdict === 'valid').length
+function brokenRows(record: RunRecord, history: History, { what, why = '', lead, names }: Diagnosis): readonly Row[] {
   const { total, operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS + 1)
   return [
     { label: 'what', text: what },
@@ -54,7 +52,7 @@ function brokenRows({ results }: RunRecord, history: History, { what, why = '', 
           : operations.map(operationLabel).join('; '),
       isOptional: true,
     },
-    { label: 'broken', text: `${listed(broken)} (${lead.anomaly.name}); ${held} held` },
+    { label: 'broken', text: brokenText(record, names.join(', ')) },
   ]
 }
 
@@ -67,7 +65,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     leftOut,
   } = record
   const leadership = leadershipRows(record)
-  const applied = guaranteesOf({ results }).filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = checksOf({ results }).filter(({ verdict }) => verdict !== 'not-applicable')
   return [
     { label: 'checked', text: applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing' },
     { label: 'isolation', text: levelSentences(record).join(' ') },
@@ -76,7 +74,7 @@ function figureRows(record: RunRecord): readonly Row[] {
       text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
     },
     ...leadership,
-    { label: 'faults', text: faultText(record) },
+    { label: 'faults', text: faultsText(record, MOST_KINDS) || whyNoFaults(record) },
     { label: 'tried', text: effortText(record) ?? '' },
     { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
     {
@@ -86,11 +84,4 @@ function figureRows(record: RunRecord): readonly Row[] {
     },
     { label: 'left out', text: leftOut.join('; ') },
   ]
-}
-
-function faultText(record: RunRecord): string {
-  const kinds = faultTotals(record)
-  if (kinds.length <= MOST_KINDS) return kinds.join(', ') || whyNoFaults(record)
-  const inForce = faultViews(record).filter(({ state }) => state === 'in force').length
-  return `${count(inForce)} of ${count(record.faults.length)} in force, of ${kinds.length} kinds`
 }

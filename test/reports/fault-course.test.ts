@@ -70,42 +70,66 @@ describe('the description of a fault', () => {
   const link = (to, oneWay) => ({ parameters: { from: ['n1'], to, oneWay } })
   const way = (direction) => ({ target: 'one', parameters: { direction } })
 
+  const describeFault = (type, nodes, more, size = 3) => {
+    const cluster = { ...scenario, nodes: size }
+    const [view] = faultViews({ scenario: cluster, faults: [planFault(0, type, nodes, 1, 2, more)] })
+    return [view.label, faultSentence(view, cluster)]
+  }
+
   it.each([
-    ['cut', ['n1', 'n2'], link(['n2'], false), 'cut (n1 ↔ n2)', 'The link between n1 and n2 was cut both ways'],
+    ['cut', ['n1', 'n2'], link(['n2'], false), 'cut (n1 ↔ n2)', 'a partition cut off n1 from n2, but not from n3'],
     [
       'cut',
       ['n1', 'n2', 'n3'],
       link(['n2', 'n3'], true),
       'cut (n1 → n2, n3, one-way)',
-      'A one-way cut dropped the packets from n1 to n2 and n3',
+      'a one-way partition dropped the packets from n1 to n2 and n3',
     ],
     [
       'partition',
       ['n1'],
       way('outbound'),
       'partition one (n1, one-way outbound)',
-      'A one-way partition dropped the packets from n1 to its peers',
+      'a one-way partition dropped the packets from n1 to n2 and n3',
     ],
     [
       'one-way',
       ['n1'],
       way('inbound'),
       'one-way one (n1, one-way inbound)',
-      'A one-way partition dropped the packets to n1 from its peers',
+      'a one-way partition dropped the packets from n2 and n3 to n1',
     ],
-    ['partition', ['n1'], way('both'), 'partition one (n1)', 'A partition cut off n1'],
+    ['partition', ['n1'], way('both'), 'partition one (n1)', 'a partition cut off n1 from n2 and n3'],
+    ['partition', ['n1', 'n3'], way('both'), 'partition one (n1, n3)', 'a partition cut off n2 from n1 and n3'],
     [
       'partition',
       ['n1', 'n2', 'n3'],
       { parameters: { direction: 'inbound' } },
       'partition (n1, n2, n3)',
-      'A partition cut off every node from all others',
+      'a partition cut off every node from all others',
     ],
+    ['bridge', ['n2'], { parameters: { order: 1 } }, 'bridge (n2)', 'a partition cut off n1 from n3, but not from n2'],
+  ])('%s on %j with %j says who could not reach whom', (type, nodes, more, label, sentence) => {
+    expect(describeFault(type, nodes, more)).toEqual([label, `From 1.000 s to 2.000 s, ${sentence}.`])
+  })
+
+  it('lists the links of a partition that has no two sides', () => {
+    const [, sentence] = describeFault(
+      'majorities-ring',
+      ['n1', 'n2', 'n3', 'n4', 'n5'],
+      { parameters: { order: 1 } },
+      5,
+    )
+    expect(sentence).toContain('a partition cut the links n1 ↔ n3, n1 ↔ n4, n2 ↔ n4, n2 ↔ n5 and n3 ↔ n5.')
+  })
+
+  it.each([
+    // The records of version 0.1.0 do not have the direction.
+    ['partition', ['n1', 'n3'], {}, 'partition (n1, n3)', 'A partition separated n1 and n3 from the rest'],
     ['own', ['n1'], way('outbound'), 'own one (n1)', "The fault 'own' hit n1"],
     ['own', ['n1', 'n2'], { target: 'leader', chosen: ['n2'] }, 'own (n1, n2)', "The fault 'own' hit n1 and n2"],
     ['kill', ['n1'], { flapNs: SECOND / 10 }, 'kill (n1), flapping', 'n1 was killed, on and off,'],
   ])('%s on %j with %j is true', (type, nodes, more, label, sentence) => {
-    const [view] = faultViews({ scenario, faults: [planFault(0, type, nodes, 1, 2, more)] })
-    expect([view.label, faultSentence(view, scenario)]).toEqual([label, `${sentence} from 1.000 s to 2.000 s.`])
+    expect(describeFault(type, nodes, more)).toEqual([label, `${sentence} from 1.000 s to 2.000 s.`])
   })
 })

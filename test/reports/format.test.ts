@@ -9,7 +9,7 @@ describe('formatting a value on one line', () => {
     [[12, 7], 60, '[12, 7]'],
     [{ applied: true, 'a key': [null] }, 60, '{applied: true, "a key": [null]}'],
     ['a "quoted"\nword', 60, '"a \\"quoted\\"\\nword"'],
-    [[1, 2, 3, 4, 5, 6], 8, '[1, 2, …'],
+    [[1, 2, 3, 4, 5, 6], 8, '[1, 2,…'],
     [[], 60, '[]'],
     ['x'.repeat(99), 10, '"xxxxxxxx…'],
   ])('prints %j within %i characters', (json, length, expected) => {

@@ -35,6 +35,9 @@ type Promised = {
 
 const HOW: Readonly<Record<Ending, string>> = { kill: 'been killed', power: 'lost power', exit: 'ended itself' }
 
+/** An earlier crash does not explain what a node loses while it runs, so the sentence must not mention it. */
+const RUNNING = { ended: undefined }
+
 export class Durability implements Property {
   readonly findings: Findings = new Findings('durability')
   readonly #promised = new Map<string, Promised>()
@@ -150,7 +153,7 @@ export class Durability implements Property {
     const kept = promised.acknowledged.slice(lost.length)
     const common = before.isFresh ? undefined : overwrittenAfter(before.log, log)
     const broken = lost.findLast(({ inTerm }) => common === undefined || term <= inTerm)
-    if (broken !== undefined) this.#lost(promised, broken, log, place)
+    if (broken !== undefined) this.#lost(before.isFresh ? promised : RUNNING, broken, log, place)
     const last = lost.at(-1)
     const isLeft = last !== undefined && common !== undefined && (kept[0]?.entry.index ?? 0) < common
     promised.acknowledged = isLeft
@@ -158,7 +161,12 @@ export class Durability implements Property {
       : kept
   }
 
-  #lost(promised: Promised, { entry, inTerm, timeUs }: Acknowledged, log: LogView, place: FindingPlace): void {
+  #lost(
+    promised: Pick<Promised, 'ended'>,
+    { entry, inTerm, timeUs }: Acknowledged,
+    log: LogView,
+    place: FindingPlace,
+  ): void {
     const { node } = place
     const { index } = entry
     this.findings.note(
@@ -197,7 +205,7 @@ function overwrittenAfter(before: LogView, after: LogView): number | undefined {
   return after.lastIndex > common || after.termAt(common) !== before.termAt(common) ? common : undefined
 }
 
-function after({ ended }: Promised, { timeUs }: FindingPlace): string {
+function after({ ended }: Pick<Promised, 'ended'>, { timeUs }: FindingPlace): string {
   const when = ` at ${timeText(timeUs)}`
   return ended === undefined ? when : `${when}, having ${HOW[ended.how]} at ${timeText(ended.timeUs)}`
 }

@@ -83,6 +83,7 @@ function campaignOf(options: ExploreOptions): Campaign {
 function exitCode(record: CampaignRecord, expected: Expectation | undefined): number {
   if (expected === undefined) return EXIT[record.verdict]
   const { verdict, failing } = record
-  const named = expected.anomaly === undefined || failing.some(({ anomaly }) => anomaly?.name === expected.anomaly)
+  const names = failing.flatMap(({ anomaly, cause }) => [anomaly?.name, ...(cause?.anomalies ?? [])])
+  const named = expected.anomaly === undefined || names.includes(expected.anomaly)
   return exitCodeOf({ verdict, expectationMet: verdict === expected.verdict && named })
 }

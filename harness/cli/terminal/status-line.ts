@@ -3,7 +3,7 @@
  * line every five seconds.
  */
 
-import { visibleLine } from '../../../reports/visible.ts'
+import { clipped, visibleLine } from '../../../reports/visible.ts'
 import { coloursOn, writeIfPossible } from './output.ts'
 
 const PLAIN_INTERVAL_MS = 5_000
@@ -14,7 +14,7 @@ const CLEAR_LINE = '\r\u001b[K'
 
 /** Cuts the text to the terminal's width, because a line that wraps cannot be rewritten in place. */
 export function fitted(text: string, columns: number): string {
-  return text.length < columns ? text : `${text.slice(0, Math.max(0, columns - 2))}…`
+  return clipped(text, columns - 1)
 }
 
 export type StatusStream = Pick<NodeJS.WriteStream, 'write' | 'isTTY'> & { readonly columns?: number }

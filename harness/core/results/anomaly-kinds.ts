@@ -12,19 +12,17 @@ export type AnomalyKind = { readonly headline: string; readonly names: readonly 
  * nobody wrote, then stale, duplicated and reordered data.
  */
 const KINDS = [
-  {
-    headline: 'An acknowledged write was lost',
-    names: ['lost-write', 'acknowledged-entry-lost', 'committed-entry-lost'],
-  },
+  { headline: 'An acknowledged write was lost', names: ['lost-write'] },
+  { headline: 'A committed log entry was lost', names: ['committed-entry-lost'] },
+  { headline: 'A node lost a log entry that it had acknowledged', names: ['acknowledged-entry-lost'] },
   { headline: 'An acknowledged record never reached a consumer', names: ['unseen'] },
   { headline: 'An input record was never processed', names: ['never-processed'] },
   { headline: 'A confirmed message was lost', names: ['lost'] },
   { headline: 'A message was lost that needed no confirm', names: ['lost-sent'] },
   { headline: 'An added element was lost from the set', names: ['lost-element'] },
-  {
-    headline: 'A committed log entry was overwritten',
-    names: ['committed-entry-overwritten', 'leader-lacks-committed-entry', 'commit-went-back'],
-  },
+  { headline: 'A leader lacks a committed log entry', names: ['leader-lacks-committed-entry'] },
+  { headline: 'A node removed a committed log entry', names: ['committed-entry-overwritten'] },
+  { headline: 'A node’s commit index went back', names: ['commit-went-back'] },
   {
     headline: 'Nodes committed different data',
     names: [
@@ -70,7 +68,7 @@ const KINDS = [
   { headline: 'The revisions of two changes conflict', names: ['revision-conflict'] },
   { headline: 'A watch missed an event', names: ['missing-event'] },
   { headline: 'A watch received an event that never happened', names: ['phantom-event'] },
-  { headline: 'A watch received only a part of a transaction', names: ['torn-transaction'] },
+  { headline: 'A watch did not receive a transaction in one piece', names: ['torn-transaction'] },
   { headline: 'A watch received an event twice', names: ['duplicate-event'] },
   { headline: 'A watch received events out of order', names: ['reordered-event'] },
   { headline: 'A watch received an event from before its start', names: ['event-before-start'] },

@@ -14,7 +14,13 @@ export type FailingSeed = {
   /** The folder of this seed's run, if the run was kept. */
   readonly folder?: string
   /** The explanation from the run's report, if the run was kept. */
-  readonly cause?: { readonly headline: string; readonly what: string; readonly why?: string }
+  readonly cause?: {
+    readonly headline: string
+    readonly what: string
+    readonly why?: string
+    /** The names of the anomalies that `headline` and `what` are about. */
+    readonly anomalies?: readonly string[]
+  }
 }
 
 export type CampaignRecord = {

@@ -3,7 +3,7 @@
  * result.json.
  */
 
-import type { Anomaly, CheckResult, Verdict } from '../verdict.ts'
+import { type Anomaly, type CheckResult, namesOf, type Verdict } from '../verdict.ts'
 import type { OpCounts } from './record.ts'
 
 export type CaseResult = {
@@ -26,12 +26,12 @@ export type CaseResult = {
 }
 
 /** A summary of an anomaly together with the checker that found it. */
-export type FoundAnomaly = Pick<CheckResult, 'checker'> & Pick<Anomaly, 'name' | 'sentence'>
+export type FoundAnomaly = Pick<CheckResult, 'checker'> & Pick<Anomaly, 'name' | 'formerName' | 'sentence'>
 
 /** Returns the anomalies of all checkers, in the order of their results. */
 export function anomaliesOf({ results }: Pick<CaseResult, 'results'>): readonly FoundAnomaly[] {
   return results.flatMap(({ checker, anomalies }) =>
-    anomalies.map(({ name, sentence }) => ({ checker, name, sentence })),
+    anomalies.map(({ name, formerName, sentence }) => ({ checker, name, ...(formerName && { formerName }), sentence })),
   )
 }
 
@@ -43,5 +43,5 @@ export function showsSame(
   result: Pick<CaseResult, 'results'>,
   { checker, name }: Omit<FoundAnomaly, 'sentence'>,
 ): boolean {
-  return anomaliesOf(result).some((found) => found.checker === checker && found.name === name)
+  return anomaliesOf(result).some((found) => found.checker === checker && namesOf(found).includes(name))
 }

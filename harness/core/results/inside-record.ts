@@ -124,6 +124,8 @@ export type CopyChange = {
   readonly timeNs: number
   readonly node: string
   readonly how: 'appended' | 'restarted' | 'overwrote'
+  /** This is set if the running node removed the entry, and put no other at its index. */
+  readonly isDropped?: true
 }
 
 /**
@@ -145,6 +147,11 @@ export type InsideRecord = {
    * Records of version 0.1.0 lack this field.
    */
   readonly tracked?: readonly TrackedEntry[]
+  /**
+   * The acknowledged write of the witness, if the logs show that it is gone for good. `op` is the index of its
+   * invocation, and `proof` is a clause that says what the logs show.
+   */
+  readonly lostWrite?: { readonly op: number; readonly proof: string }
   /** The events of the timeline, in order of time. */
   readonly events: readonly InsideEvent[]
   /** The nodes' logs at selected moments, in order of time. */

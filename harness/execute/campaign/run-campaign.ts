@@ -89,8 +89,8 @@ function keepSeed(
     const folder = displayPath(kept.directory)
     const diagnosis = diagnosisOf(kept.record, kept.history)
     if (diagnosis === undefined) return { folder }
-    const { headline, what, why } = diagnosis
-    return { folder, cause: { headline, what, ...(why !== undefined && { why }) } }
+    const { headline, what, why, names } = diagnosis
+    return { folder, cause: { headline, what, ...(why !== undefined && { why }), anomalies: names } }
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error
     observer.onMessage?.(`warning: the run of seed ${seed} was not kept: ${error.message}`)

@@ -16,6 +16,7 @@ import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
+import { withInside } from '../../run/judge.ts'
 import { HISTORY_FILE, RunStore, SCHEDULE_FILE } from '../../run/store.ts'
 import { storeFailures } from '../../run/store-failures.ts'
 import { readParsed } from '../../run/store-reader.ts'
@@ -57,15 +58,11 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   }
   const record = recordOf(planned, name, run, circumstances)
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
-  return {
-    directory: store.directory,
-    history: run.history,
-    record: {
-      ...withRecheck(record, run.history),
-      ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
-      ...(inside && { inside }),
-    },
+  const whole = {
+    ...withRecheck(record, run.history),
+    ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
   }
+  return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }
 }
 
 /** Returns true if the folder holds a stored case. */

@@ -15,6 +15,7 @@ import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.t
 import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { withoutRandomFaults } from '../../core/scenario.ts'
+import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
 import { runFacts } from '../../run/run-facts.ts'
 import { PLAN_FILE, SHRUNK_FILE } from '../../run/store.ts'
@@ -69,7 +70,7 @@ export async function readFailedRun(folder: string, options: FailedRunOptions): 
     anomaly,
     timeline: original,
     witnesses: all
-      .filter(({ name }) => name === anomaly.name)
+      .filter((each) => namesOf(each).includes(anomaly.name))
       .map(({ ops }) => ops.map((index) => history.op(index)))
       .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) }))),
     planOf,
@@ -111,8 +112,8 @@ export function chosenAnomaly(
     throw new UsageError('NOTHING_TO_SHRINK', `${folder} shows no anomaly: its verdict is ${result.verdict}`, {
       facts: { directory: folder, verdict: result.verdict },
     })
-  const chosen = found.find((each) => name === undefined || each.name === name)
-  if (chosen !== undefined) return chosen
+  const chosen = found.find((each) => name === undefined || namesOf(each).includes(name))
+  if (chosen !== undefined) return { ...chosen, name: name ?? chosen.name }
   throw unknownName('UNKNOWN_NAME', 'anomaly of this run:', String(name), [...new Set(found.map((each) => each.name))])
 }
 
@@ -122,7 +123,7 @@ function stopsAt({ name }: FoundAnomaly, record: RunRecord): boolean {
   if (scenario.stopOnViolation === true) return true
   const workload = workloadNamed(scenario.workload)
   const isWatched = watchOf(workload.checkers, runFacts(scenario, workload)) !== undefined
-  return isWatched && anomaliesOf(record).every((each) => each.name === name)
+  return isWatched && anomaliesOf(record).every((each) => namesOf(each).includes(name))
 }
 
 /** The plan goes through its text, so that each try runs exactly what the user will get. */

@@ -54,7 +54,7 @@ export function layoutOf(run: Run, width: number): Layout {
     ['rate', 120],
     ['share', 56],
     ['latency', 190],
-    ['leaders', run.leaders.length * 15],
+    ['leaders', run.leaders.length === 0 ? 0 : (run.leaders.length + 1) * 15],
     ['clocks', run.clocks.length === 0 ? 0 : 90],
   ]
   const panels: Panel[] = []

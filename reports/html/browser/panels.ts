@@ -57,10 +57,12 @@ export function drawShare(pen: Pen, panel: Panel, drawScale: Scale): void {
 }
 
 export function drawLeaders({ context, run, layout, x, colour }: Pen, panel: Panel): void {
+  context.fillStyle = colour('--text')
+  context.fillText('who leads', 0, panel.top + 9)
   run.leaders.forEach(({ node, spans }, row) => {
-    const top = panel.top + row * 15
+    const top = panel.top + (row + 1) * 15
     context.fillStyle = colour('--soft')
-    context.fillText(row === 0 && layout.left > 90 ? `leader ${node}` : node, 0, top + 11)
+    context.fillText(node, 0, top + 11)
     context.fillStyle = colour('--grid')
     context.fillRect(layout.left, top + 7, layout.right - layout.left, 1)
     context.fillStyle = colour('--soft')

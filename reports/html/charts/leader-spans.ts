@@ -14,7 +14,9 @@ export type LeaderLane = { readonly node: string; readonly spans: readonly (read
  * nodes that never led.
  */
 export function leaderLanes(record: RunRecord, nodes: readonly string[], endNs: number): readonly LeaderLane[] {
-  const spansOf = record.inside === undefined ? asked(record, endNs) : seenInside(record.inside)
+  // The inside record ends soon after the violation, but `nodeRoles` covers the whole run.
+  const spansOf =
+    record.inside === undefined ? asked(record, endNs) : seenInside(record.nodeRoles ?? record.inside.nodes)
   if (spansOf.size === 0) return []
   return [...new Set([...nodes, ...spansOf.keys()])]
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
@@ -34,7 +36,7 @@ function asked({ leaders = [] }: RunRecord, endNs: number): Spans {
   return spans
 }
 
-function seenInside({ nodes }: NonNullable<RunRecord['inside']>): Spans {
+function seenInside(nodes: NonNullable<RunRecord['nodeRoles']>): Spans {
   return new Map(
     nodes.map(({ node, spans }) => [
       node,

@@ -40,25 +40,28 @@ export type ShownLog = {
 export function logSection(moments: readonly ShownLogs[], about?: string): Content {
   if (moments.length === 0) return undefined
   const isEarly = moments.some(({ logs }) => logs.some(({ commit, applied }) => applied > commit))
+  const entries = moments.flatMap(({ logs }) => logs.flatMap((log) => log.entries ?? []))
   const body = ownLines(
     about !== undefined && note(about),
-    key(isEarly),
+    key(isEarly, entries.find(({ subject }) => subject)?.term),
     html`<div class="moments">${moments.slice(0, MOST_MOMENTS).map(momentTable)}</div>`,
   )
   return card('logs', 'The nodes’ logs', body)
 }
 
-function key(hasEarlyEntry: boolean): Markup {
+/** The samples have the term of the entry in question, so that the legend does not seem to contradict the text above it. */
+function key(hasEarlyEntry: boolean, subjectTerm: number | undefined): Markup {
+  const shown = subjectTerm ?? 2
   const sample = (classes: string, meaning: string, sign?: string) => {
-    const term = html`<b>2${sign !== undefined && html`<i class="differs">${sign}</i>`}</b>`
-    return html`<span><span class="entry ${classes}">${term}</span> ${meaning}</span>`
+    const term = html`<b>${shown}${sign !== undefined && html`<i class="differs">${sign}</i>`}</b>`
+    return html`<span><span class="entry term-${shown % TERM_COLOURS} ${classes}">${term}</span> ${meaning}</span>`
   }
   const samples = [
-    sample('term-2 subject', 'an entry in question, here of term 2'),
-    sample('term-2 committed', 'committed, according to its node'),
-    hasEarlyEntry && sample('term-2 early', 'applied without being committed'),
-    sample('term-2', 'another node has a different entry at this index', '≠'),
-    sample('term-2 contradicts', 'both nodes committed or applied theirs, which Raft forbids', '✗'),
+    subjectTerm !== undefined && sample('subject', `an entry in question, here of term ${shown}`),
+    sample('committed', 'committed, according to its node'),
+    hasEarlyEntry && sample('early', 'applied without being committed'),
+    sample('', 'another node has a different entry at this index', '≠'),
+    sample('contradicts', 'both nodes committed or applied theirs, which Raft forbids', '✗'),
   ]
   return html`<p class="soft small log-key">${samples}</p>`
 }

@@ -140,8 +140,8 @@ describe('the status line', () => {
     screen.line.clear()
     expect(screen.texts).toEqual([
       '\r\u001b[Kstarting 3 nodes',
-      '\r\u001b[Kmain 12 s, 47 s left · 5210 …',
-      '\r\u001b[Kmain 12 s, 47 s left · 7000 …',
+      '\r\u001b[Kmain 12 s, 47 s left · 5210…',
+      '\r\u001b[Kmain 12 s, 47 s left · 7000…',
       '\r\u001b[K',
     ])
   })

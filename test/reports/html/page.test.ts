@@ -123,7 +123,8 @@ describe('the HTML report of a run', () => {
   })
 
   it('has a sentence that explains the guarantee of every checker', () => {
-    for (const { name } of CHECKERS)
+    // `stats` checks the test and no guarantee, so the table of guarantees leaves it out.
+    for (const { name } of CHECKERS.filter((checker) => checker.name !== 'stats'))
       expect(guaranteeText({ checker: name, verdict: 'valid', anomalies: [], stats: {} }), name).toMatch(
         /^Held in this run: /,
       )

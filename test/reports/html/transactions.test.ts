@@ -3,10 +3,11 @@ import { htmlReport } from '../../../reports/html/page.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { transactionRun } from '../../support/sample-transactions.ts'
 
-it('the report of an isolation anomaly names the weakest broken level, and draws the cycle on the first screen', () => {
+it('the report of an isolation anomaly names the checked and the weakest broken level, and draws the cycle on the first screen', () => {
   const { record, history } = transactionRun('long-fork', { bug: 'long-fork' })
   const [banner = ''] = htmlReport(record, history).split('id="findings"')
-  expect(banner).toContain('Prefix consistency is broken: long fork (G-nonadjacent)')
+  expect(banner).toContain('Serializability in real-time order is broken: long fork (G-nonadjacent)')
+  expect(banner).toContain('which includes the weaker prefix consistency')
   expect(banner).toContain('No order exists: T')
   expect(banner.match(/class="transaction"/g)).toHaveLength(4)
   expect(banner.match(/<b>T\d+ before T\d+:/g)).toHaveLength(4)

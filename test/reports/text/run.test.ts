@@ -76,7 +76,7 @@ describe('the verbose report on a terminal', () => {
     const { record, history } = invalidRun()
     const text = textReport(record, history, PLAIN).replaceAll(/\s+/g, ' ')
     const [, why = ''] = /why (.*?) Witness/.exec(text) ?? []
-    expect(why).toContain('A partition cut off n4 from 52.050 s to 57.000 s.')
+    expect(why).toContain('A partition separated n4 from the rest from 52.050 s to 57.000 s.')
     expect(why).not.toContain('kill')
   })
 

@@ -1,0 +1,72 @@
+/** Draws a partition as a ring of nodes. The links that work are lines, and a link that works in one direction is an arrow. */
+import type { Scenario } from '../../harness/core/scenario.ts'
+import { type Partition, partitionOf, partitionText } from '../diagnosis/partition.ts'
+import type { FaultView } from '../fault-view.ts'
+import { seconds } from '../format.ts'
+import { px } from './axis.ts'
+import { type Content, html, type Markup } from './markup.ts'
+import { drawing, path, svgText } from './svg.ts'
+
+const [WIDTH, HEIGHT] = [150, 112]
+const NODE = 13
+/** More nodes, or longer names, would overlap in a picture of this size. The sentence names them in any case. */
+const MOST_NODES = 7
+const LONGEST_NAME = 3
+
+type Point = { readonly x: number; readonly y: number }
+
+/** Returns a picture for each of the faults that is a partition. */
+export function partitionPictures(faults: readonly FaultView[], scenario: Scenario): Content {
+  const figures = faults.flatMap(({ summary, startNs = 0 }) => {
+    const partition = partitionOf(summary, scenario)
+    if (partition === undefined || partition.nodes.length > MOST_NODES) return []
+    return [html`<figure>${picture(partition)}<figcaption>${caption(partition, startNs)}</figcaption></figure>`]
+  })
+  return figures.length > 0 && html`<div class="partitions">${figures}</div>`
+}
+
+function caption({ nodes, drops }: Partition, startNs: number): Content {
+  const hasArrow = nodes.some((a) => nodes.some((b) => drops(a, b) && !drops(b, a)))
+  return [
+    `Partition at ${seconds(startNs)}. `,
+    hasArrow ? 'Packets pass only along an arrow or a solid line.' : 'A dashed link is cut.',
+    hasLongNames(nodes) && ` ${nodes.map((node, i) => `${i + 1} is ${node}`).join(', ')}.`,
+  ]
+}
+
+function hasLongNames(nodes: readonly string[]): boolean {
+  return nodes.some(({ length }) => length > LONGEST_NAME)
+}
+
+function picture(partition: Partition): Markup {
+  const { nodes, drops } = partition
+  const places = nodes.map((node, i) => {
+    const angle = (2 * Math.PI * i) / nodes.length
+    return { node, x: WIDTH / 2 + 56 * Math.sin(angle), y: HEIGHT / 2 - 41 * Math.cos(angle) }
+  })
+  const links = places.flatMap((a, i) =>
+    places.slice(i + 1).map((b) => {
+      const [isForthCut, isBackCut] = [drops(a.node, b.node), drops(b.node, a.node)]
+      if (isForthCut !== isBackCut) return isForthCut ? arrow(b, a) : arrow(a, b)
+      return path(isForthCut ? 'link cut' : 'link', `M${at(a)}L${at(b)}`)
+    }),
+  )
+  const circles = places.map(({ node, x, y }, i) => [
+    html`<circle class="node" cx="${px(x)}" cy="${px(y)}" r="${NODE}"/>`,
+    svgText(undefined, { anchor: 'middle', x: px(x), y: px(y + 4) }, hasLongNames(nodes) ? i + 1 : node),
+  ])
+  return drawing('partition', WIDTH, HEIGHT, partitionText(partition), [links, circles])
+}
+
+/** The arrow ends at the edge of the node that still receives. */
+function arrow(from: Point, to: Point): Markup {
+  const length = Math.hypot(to.x - from.x, to.y - from.y)
+  const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length]
+  const before = (back: number, aside = 0) => ({ x: to.x - dx * back - dy * aside, y: to.y - dy * back + dx * aside })
+  const head = `M${at(before(NODE + 8, 4))}L${at(before(NODE + 1))}L${at(before(NODE + 8, -4))}`
+  return path('link one-way', `M${at(from)}L${at(before(NODE + 1))}${head}`)
+}
+
+function at({ x, y }: Point): string {
+  return `${px(x)} ${px(y)}`
+}

@@ -1,0 +1,115 @@
+/** Each test here is a sentence that a report once got wrong. test/reports/truth/ checks whole reports against their runs. */
+import { describe, expect, it } from 'vitest'
+import { headlineOf } from '../../harness/core/results/anomaly-kinds.ts'
+import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
+import { leaderLanes } from '../../reports/html/charts/leader-spans.ts'
+import { htmlReport } from '../../reports/html/page.ts'
+import { scriptReport } from '../../reports/html/script/page.ts'
+import { indexRow } from '../../reports/index-row.ts'
+import { fitRows } from '../../reports/labelled-rows.ts'
+import { textReport } from '../../reports/text/run.ts'
+import { clipped } from '../../reports/visible.ts'
+import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
+import { invalidRun, validRun } from '../support/sample-run.ts'
+import { heldScript } from '../support/sample-script.ts'
+import { transactionRun } from '../support/sample-transactions.ts'
+import { watchScenario } from '../support/sample-watches.ts'
+import { play } from '../support/simulate.ts'
+
+const firstScreen = ({ record, history }) => htmlReport(record, history).split('class="contents"')[0].split('<main')[1]
+const passed = (checker) => ({ checker, verdict: 'valid', anomalies: [], stats: {} })
+
+describe('a write that the logs have lost, and that the answers alone would call a stale read', () => {
+  const RUN = 'run --set bug=ack-on-leader-write --nemesis partition:leader --pace fixed --time 12s --rate 100 --seed 2'
+
+  it('is a lost write in the headline, the name, the figures and the exit code, also when it is checked again', async () => {
+    const out = temporaryFolder()
+    const run = await ordealHere([...RUN.split(' '), '--out', out, '--expect', 'invalid:lost-write', '--json'])
+    const again = await ordealHere(['check', `${out}/latest`, '--json'])
+    for (const { stdout, exitCode } of [run, again]) {
+      const { results } = JSON.parse(stdout)
+      expect(exitCode).toBe(0)
+      for (const { anomalies } of results.slice(0, 2))
+        expect(anomalies[1]).toMatchObject({ key: 'k1', name: 'lost-write', formerName: 'stale-read' })
+      expect(results[1].stats.lost).toBe(1)
+    }
+  })
+
+  it.each(['lost-write', 'stale-read'])('satisfies --expect invalid:%s in a campaign', async (name) => {
+    const campaign = `explore --bug log-before-fsync --first-seed 2 --seeds 1 --workers 1 --expect invalid:${name}`
+    const { exitCode, stdout } = await ordealHere([...campaign.split(' '), '--out', temporaryFolder()])
+    expect(stdout).toMatch(/^ {2}anomaly +lost-write$/m)
+    expect(exitCode).toBe(0)
+  })
+})
+
+it.each(['acknowledged-entry-lost', 'committed-entry-lost', 'leader-lacks-committed-entry', 'commit-went-back'])(
+  'the headline of %s claims neither a lost write nor an overwritten entry',
+  (name) => {
+    expect(headlineOf(name)).not.toMatch(/write was lost|overwritten/)
+  },
+)
+
+describe('the count of guarantees', () => {
+  it('leaves out stats, which only says that the test was not empty', () => {
+    const { record, history } = invalidRun()
+    const broken = record.results.filter(({ verdict }) => verdict === 'invalid')
+    const run = { record: { ...record, results: [...broken, passed('stats')] }, history }
+    expect(firstScreen(run)).not.toMatch(/\d guarantees? held/)
+    expect(textReport(run.record, history, { colour: false })).not.toContain('held')
+  })
+
+  it('says of no guarantee that it held if the verdict is unknown', () => {
+    const { record, history } = validRun()
+    const results = [passed('linearizability'), { ...passed('stats'), verdict: 'unknown', reason: 'no fault' }]
+    const page = firstScreen({ record: { ...record, verdict: 'unknown', results }, history })
+    expect(page).toContain('1 check found no violation')
+    expect(page).not.toMatch(/held/i)
+  })
+})
+
+it('the list of runs does not call an invalid attempt held', () => {
+  const results = [{ anomalies: [{ name: 'stale-read' }] }]
+  const { found } = indexRow(['a', 'b'], { ...heldScript().record, verdict: 'invalid', results })
+  expect(found).toBe('invalid: A client read an old value')
+})
+
+it('the headline of an isolation anomaly names the level that was checked', () => {
+  const { record, history } = transactionRun('bank', { bug: 'fractured-read', isolation: 'serializable' })
+  expect(diagnosisOf(record, history)?.headline).toMatch(/^Serializability.* is broken: fractured read/)
+})
+
+it('the table of a watch says how many more events it missed', () => {
+  const page = firstScreen(play(watchScenario('watch-ignores-compaction', { timeMs: 12_000 })))
+  const [, more] = /, nor at least (\d+) more events? before that/.exec(page) ?? []
+  expect(page).toMatch(new RegExp(`at least ${more} more events?</td>`))
+})
+
+it('the chart of leaders goes on after the repeated run that recorded the violation has ended', () => {
+  const led = (toNs) => [{ node: 'n1', spans: [{ role: 'leader', fromNs: 0, toNs }] }]
+  expect(leaderLanes({ inside: { nodes: led(3) }, nodeRoles: led(12) }, [], 12)).toEqual([
+    { node: 'n1', spans: [[0, 12]] },
+  ])
+})
+
+it('the legend of the logs shows the term of the entry in question', () => {
+  const { record, history } = heldScript()
+  const { T } = record.story.numbers
+  expect(scriptReport(record, history)).toContain(`<b>${T}</b></span> an entry in question, here of term ${T}`)
+})
+
+describe('a text that is too long', () => {
+  it.each([
+    ['partition minority 3 in force', 15, 'partition…'],
+    ['healed at 12.268 s', 14, 'healed at…'],
+    ['one two three', 8, 'one two…'],
+    [`key ${'x'.repeat(99)}`, 50, `key ${'x'.repeat(45)}…`],
+  ])('%j is cut after a word, unless that word is a long value', (text, length, expected) => {
+    expect(clipped(text, length)).toBe(expected)
+  })
+
+  it('ends with a whole word in a terminal', () => {
+    const [{ lines }] = fitRows([{ label: '', text: 'it was checked for serializability in real-time order' }], 30, 1)
+    expect(lines).toEqual(['it was checked for…'])
+  })
+})
