@@ -6,6 +6,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { audit } from '../../reports/truth/audit.ts'
+import { DEFECTS, failingRuns } from '../../reports/truth/failing-runs.ts'
 import { installNode } from '../support/install-node.ts'
 import { ordeal, SHIM } from '../support/ordeal.ts'
 import { recorded } from '../support/records.ts'
@@ -85,7 +87,33 @@ function shrunk(bug) {
   }
 }
 
+/** Every sentence of What and Why must be true in 200 failing runs, among which every deliberate defect of raft-kv occurs. */
+function trueSentences() {
+  const [defects, forms, problems] = [new Set(), new Set(), []]
+  const figures = { runs: 0, sentences: 0, findings: 0 }
+  for (const run of failingRuns()) {
+    const found = audit(run)
+    defects.add(run.record.scenario.settings.bug)
+    for (const { pattern } of [...found.sentences, ...found.findings]) forms.add(pattern)
+    problems.push(...found.problems)
+    figures.sentences += found.sentences.length
+    figures.findings += found.findings.length
+    if (++figures.runs === 200) break
+  }
+  return {
+    figures: {
+      ...figures,
+      forms: forms.size,
+      defects: defects.size,
+      problems: problems.length,
+      first: problems.slice(0, 5),
+    },
+    met: problems.length === 0 && defects.size === DEFECTS.length,
+  }
+}
+
 export const CASES = {
+  'true-sentences': trueSentences,
   'simulator-determinism': determinism,
   'bugs-searched': bugsSearched,
   'explore-10000-seeds': clean,

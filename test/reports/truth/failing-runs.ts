@@ -1,0 +1,102 @@
+/** Makes failing runs of raft-kv with each of its deliberate defects, together with an independent trace of each. */
+import { recordOf } from '../../../harness/campaign/case-record.ts'
+import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
+import { recordInside } from '../../../harness/campaign/record-inside.ts'
+import { runCase } from '../../../harness/campaign/run-case.ts'
+import { resolveSettings } from '../../../harness/contracts/options.ts'
+import { partsOf, settingsFromOptions, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
+import { withInside } from '../../../harness/run/judge.ts'
+import { tryToStart } from '../../../harness/runtime/sim/cluster.ts'
+import { focusOfRecord } from '../../../harness/trace/focus-of-record.ts'
+import { InsideRecorder } from '../../../harness/trace/inside-recorder.ts'
+import { FIRST_FAILING_SEEDS } from '../../../systems/raft-kv/bugs/first-failing-seeds.ts'
+import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
+import { raftKv } from '../../../systems/raft-kv/system.ts'
+import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
+import { watchScenario } from '../../support/sample-watches.ts'
+import { play, SCENARIO } from '../../support/simulate.ts'
+import { Trace } from './trace.ts'
+
+/** Runs a seed as `ordeal explore` does. Returns undefined unless the run is invalid. */
+export function campaignRun(bug, seed) {
+  const drawn = drawCase(seed, subjectOf('raft-kv'), { settings: settingsFromOptions(raftKv, [], bug) })
+  const [parts, trace] = [partsOf(drawn), new Trace()]
+  const run = runCase(drawn, { ...parts, observe: trace })
+  if (run.result.verdict !== 'invalid') return undefined
+  const plain = recordOf(drawn, bug, run, { versions: {}, startedAt: '', replay: '' })
+  const inside = recordInside(drawn, run, plain, parts)
+  const record = inside === undefined ? plain : withInside(plain, inside)
+  return {
+    name: `campaign of ${bug}, seed ${seed}`,
+    record,
+    history: run.history,
+    trace: trace.startAt(run.cluster.startUs),
+  }
+}
+
+/** Runs a scenario as `ordeal run --pace fixed` does. Returns undefined unless the run is invalid. */
+export function scenarioRun(given) {
+  const { nodes, settings, seed, workload, nemeses } = { ...SCENARIO, ...given }
+  const observed = (observe) => {
+    const cluster = tryToStart(raftKv, { nodes, settings, seed, keepTrace: false, observe })
+    return { ...play(given, { cluster: () => cluster }), cluster }
+  }
+  const trace = new Trace()
+  const { record, history, cluster } = observed(trace)
+  if (record.verdict !== 'invalid') return undefined
+  const recorder = new InsideRecorder(raftKv.raft, focusOfRecord(record, history, [], raftKv.raft), cluster.startUs)
+  observed(recorder)
+  return {
+    name: `${workload} with ${settings.bug} under ${nemeses.map(({ family }) => family)}, seed ${seed}`,
+    record: withInside(record, recorder.finish(cluster.nowNs())),
+    history,
+    trace: trace.startAt(cluster.startUs),
+  }
+}
+
+export function scenario(bug, workload, fault, nodes, seed) {
+  const [family, target] = fault.split(':')
+  const settings = resolveSettings(raftKv.options, { bug, ...BUGS.find(({ name }) => name === bug).settings })
+  return { settings, workload, nemeses: [{ family, ...(target && { target }) }], nodes, rate: 60, timeMs: 8_000, seed }
+}
+
+/** Campaigns draw only registers and plain partitions. These scenarios add sets, and partitions of the other shapes. */
+const SCENARIOS = [
+  ['ack-on-leader-write', 'register', 'partition:leader', 3],
+  ['ack-on-leader-write', 'set', 'one-way:leader', 3],
+  ['ack-on-leader-write', 'register', 'halves:leader', 5],
+  ['leader-local-read', 'register', 'partition:majority', 3],
+  ['leader-local-read', 'set', 'minority-third:leader', 5],
+  ['log-before-fsync', 'register', 'power:all', 3],
+  ['log-before-fsync', 'set', 'power:all', 3],
+  ['vote-without-log-check', 'register', 'majorities-ring', 5],
+  ['apply-uncommitted', 'register', 'partition:leader', 3],
+  ['no-conflict-truncation', 'register', 'partition:leader', 3],
+  ['retry-applied-twice', 'set', 'packet', 3],
+]
+
+/** A defect of watches fails with nearly every seed, and would soon outnumber the others. */
+const WATCH_ROUNDS = 5
+
+/** Each source makes the run of a round, and nothing if that run does not fail. */
+export const SOURCES = [
+  ...BUGS.map(
+    ({ name }) =>
+      (round) =>
+        campaignRun(name, (FIRST_FAILING_SEEDS[name] ?? 0) + round),
+  ),
+  ...SCENARIOS.map((row) => (round) => scenarioRun(scenario(...row, round + 1))),
+  ...WATCH_BUGS.map(
+    ({ name }) =>
+      (round) =>
+        round < WATCH_ROUNDS &&
+        scenarioRun(watchScenario(name, { seed: round + 1, timeMs: name.includes('snapshot') ? 15_000 : 6_000 })),
+  ),
+]
+
+export const DEFECTS = [...BUGS, ...WATCH_BUGS]
+
+/** Yields failing runs from all sources in turn, without end. */
+export function* failingRuns() {
+  for (let round = 0; ; round++) for (const source of SOURCES) yield* [source(round) || []].flat()
+}
