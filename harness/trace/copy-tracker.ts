@@ -42,7 +42,7 @@ export class CopyTracker {
     }
   }
 
-  /** Returns a clause that shows that no entry with this command can take effect any more, or undefined if one still can. */
+  /** Returns a clause that shows that the logs have lost every entry with this command, or undefined if they have not. */
   proofOfLoss(description: string): string | undefined {
     const proofs = [...this.#changes]
       .filter(([entry]) => entry.description === description)
@@ -51,7 +51,9 @@ export class CopyTracker {
         const by = this.#replacements.get(entry)
         if (by !== undefined) return `${by.node} committed an entry of term ${by.term} in place of ${name}`
         const gains = changes.filter(({ how }) => how === 'appended').length
-        return gains > 0 && 2 * gains === changes.length ? `no node has ${name} any more` : undefined
+        // The clause has a time, because a node that had not synced the removal may have the entry again after a crash.
+        const time = `${((changes.at(-1)?.timeNs ?? 0) / 1e9).toFixed(3)} s`
+        return gains > 0 && 2 * gains === changes.length ? `at ${time} no node had ${name} any more` : undefined
       })
     return proofs.includes(undefined) ? undefined : proofs.at(-1)
   }

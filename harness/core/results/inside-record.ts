@@ -148,7 +148,7 @@ export type InsideRecord = {
    */
   readonly tracked?: readonly TrackedEntry[]
   /**
-   * The acknowledged write of the witness, if the logs show that it is gone for good. `op` is the index of its
+   * The acknowledged write of the witness, if the logs show that it was lost. `op` is the index of its
    * invocation, and `proof` is a clause that says what the logs show.
    */
   readonly lostWrite?: { readonly op: number; readonly proof: string }

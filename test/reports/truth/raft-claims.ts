@@ -96,9 +96,8 @@ const LOSS_CLAIMS = [
     return isReplaced && isAcknowledged(run, entry) && isLost(run, entry)
   }),
   claim(
-    'A write was lost: no node has {entry} any more',
-    (run, entry) =>
-      isAcknowledged(run, entry) && !run.trace.at(Number.POSITIVE_INFINITY).some((state) => keeps(state, entry)),
+    'A write was lost: at {time} no node had {entry} any more',
+    (run, time, entry) => isAcknowledged(run, entry) && !run.trace.at(time.to).some((state) => keeps(state, entry)),
   ),
 ]
 
