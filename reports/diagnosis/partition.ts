@@ -13,7 +13,7 @@ export type Partition = {
 }
 
 /** A link that is cut. Unless it is cut both ways, only the packets from `from` to `to` are dropped. */
-export type CutLink = { readonly from: string; readonly to: string; readonly isBothWays: boolean }
+type CutLink = { readonly from: string; readonly to: string; readonly isBothWays: boolean }
 
 /** The steps of these built-in families follow from the stored parameters alone. A user's family is never called for a report. */
 const CUTTING = ['partition', 'one-way', 'cut', 'halves', 'bridge', 'majorities-ring', 'minority-third']
@@ -37,7 +37,7 @@ export function partitionOf(
   }
 }
 
-export function cutLinks({ nodes, drops }: Partition): readonly CutLink[] {
+function cutLinks({ nodes, drops }: Partition): readonly CutLink[] {
   return nodes.flatMap((a, i) =>
     nodes.slice(i + 1).flatMap((b) => {
       const [isForth, isBack] = [drops(a, b), drops(b, a)]

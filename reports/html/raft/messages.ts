@@ -74,7 +74,7 @@ export function messageSection({ nodes, messages, events, leftOut }: MessageDiag
   const explanation =
     'An arrow leads from where a message was sent to where it arrived. ' +
     'A dashed one arrived without the entries that a rule cut off; one that ends in a cross was lost. ' +
-    (nodes.some(({ spans }) => spans.length > 0) ? '' : 'The line of a node goes on while the node is down. ') +
+    (nodes.some(({ spans }) => spans.length > 0) ? '' : 'The line of a node continues while the node is down. ') +
     `Of copies on one link the first is shown; ${count(leftOut)} other messages are left out.`
   return card('messages', 'Messages', ownLines(note(explanation), scrollable('Messages between the nodes', diagram)))
 }

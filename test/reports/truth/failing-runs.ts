@@ -79,7 +79,7 @@ const SCENARIOS = [
 const WATCH_ROUNDS = 5
 
 /** Each source makes the run of a round, and nothing if that run does not fail. */
-export const SOURCES = [
+const SOURCES = [
   ...BUGS.map(
     ({ name }) =>
       (round) =>
