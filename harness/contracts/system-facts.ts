@@ -24,6 +24,8 @@ export type PromiseRow = {
    */
   readonly faults: readonly string[]
   readonly promised: 'promised' | 'not promised' | 'unspecified'
+  /** The only workload that tests the guarantee. Reports of other workloads do not offer this row as a cause. */
+  readonly workload?: string
   /** The document, and the place in it, that says whether the system promises the guarantee. */
   readonly citation: string
 }

@@ -6,7 +6,7 @@ import { WATCH_BUGS } from '../../systems/raft-kv/watch/bugs.ts'
 import { chosenSettings } from '../chosen-settings.ts'
 import { listed } from '../format.ts'
 
-type Tested = Pick<Scenario, 'system' | 'settings'>
+type Tested = Pick<Scenario, 'system' | 'settings'> & { readonly workload?: string }
 
 export function settingSentences(tested: Tested): readonly string[] {
   return [...weakerGuarantee(tested), ...defect(tested), ...unfenced(tested)]
@@ -21,8 +21,9 @@ function weakerGuarantee(tested: Tested): readonly string[] {
   const all = Object.entries(tested.settings).map(([setting, value]) => `${setting}=${value}`)
   const system = SYSTEMS.find(({ name }) => name === tested.system)
   const missing = system?.promises.find(
-    ({ promised, settings }) =>
+    ({ promised, settings, workload = tested.workload }) =>
       promised === 'not promised' &&
+      workload === tested.workload &&
       settings.every((setting) => all.includes(setting)) &&
       settings.some((setting) => chosen.includes(setting)),
   )

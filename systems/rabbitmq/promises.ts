@@ -88,6 +88,7 @@ export const promises: readonly PromiseRow[] = [
     settings: ['metadata=khepri'],
     faults: [],
     promised: 'not promised',
+    workload: 'pubsub',
     citation:
       `${EVERYDAY}, scenario B: Khepri confirms it once a majority has it; sure is a node through which it was ` +
       'made, or that has caught up. So it is in 4.3, where by-version is khepri',

@@ -73,7 +73,7 @@ export function notInCopy(copy: RaftEvidence, nodes: readonly string[], id: Entr
 export function commitNotStored(copy: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromCopy(copy, nodes, (logs) =>
     all(
-      `none of ${nodes.join(', ')} had stored index ${id.index} as committed`,
+      `index ${id.index} was not stored as committed on ${nodes.join(' or ')}`,
       logs.map((log) => {
         const state = finalLog(log).hardState
         if (state === undefined) return unknown(`${log.node} had stored no commit index`)

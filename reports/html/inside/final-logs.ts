@@ -14,7 +14,8 @@ const COLUMNS: readonly Column<FinalLog>[] = [
   { head: 'Term', isNumber: true, cell: ({ term }) => count(term) },
   { head: 'Last index', isNumber: true, cell: ({ lastIndex }) => count(lastIndex) },
   { head: 'Committed', isNumber: true, cell: ({ commit }) => count(commit) },
-  { head: 'Overwritten', isNumber: true, cell: ({ overwritten }) => count(overwritten) },
+  // Kafka cuts overwritten records out of its files, so a count of 0 does not mean that there were none.
+  { head: 'Overwritten, still in files', isNumber: true, cell: ({ overwritten }) => count(overwritten) },
 ]
 
 export function finalLogsSummary(final: FinalLogs): Markup {
