@@ -16,6 +16,8 @@ import { losses, unseen } from './transactions.ts'
 /** The estimated memory for a send with its operation and its entries in the table, and for a record that a poll returns. */
 const BYTES_PER_SEND = 200
 const BYTES_PER_SHOWN = 48
+/** The empty columns of a log take this much. */
+const BYTES_PER_LOG = 8_000
 
 export type JudgedSteps = {
   /** The last entry has no name, and holds the anomalies that span several logs. */
@@ -31,7 +33,7 @@ export function judgeSteps(given: Iterable<StepOperation>, budget: Budget, final
   const all = [...logs.values()]
   const sent = sum(all, ({ sends }) => sends.by.length)
   const shown = sum(all, ({ records }) => records.value.length)
-  const bytes = BYTES_PER_SEND * sent + BYTES_PER_SHOWN * shown
+  const bytes = BYTES_PER_LOG * all.length + BYTES_PER_SEND * sent + BYTES_PER_SHOWN * shown
   if (bytes > budget.bytes)
     return unjudged(`what was sent and polled takes ${bytes} bytes to hold, and there are ${budget.bytes}`)
   const valued = all.map((log) => ({ log, values: valuesOf(log) }))

@@ -19,7 +19,8 @@ export class LogValues {
     const bits = 33 - Math.clz32(count)
     const slots = unset(2 ** bits)
     const slotOf = (value: number) => {
-      let slot = Math.imul(value ^ (value / 2 ** 32), 0x9e3779b1) >>> (32 - bits)
+      // The upper half is mixed by itself, or values such as producer * 2^32 + sequence would collide in bulk.
+      let slot = Math.imul(value ^ Math.imul(value / 2 ** 32, 0x85ebca6b), 0x9e3779b1) >>> (32 - bits)
       while (slots[slot] !== NO && sends.value.get(slots[slot] as number) !== value)
         slot = (slot + 1) & (slots.length - 1)
       return slot

@@ -164,3 +164,13 @@ describe('the checker log, on transactions,', () => {
     expect(logChecker.check(historyOf(`${SENT} | 1 txn: seek a`), FACTS, DEFAULT_BUDGET).reason).toContain('op 3')
   })
 })
+
+it('counts the memory of each log, so that many short logs do not pass a budget that they exceed', () => {
+  const verdictOf = (keyOf) => {
+    const sends = Array.from({ length: 100 }, (_, i) => `0 txn: send ${keyOf(i)} ${i}@${i}`)
+    const polls = Array.from({ length: 100 }, (_, i) => `9 txn: poll ${keyOf(i)} ${i}@${i}`)
+    const history = historyOf([...sends, ...polls].join(' | '))
+    return logChecker.check(history, FACTS, { ...DEFAULT_BUDGET, bytes: 100_000 }).verdict
+  }
+  expect([verdictOf(() => 'a'), verdictOf((i) => `k${i}`)]).toEqual(['valid', 'unknown'])
+})
