@@ -15,7 +15,7 @@ type Hold = {
   readonly isPlaced: boolean
   awaitsStart: boolean
 }
-/** `process` numbers the process, and stays the same after a crash. */
+/** The state of one client. `process` is the number that stands for its process, and a `crash` operation does not change it. */
 type Client = {
   readonly process: number
   producer: number

@@ -58,7 +58,7 @@ export class InsideRecorder implements SimObserver {
   readonly #eventLog: EventLog
   readonly #copies: CopyTracker
   readonly #notes: Note[] = []
-  /** The write that a later operation missed is the last one of the witness that was acknowledged before another began. */
+  /** The write that a later operation missed. It is the witness's last write that was acknowledged before another operation began. */
   readonly #missed: FocusOperation | undefined
   #answersDue: InsideFocus['operations']
 

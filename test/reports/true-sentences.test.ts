@@ -85,7 +85,7 @@ it('the table of a watch says how many more events it missed', () => {
   expect(page).toMatch(new RegExp(`at least ${more} more events?</td>`))
 })
 
-it('the chart of leaders goes on after the repeated run that recorded the violation has ended', () => {
+it('the chart of leaders covers the whole run, even if the recording of the violation stopped earlier', () => {
   const led = (toNs) => [{ node: 'n1', spans: [{ role: 'leader', fromNs: 0, toNs }] }]
   expect(leaderLanes({ inside: { nodes: led(3) }, nodeRoles: led(12) }, [], 12)).toEqual([
     { node: 'n1', spans: [[0, 12]] },
