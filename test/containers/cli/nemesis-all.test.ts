@@ -12,16 +12,28 @@ const IN_FORCE_LEAST = 8
 
 describeWithEngine('ordeal run --nemesis all', () => {
   it.each([
-    ['etcd', 'register'],
-    ['rabbitmq', 'queue'],
-    ['kafka', 'log'],
-  ])('injects many kinds of faults into %s under the workload %s and finds no anomaly', async (system, workload) => {
-    const args = ['--system', system, '--workload', workload, '--nemesis', 'all', '--time', '45s', '--seed', '1']
-    const { exitCode, stdout, stderr } = await ordeal(['run', ...args, '--out', temporaryFolder(), '--json'])
-    expect([0, 5], stderr).toContain(exitCode)
-    const { results, faults } = JSON.parse(stdout) as RunRecord
-    expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([])
-    const inForce = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
-    expect(inForce.size).toBeGreaterThanOrEqual(IN_FORCE_LEAST)
-  })
+    ['etcd', 'register', []],
+    // In the default version, a kill of the leader sometimes meets the real bug rabbitmq/ra#508.
+    ['rabbitmq', 'queue', ['--version', '4.2.5', '--get-images', 'build']],
+    ['kafka', 'log', []],
+  ])(
+    'injects many kinds of faults into %s under the workload %s and finds no anomaly',
+    async (system, workload, image) => {
+      const args = ['--system', system, '--workload', workload, '--nemesis', 'all', '--time', '45s', '--seed', '1']
+      const { exitCode, stdout, stderr } = await ordeal([
+        'run',
+        ...args,
+        ...image,
+        '--out',
+        temporaryFolder(),
+        '--json',
+      ])
+      expect(stdout, stderr).not.toBe('')
+      const { results, faults } = JSON.parse(stdout) as RunRecord
+      expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([])
+      expect([0, 5], stderr).toContain(exitCode)
+      const inForce = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
+      expect(inForce.size).toBeGreaterThanOrEqual(IN_FORCE_LEAST)
+    },
+  )
 })
