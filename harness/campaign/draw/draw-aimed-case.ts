@@ -43,8 +43,8 @@ const THEMES: readonly (readonly [weight: number, theme: Theme])[] = [
   [8, { ...USUAL, cause: 'transfer' }],
   [4, { ...USUAL, cause: 'load' }],
   [6, { ...USUAL, cause: 'load', isFlood: true }],
-  // Only five nodes or more can lose two members at once, which takes a joint configuration.
-  [26, { ...USUAL, cause: 'members', nodes: [3, 4, 5, 5, 5, 5, 7] }],
+  // Only five nodes or more can lose two members at once, which takes a joint configuration. Two nodes need each other for any change.
+  [30, { ...USUAL, cause: 'members', nodes: [2, 2, 3, 4, 5, 5, 5, 5, 7] }],
   [14, { ...USUAL, cause: 'return', settings: [QUICK, ['snapshots', '30', 80]] }],
   // With check-quorum off, an isolated leader keeps appending entries.
   [

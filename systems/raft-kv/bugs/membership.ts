@@ -75,6 +75,15 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
     },
   },
   {
+    number: 72,
+    name: 'removed-server-never-campaigns',
+    story:
+      'A server stops campaigning as soon as its removal is in its log. If only it has that entry, the others ' +
+      'need its vote and never get it.',
+    breaks: 'dissertation 4.2.2: a server campaigns until its removal is committed',
+    rules: { mayCampaign: (isVoterIn) => isVoterIn.at(-1) === true },
+  },
+  {
     number: 73,
     name: 'configuration-survives-truncation',
     story:

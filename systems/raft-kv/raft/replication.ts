@@ -39,8 +39,7 @@ export function onAppendEntries(state: RaftState, turn: Turn, from: string, mess
   }
   const lastNewIndex = prevIndex + entries.length
   const log = rules.withEntries(follower.log, prevIndex, entries)
-  const matchIndex = rules.acknowledgedIndex(lastNewIndex, log.lastIndex)
-  if (message.wantsReply) send(turn, from, { type: 'append-accepted', term: follower.term, matchIndex })
+  if (message.wantsReply) send(turn, from, { type: 'append-accepted', term: follower.term, matchIndex: lastNewIndex })
   if (log !== follower.log && log.termAt(follower.log.lastIndex) !== follower.log.lastTerm)
     mark(turn, 'conflicting suffix truncated')
   const commitIndex = rules.followerCommit(follower.commitIndex, leaderCommit, lastNewIndex)

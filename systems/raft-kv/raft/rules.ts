@@ -83,8 +83,6 @@ export type Rules = MachineRules & {
    * and 4).
    */
   withEntries(log: Log, prevIndex: number, entries: readonly Entry[]): Log
-  /** Returns the index that a follower acknowledges. Its log may conflict with the leader's after the last new entry. */
-  acknowledgedIndex(lastNewIndex: number, lastIndex: number): number
   /** Returns true if a follower's reply is from the leader's current term. Other replies do not count (section 5.1). */
   replyCounts(replyTerm: number, ownTerm: number): boolean
   /**
@@ -229,7 +227,6 @@ export const RAFT_RULES: Rules = {
   appendIsCurrent: (leaderTerm, ownTerm) => leaderTerm >= ownTerm,
   matchesAt: (log, prevIndex, prevTerm) => log.termAt(prevIndex) === prevTerm,
   withEntries,
-  acknowledgedIndex: (lastNewIndex) => lastNewIndex,
   replyCounts: (replyTerm, ownTerm) => replyTerm === ownTerm,
   heartbeatCommit: (commitIndex, matchIndex) => Math.min(commitIndex, matchIndex),
   followerCommit: (commitIndex, leaderCommit, lastNewIndex) =>

@@ -15,8 +15,8 @@ const MANY_ENTRIES = 16
 export function markTransition(before: RaftState, after: RaftState, turn: Turn): void {
   if (before.role.type !== after.role.type || before.term !== after.term) markRole(before, after, turn)
   else if (before.role.type === 'leader' && after.role.type === 'leader') markTransfer(before.role, after.role, turn)
-  if (before.vote !== after.vote && after.vote !== undefined && after.vote !== turn.context.node)
-    mark(turn, 'vote granted')
+  const isNewVote = before.vote !== after.vote || before.term !== after.term
+  if (isNewVote && after.vote !== undefined && after.vote !== turn.context.node) mark(turn, 'vote granted')
   if (before.configurations !== after.configurations) markConfiguration(before, after, turn)
   if (before.snapshot !== after.snapshot) markSnapshot(before, after.snapshot, turn)
   else if (after.log.lastIndex - before.log.lastIndex >= MANY_ENTRIES) mark(turn, 'many entries appended at once')

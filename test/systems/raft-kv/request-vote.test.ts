@@ -64,6 +64,12 @@ describe('a node that receives RequestVote (Raft paper, Figure 2)', () => {
     expect(asked(2, 2)).toEqual(['vote granted'])
   })
 
+  it('marks a vote for the same candidate in a new term, but not a repeated reply', () => {
+    const node = new OneNode().receive('n2', requestVote(3, 0, 0))
+    expect(node.receive('n2', requestVote(3, 0, 0)).marks).toEqual([])
+    expect(node.receive('n2', requestVote(4, 0, 0)).marks).toEqual(['vote granted'])
+  })
+
   it('adopts a higher term even if it refuses its vote', () => {
     const node = new OneNode({ entries: entries(1, 2) }).receive('n2', requestVote(7, 1, 1))
     expect(node.state).toMatchObject({ term: 7, vote: undefined })

@@ -137,15 +137,6 @@ export const LOG_DECISIONS: readonly Decision[] = [
     },
   },
   {
-    rule: 'acknowledgedIndex',
-    see: (rules) =>
-      nodeWith(rules, { entries: entries(1, 1, 1) })
-        .append({ term: 2, prevIndex: 1, prevTerm: 1 })
-        .sentOf('append-accepted')[0]?.matchIndex,
-    right: 1,
-    wrong: { 'the whole log': (_lastNewIndex, lastIndex) => lastIndex },
-  },
-  {
     rule: 'replyCounts',
     see: (rules) => {
       const node = nodeWith(rules, { term: 1 }).lead()
