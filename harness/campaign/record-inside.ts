@@ -2,7 +2,7 @@
  * Records what happened inside the nodes, for the report of an invalid run. To do so, it repeats the case with a
  * recorder attached.
  */
-import type { Finding, MonitorName } from '../../checkers/raft/monitor/monitor.ts'
+import { EARLY_MONITORS, type Finding } from '../../checkers/raft/monitor/monitor.ts'
 import type { Case } from '../core/case.ts'
 import type { InsideRecord } from '../core/results/inside-record.ts'
 import type { RunRecord } from '../core/results/record.ts'
@@ -30,19 +30,9 @@ export function recordInside(
   return recorder.finish(again.result.simulatedNs)
 }
 
-/** These monitors report a mistake whenever it is made, and most such mistakes do no harm. */
-const EARLY: readonly MonitorName[] = [
-  'commit-quorum',
-  'election-quorum',
-  'read-index',
-  'lease-safety',
-  'pre-vote',
-  'membership',
-]
-
-/** Drops the findings of the EARLY monitors if the run has another violation, because their first findings seldom caused it. */
+/** Drops the findings of the early monitors if the run has another violation, because their first findings seldom caused it. */
 function explaining(findings: readonly Finding[], { results }: RunRecord): readonly Finding[] {
-  const harms = findings.filter(({ checker }) => !EARLY.includes(checker))
+  const harms = findings.filter(({ checker }) => !EARLY_MONITORS.some((name) => name === checker))
   const hasWitness = results.some(({ anomalies }) => anomalies.some(({ ops }) => ops.length > 0))
   return hasWitness || harms.length > 0 ? harms : findings
 }

@@ -13,6 +13,16 @@ import type { CheckResult } from '../../../harness/core/verdict.ts'
 import type { Findings } from './findings.ts'
 import type { NodeSeen } from './node-seen.ts'
 
+/** These monitors report a mistake whenever it is made, and most such mistakes do no harm. */
+export const EARLY_MONITORS = [
+  'commit-quorum',
+  'election-quorum',
+  'read-index',
+  'lease-safety',
+  'pre-vote',
+  'membership',
+] as const
+
 export type MonitorName =
   | 'election-safety'
   | 'log-matching'
@@ -20,12 +30,7 @@ export type MonitorName =
   | 'state-machine-safety'
   | 'durability'
   | 'commit-monotone'
-  | 'commit-quorum'
-  | 'election-quorum'
-  | 'read-index'
-  | 'lease-safety'
-  | 'pre-vote'
-  | 'membership'
+  | (typeof EARLY_MONITORS)[number]
 
 /** The way in which a node's process ended: by SIGKILL, by loss of power, or by exiting. */
 export type Ending = 'kill' | 'power' | 'exit'
