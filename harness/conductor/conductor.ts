@@ -6,12 +6,14 @@
  * It is a state machine without side effects: it takes an event and returns ops and commands. The time comes with the
  * event, so the same code runs in real and in simulated time.
  */
+
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, OpRequest, Step, Worker } from '../contracts/generator.ts'
 import { HarnessError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, OpError, PhaseOp } from '../core/history/op.ts'
 import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
+import { shortList } from '../core/short-list.ts'
 import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
 
 /** Only this many contract breaches are stored. Further ones are only counted. */
@@ -65,8 +67,8 @@ export class Conductor {
   handle(event: ConductorEvent): Reaction {
     invariant(event.timeNs >= this.#timeNs, 'time never goes back', { from: this.#timeNs, to: event.timeNs })
     this.#timeNs = event.timeNs
-    this.#ops = []
-    this.#commands = []
+    this.#ops = shortList()
+    this.#commands = shortList()
     if (event.type === 'completed') this.#complete(event.worker, event.process, event.completion)
     else if (event.type === 'fault')
       this.#record<FaultOp>({ process: 'nemesis', type: 'info', f: event.family, value: event.value })

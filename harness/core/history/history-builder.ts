@@ -8,7 +8,7 @@ import { UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 import { Column, NameTable, NumberByProcess } from './columns.ts'
 import { History, NEMESIS, NO_NAME, NO_PAIR } from './history.ts'
-import type { Op, OpError, OpType } from './op.ts'
+import type { ClientOp, Op, OpError, OpType } from './op.ts'
 
 const TYPE_CODE: Readonly<Record<OpType, number>> = { invoke: 0, ok: 1, fail: 2, info: 3 }
 
@@ -51,22 +51,24 @@ export class HistoryBuilder {
   add(op: Op, line?: number): void {
     const index = this.#value.length
     const where = line ?? op
+    // Ops come in many shapes, which makes reading a field slow, so each is read once.
+    const { time, process, type, f, value, key, node, error } = op as Op & Pick<ClientOp, 'key' | 'node' | 'error'>
     if (op.index !== index) throw refused(where, `its index is ${op.index}, the next index is ${index}`)
-    if (op.time < this.#lastTime) throw refused(where, `time goes back from ${this.#lastTime} ns to ${op.time} ns`)
-    this.#lastTime = op.time
-    const pair = op.process === 'nemesis' ? NO_PAIR : this.#pairOf(op.process, op.type, op.f, index, where)
-    if (pair !== NO_PAIR && 'key' in op && op.key !== undefined) this.#refuseOtherKey(pair, op.key, where)
-    this.#time.push(op.time)
-    this.#process.push(op.process === 'nemesis' ? NEMESIS : op.process)
-    this.#type.push(TYPE_CODE[op.type])
-    this.#f.push(this.#functions.idOf(op.f))
-    const key = 'key' in op && op.key !== undefined ? this.#keys.idOf(op.key) : NO_NAME
-    this.#key.push(key)
-    this.#node.push('node' in op && op.node !== undefined ? this.#nodes.idOf(op.node) : NO_NAME)
+    if (time < this.#lastTime) throw refused(where, `time goes back from ${this.#lastTime} ns to ${time} ns`)
+    this.#lastTime = time
+    const pair = process === 'nemesis' ? NO_PAIR : this.#pairOf(process, type, f, index, where)
+    if (pair !== NO_PAIR && key !== undefined) this.#refuseOtherKey(pair, key, where)
+    this.#time.push(time)
+    this.#process.push(process === 'nemesis' ? NEMESIS : process)
+    this.#type.push(TYPE_CODE[type])
+    this.#f.push(this.#functions.idOf(f))
+    const keyId = key === undefined ? NO_NAME : this.#keys.idOf(key)
+    this.#key.push(keyId)
+    this.#node.push(node === undefined ? NO_NAME : this.#nodes.idOf(node))
     this.#pair.push(pair)
-    this.#value.push(Array.isArray(op.value) ? this.#shared(op.value, key) : op.value)
+    this.#value.push(Array.isArray(value) ? this.#shared(value, keyId) : value)
     if (pair !== NO_PAIR) this.#pair.set(pair, index)
-    if ('error' in op && op.error !== undefined) this.#error.set(index, op.error)
+    if (error !== undefined) this.#error.set(index, error)
   }
 
   /** Returns the history of all added ops. The builder hands over its columns and cannot be used afterwards. */

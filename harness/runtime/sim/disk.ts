@@ -3,7 +3,9 @@
  * everything that was written. A power loss keeps what was synced and a random part of the rest. syncs.ts handles the
  * timing of syncs.
  */
+
 import type { DiskImage, DiskRecord } from '../../contracts/sim-system.ts'
+import { shortList } from '../../core/short-list.ts'
 import { DiskFile } from './disk-file.ts'
 import { comesThrough, type PowerLoss } from './power-loss.ts'
 
@@ -81,7 +83,7 @@ export class Disk {
    * success. Only observers need this.
    */
   newlySynced({ files, changes }: Cover): readonly unknown[] {
-    const values: unknown[] = []
+    const values = shortList<unknown>()
     for (const { file, to } of files) file.reportedTo = Math.max(file.reportedTo, to)
     for (const { file, inDoubt } of changes) {
       if (file === undefined || inDoubt) continue

@@ -176,12 +176,16 @@ export function firstSnapshot(voters: readonly string[], sessions?: number): Sna
 
 /** Returns the state of a node that starts with the given durable state, which may be empty. */
 export function initialState(durable: Durable, commit: number, disk: DiskState, nowUs: number): RaftState {
-  const { snapshot, log } = durable
+  const { term, vote, log, snapshot } = durable
   // A commit index from the disk is safe to use. If it is out of date, the node learns the current one from the leader.
   const commitIndex = Math.max(snapshot.index, Math.min(commit, log.lastIndex))
   return withConfigurations(
     {
-      ...durable,
+      // After a spread, V8 would keep the other fields outside the object, which slows down every copy of the state.
+      term,
+      vote,
+      log,
+      snapshot,
       role: { type: 'follower', leader: undefined, timeoutUs: 0 },
       commitIndex,
       appliedIndex: snapshot.index,

@@ -2,7 +2,9 @@
  * Implements one step of a raft-kv node as a pure function from a state and an event to a new state and effects. It
  * dispatches to the parts of the algorithm, each of which cites the Raft paper.
  */
+
 import type { SimEffect, SimEvent, SimNodeContext } from '../../../harness/contracts/sim-system.ts'
+import { shortList } from '../../../harness/core/short-list.ts'
 import type { Features } from '../options.ts'
 import { STREAM_TICK, serveStreams, streamsAfterSnapshot } from '../watch/streams.ts'
 import { serveWaiting } from './apply.ts'
@@ -32,7 +34,7 @@ export function raftStep(
   context: SimNodeContext,
   { rules, features }: Pick<Turn, 'rules' | 'features'>,
 ): RaftStep {
-  const turn: Turn = { context, rules, features, effects: [], sends: [] }
+  const turn: Turn = { context, rules, features, effects: shortList(), sends: shortList() }
   if (event.type === 'start') {
     const started = start(turn, event.disk)
     markStart(event.disk, started, turn)

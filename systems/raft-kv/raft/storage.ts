@@ -13,6 +13,7 @@
 import type { DiskRecord, SimEffect } from '../../../harness/contracts/sim-system.ts'
 import { internalized } from '../../../harness/core/node-names.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
+import { shortList } from '../../../harness/core/short-list.ts'
 import { bytesOf } from '../machine/command.ts'
 import { bytesOfMachine } from '../machine/machine.ts'
 import { type Entry, firstDifference } from './log.ts'
@@ -62,7 +63,7 @@ export function endStep(before: RaftState, after: RaftState, turn: Turn): RaftSt
     for (const sent of sends) effects.push(sent)
     return written
   }
-  const mustWait: Send[] = []
+  const mustWait = shortList<Send>()
   for (const sent of sends)
     if (rules.waitsForDisk(sent.message)) mustWait.push(sent)
     else effects.push(sent)
@@ -172,7 +173,7 @@ function extended(before: RaftState, after: RaftState, turn: Turn): RaftState {
   const { term, vote, log, commitIndex, disk } = after
   const isHard = term !== before.term || vote !== before.vote
   const isLogged = log !== before.log
-  const records: DiskRecord[] = []
+  const records = shortList<DiskRecord>()
   const early = isLogged ? disk.writtenCommit : commitIndex
   if (isHard || early !== disk.writtenCommit) records.push(hardState(after, turn, early))
   if (isLogged) {
