@@ -7,9 +7,8 @@ import { unknownName } from '../core/nearest.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { AttachedCluster, ServicePort } from '../core/scenario.ts'
 import { serverAt } from '../core/server-address.ts'
-import { ATTACHED, registerAttached } from '../plugins/attached-system.ts'
+import { ATTACHED } from '../plugins/attached-system.ts'
 import { targetVariable } from '../plugins/command-system-client.ts'
-import { DEFAULTS } from './defaults.ts'
 import type { RunningCluster } from './scenario-options.ts'
 
 export type AttachOptions = {
@@ -32,7 +31,7 @@ const FILE_EXAMPLE = "Example: --compose ./compose.yaml --port orders:8080,billi
 
 const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --client 'python3 client.py'"
 
-type ClusterChoices = AttachOptions & { readonly system?: string; readonly nodes?: string; readonly workload?: string }
+type ClusterChoices = AttachOptions & { readonly system?: string; readonly nodes?: string }
 
 /**
  * Returns the cluster that `--attach`, `--compose` or `--servers` names, or undefined if none of them
@@ -73,7 +72,7 @@ export async function attachedBy(options: ClusterChoices): Promise<RunningCluste
     throw refused(`--${port === undefined ? 'port' : 'client'} is missing`, file && FILE_EXAMPLE)
   if (services === undefined && !isPort(port)) throw refused(`--port ${port}: expected 1 to 65535`)
   const ports = { port: services?.[0]?.port ?? Number(port), ...(services && { services }) }
-  return withRoles(registered({ ...nodes, ...ports, ...commands }, options))
+  return withRoles({ ...nodes, ...ports, ...commands })
 }
 
 /** Returns true if `--compose` names a file, and not the service of a running project. */
@@ -112,12 +111,7 @@ function attachedServers(
   ]
   if (problem !== undefined) throw refused(problem, SERVERS_EXAMPLE)
   const process = kill === undefined || start === undefined ? {} : { kill, start }
-  return registered({ servers, ...commands, ...process }, options)
-}
-
-function registered(cluster: AttachedCluster, { workload = DEFAULTS.workload }: ClusterChoices): AttachedCluster {
-  registerAttached(cluster, workload)
-  return cluster
+  return { servers, ...commands, ...process }
 }
 
 function namesIn(option: string, typed: string): string[] {

@@ -54,10 +54,11 @@ export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPl
   const { options: named, plugins } = await loadNamed(typed)
   const running = await attachedBy(named)
   const options = running?.attached.client === undefined ? named : { ...named, system: ATTACHED }
+  const register = () => running && registerAttached(running.attached, options.workload ?? DEFAULTS.workload)
+  register() // The probes for `--nemesis all` look the system up before there is a scenario.
   const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { trustPlugins })
   const scenarioOf = (seed: number) => {
-    // Another cell of a suite may have registered its own client since.
-    if (running !== undefined) registerAttached(running.attached, options.workload ?? DEFAULTS.workload)
+    register() // Another cell of a suite may have registered its own client since.
     return scenarioFromOptions(options, seed, faults.own, running, faults.plans)
   }
   const planOffline = (seed: number) => runPlanOf(scenarioOf(seed), faults, plugins)
