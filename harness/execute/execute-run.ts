@@ -24,7 +24,7 @@ import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
 import { tryToStart } from '../runtime/sim/cluster.ts'
 import { type RuntimeOptions, removeDeadRuns, startContainers } from '../runtime/start.ts'
-import { drawnPlans, leaderFactsIn, rehearsePlans } from '../scenario/check-plans.ts'
+import { leaderFactsIn, rehearsePlans } from '../scenario/check-plans.ts'
 import { possibleFamilies, possiblePart, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
 import type { RunPlan } from '../scenario/run-plan.ts'
 import { keepPlanDigest } from '../scenario/stored-plan.ts'
@@ -106,12 +106,12 @@ async function faultsOf(
   await tryWhatIsNeeded(system, wanted)
   await tryDisksIfNeeded(system, scenario, portsNeeded({ families: wanted, plans: first }), observer)
   // The engine has now been asked what it can do, so this rehearsal may refuse what the first one let pass.
-  const { families: planned, triggers } = rehearsePlans(scenario, faultPlans, own)
+  const { plans, families: planned, triggers } = rehearsePlans(scenario, faultPlans, own)
   const { families, leftOut } = possibleFamilies(scenario, system, own)
   return {
     families: [...new Set([...families, ...planned])],
     leftOut,
-    ...(faultPlans.length > 0 && { plans: { plans: drawnPlans(scenario, faultPlans), triggers } }),
+    ...(faultPlans.length > 0 && { plans: { plans, triggers } }),
     ...(schedule && { schedule: possiblePart(schedule, families) }),
   }
 }

@@ -29,18 +29,17 @@ import { DEFAULTS } from './defaults.ts'
 import { duration } from './option-values.ts'
 import { whyNotInjected } from './possible-families.ts'
 
-export type Rehearsed = Omit<Rehearsal, 'families'> & { readonly families: readonly FaultFamily[] }
+export type Rehearsed = Omit<Rehearsal, 'families'> & {
+  readonly families: readonly FaultFamily[]
+  /** The plans as they run in this scenario. The aimed one depends on its system and its seed. */
+  readonly plans: readonly FaultPlan[]
+}
 
 const IMPOSSIBLE_HINT = 'Take another fault for this step. `ordeal list nemeses` shows them all.'
-const NO_PLANS: Rehearsed = { steps: [], families: [], triggers: [], lengthNs: 0, isEndless: false }
+const NO_PLANS: Rehearsed = { plans: [], steps: [], families: [], triggers: [], lengthNs: 0, isEndless: false }
 
 export function leaderFactsIn(scenario: Scenario): ReturnType<typeof leaderFactsOf> {
   return leaderFactsOf(scenario, workloadNamed(scenario.workload), systemNamed(scenario.system).leader !== undefined)
-}
-
-/** Returns the plans as they run in this scenario. The aimed one depends on its system and its seed. */
-export function drawnPlans(scenario: Scenario, plans: readonly FaultPlan[]): readonly FaultPlan[] {
-  return withAimedDrawn(scenario, plans, leaderFactsIn(scenario).hasLeader)
 }
 
 /**
@@ -49,7 +48,8 @@ export function drawnPlans(scenario: Scenario, plans: readonly FaultPlan[]): rea
  */
 export function rehearsePlans(scenario: Scenario, given: readonly FaultPlan[], own: readonly FaultFamily[]): Rehearsed {
   if (given.length === 0) return NO_PLANS
-  const plans = drawnPlans(scenario, given)
+  const { hasLeader } = leaderFactsIn(scenario)
+  const plans = withAimedDrawn(scenario, given, hasLeader)
   const system = systemNamed(scenario.system)
   checkCrashPoints(scenario, system, plans)
   const found = new Map<string, FaultFamily>()
@@ -61,14 +61,13 @@ export function rehearsePlans(scenario: Scenario, given: readonly FaultPlan[], o
     throw new Mistake(`'${type}' is not possible on ${system.name} here: ${why}`, IMPOSSIBLE_HINT)
   }
   const { roles, seed } = scenario
-  const { hasLeader } = leaderFactsIn(scenario)
   for (const plan of plans) checkUses(plan, family)
   const tried = (type: string) =>
     system.runtime === 'sim' ? refusing(family(type)) : familyOn('containers', family(type))
   const setting = { nodes: nodesOfScenario(scenario), roles, hasLeader, followsLeader: system.followsLeader, seed }
   const rehearsal = rehearse(plans, { ...setting, family: tried })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, scenario)
-  return { ...rehearsal, families: rehearsal.families.map(family) }
+  return { ...rehearsal, plans, families: rehearsal.families.map(family) }
 }
 
 /** Returns the family so that it refuses the faults that only real files allow. */
