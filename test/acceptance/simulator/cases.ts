@@ -15,6 +15,7 @@ import { ordeal, SHIM } from '../support/ordeal.ts'
 import { recorded } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 import { campaignSpeed } from './campaign-speed.ts'
+import { unseenRound } from './unseen-round.ts'
 
 const OTHER_NODE = 22
 /** Hits are counted by case, because several nodes pass the same mark for one event. */
@@ -142,6 +143,7 @@ export const CASES = {
   'true-sentences': trueSentences,
   'simulator-determinism': determinism,
   'bugs-searched': bugsSearched,
+  'bugs-unseen': unseenRound,
   'explore-10000-seeds': clean,
   'campaign-speed': campaignSpeed,
   'simulator-speed': scriptCase(

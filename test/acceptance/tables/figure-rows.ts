@@ -4,6 +4,7 @@
  */
 import { sum } from '../../bench/numbers.ts'
 import { BROKERS } from './broker-rows.ts'
+import { AIMED, SIMULATOR } from './campaign-rows.ts'
 import { cost, count, most, n, named, percentOver, span, total, valid, values } from './phrases.ts'
 import { POWER_LOSS } from './power-rows.ts'
 import { SHOP } from './shop.ts'
@@ -131,41 +132,6 @@ const DIRECTED_SCENARIOS = [
     'raft-kv-convictions',
     ([run]) =>
       `${run.forms} forms, ${run.bugs} defects, ${run.pairs} pairs; each pair violated in ${run.violatedLeast < run.seeds ? 'at least ' : ''}${run.violatedLeast} of ${run.seeds} seeds`,
-  ],
-]
-
-const SIMULATOR = [
-  [
-    '5 nodes, 60 simulated seconds, 2 000 operations, with faults and checks',
-    'simulator-speed',
-    ([speed]) => `${n(speed.runsPerSecond, 1)} runs a second; two processes do ${speed.ratioOfTwo} times as many`,
-  ],
-  [
-    'the CPU time of campaigns with all monitors, against the release with six',
-    'campaign-speed',
-    ([{ standard, explored }]) =>
-      `${standard.ratio} times as much for the case above, and ${explored.ratio} times for the cases that the release draws`,
-  ],
-  [
-    '10 000 random cases without a defect',
-    'explore-10000-seeds',
-    ([run]) => `${n(run.verdicts.valid)} valid, ${run.never.length} coverage marks not reached; ${n(run.seconds)} s`,
-  ],
-  [
-    'the same 200 seeds on Node 22 and 24',
-    'simulator-determinism',
-    ([{ hashes }]) => (new Set(hashes).size === 1 ? 'the same events' : 'different events'),
-  ],
-  [
-    'a failing case after `shrink`',
-    'shrink-*',
-    (runs) =>
-      `at most ${most(runs, 'faults')} faults and ${most(runs, 'operations')} operations; at most ${most(runs, 'seconds', 1)} s`,
-  ],
-  [
-    'six election algorithms, 1 000 seeds each',
-    'elections-simulated',
-    ([run]) => `${total(run.rows, 'valid')} runs valid, ${run.defectsFound} planted defects found; ${n(run.seconds)} s`,
   ],
 ]
 
@@ -390,6 +356,7 @@ export const SECTIONS = {
   'Power loss and failing disks': POWER_LOSS,
   'An event-driven shop': SHOP,
   Simulator: SIMULATOR,
+  'Aimed faults on real clusters': AIMED,
   Faults: FAULTS,
   'Plans of faults': PLANS,
   'Installation and shared hosts': INSTALLATION,

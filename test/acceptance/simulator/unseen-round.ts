@@ -1,0 +1,43 @@
+/** Measures how many defects a campaign finds that its drawing and its monitors were not written for. */
+import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { unpackCommit } from '../support/earlier-commit.ts'
+import { recorded } from '../support/records.ts'
+import { UNSEEN_DEFECTS } from './unseen-defects.ts'
+
+const SEEDS = 2_000
+const FOUND_LEAST = 13
+
+/** A defect is found only if a seed is invalid with it, and valid without it. */
+export function unseenRound(out) {
+  const copy = unpackCommit('HEAD', out)
+  const rows = UNSEEN_DEFECTS.map(({ name, edits }) => {
+    const failing = withEdits(copy, edits, () => firstFailure(copy, out))
+    if (failing === undefined) return { name, found: false }
+    const { seed, verdict, workload, anomaly } = failing
+    const healthy = recorded(`explore --first-seed ${seed} --seeds 1`, out).record.verdict
+    return { name, found: verdict === 'invalid' && healthy === 'valid', seed, verdict, healthy, workload, anomaly }
+  })
+  const found = rows.filter((row) => row.found).length
+  return { figures: { found, of: rows.length, seeds: SEEDS, rows }, met: found >= FOUND_LEAST }
+}
+
+function firstFailure(root, out) {
+  const args = [join(root, 'harness', 'cli', 'ordeal.js'), 'explore', '--seeds', SEEDS, '--until-failure', '--json']
+  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
+  if (stdout === '') throw new Error(stderr.slice(-400))
+  return JSON.parse(stdout).failing[0]
+}
+
+function withEdits(root, edits, action) {
+  const originals = new Map(edits.map(({ file }) => [file, readFileSync(join(root, file), 'utf8')]))
+  for (const { file, from, to } of edits) {
+    const parts = readFileSync(join(root, file), 'utf8').split(from)
+    if (parts.length !== 2) throw new Error(`${file} has this text ${parts.length - 1} times instead of once: ${from}`)
+    writeFileSync(join(root, file), parts.join(to))
+  }
+  const result = action()
+  for (const [file, text] of originals) writeFileSync(join(root, file), text)
+  return result
+}

@@ -1,0 +1,65 @@
+/** The rows about the simulator's campaigns, and about the aimed faults that real clusters share with them. */
+import { sum } from '../../bench/numbers.ts'
+import { most, n, total } from './phrases.ts'
+
+export const SIMULATOR = [
+  [
+    '5 nodes, 60 simulated seconds, 2 000 operations, with faults and checks',
+    'simulator-speed',
+    ([speed]) => `${n(speed.runsPerSecond, 1)} runs a second; two processes do ${speed.ratioOfTwo} times as many`,
+  ],
+  [
+    'the CPU time of campaigns with all monitors, against the release with six',
+    'campaign-speed',
+    ([{ standard, explored }]) =>
+      `${standard.ratio} times as much for the case above, and ${explored.ratio} times for the cases that the release draws`,
+  ],
+  [
+    '10 000 random cases without a defect, over all workloads',
+    'explore-10000-seeds',
+    ([{ verdicts, markedCases }]) =>
+      `${n(verdicts.valid)} valid; the rarest coverage mark in ${n(Math.min(...Object.values(markedCases)))} cases`,
+  ],
+  [
+    'a search for each [deliberate defect](../generated/bugs.md)',
+    'bugs-searched',
+    ([{ caught, of, rows, byClientsAlone, clientBudget }]) =>
+      `${caught} of ${of} found, by seed ${most(rows, 'seed')} at the latest; ${byClientsAlone} from the history alone within ${clientBudget} seeds`,
+  ],
+  [
+    '[defects that the campaigns were not written for](#unseen-defects)',
+    'bugs-unseen',
+    ([{ found, of, seeds }]) => `${found} of ${of} found within ${n(seeds)} seeds each`,
+  ],
+  [
+    'the same 200 seeds on Node 22 and 24',
+    'simulator-determinism',
+    ([{ hashes }]) => (new Set(hashes).size === 1 ? 'the same events' : 'different events'),
+  ],
+  [
+    'a failing case after `shrink`',
+    'shrink-*',
+    (runs) =>
+      `at most ${most(runs, 'faults')} faults and ${most(runs, 'operations')} operations; at most ${most(runs, 'seconds', 1)} s`,
+  ],
+  [
+    'six election algorithms, 1 000 seeds each',
+    'elections-simulated',
+    ([run]) => `${total(run.rows, 'valid')} runs valid, ${run.defectsFound} planted defects found; ${n(run.seconds)} s`,
+  ],
+]
+
+const hits = ([{ verdict, moments, inForce, operations }]) =>
+  `${verdict}; ${n(operations)} operations; ${sum(Object.values(moments))} of ${inForce} faults hit ${Object.keys(moments).length} different moments`
+
+export const AIMED = [
+  ['etcd 3.7.5 with frequent snapshots, 10 min', 'aimed-etcd', hits],
+  ['a quorum queue of RabbitMQ 4.3.6, 10 min', 'aimed-rabbitmq', hits],
+  ['Kafka 4.4.0, 10 min', 'aimed-kafka', hits],
+  [
+    '[rabbitmq/ra#508](../findings/rabbitmq.md) on RabbitMQ 4.0.5, in runs of 120 s',
+    'aimed-ra-508',
+    ([{ of, aimed, random }]) =>
+      `aimed faults: ${aimed.found} of ${of} runs invalid; random faults: ${random.found} of ${of}`,
+  ],
+]
