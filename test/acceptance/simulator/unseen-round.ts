@@ -13,18 +13,30 @@ const FOUND_LEAST = 13
 export function unseenRound(out) {
   const copy = unpackCommit('HEAD', out)
   const rows = UNSEEN_DEFECTS.map(({ name, edits }) => {
-    const failing = withEdits(copy, edits, () => firstFailure(copy, out))
-    if (failing === undefined) return { name, found: false }
-    const { seed, verdict, workload, anomaly } = failing
+    const { failing, unknown } = withEdits(copy, edits, () => search(copy, out))
+    if (failing === undefined) return { name, found: false, unknown }
+    const { seed, workload, anomaly } = failing
     const healthy = recorded(`explore --first-seed ${seed} --seeds 1`, out).record.verdict
-    return { name, found: verdict === 'invalid' && healthy === 'valid', seed, verdict, healthy, workload, anomaly }
+    return { name, found: healthy === 'valid', seed, healthy, workload, anomaly, unknown }
   })
   const found = rows.filter((row) => row.found).length
   return { figures: { found, of: rows.length, seeds: SEEDS, rows }, met: found >= FOUND_LEAST }
 }
 
-function firstFailure(root, out) {
-  const args = [join(root, 'harness', 'cli', 'ordeal.js'), 'explore', '--seeds', SEEDS, '--until-failure', '--json']
+/** Returns the first invalid seed. An unknown one proves nothing, so it is only listed, and the search continues. */
+function search(root, out) {
+  const unknown = []
+  for (let from = 0; from < SEEDS; from = unknown.at(-1) + 1) {
+    const failing = firstFailure(root, from, out)
+    if (failing?.verdict !== 'unknown') return { failing, unknown }
+    unknown.push(failing.seed)
+  }
+  return { unknown }
+}
+
+function firstFailure(root, from, out) {
+  const seeds = ['--first-seed', from, '--seeds', SEEDS - from]
+  const args = [join(root, 'harness', 'cli', 'ordeal.js'), 'explore', ...seeds, '--until-failure', '--json']
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
   if (stdout === '') throw new Error(stderr.slice(-400))
   return JSON.parse(stdout).failing[0]
