@@ -19,6 +19,11 @@ const OUT_OF = 100
 const POLLS = 20
 const REPLAYS = 2
 const CRASHES = 1
+/**
+ * After this many sends, only the first client polls, and it no longer seeks. A client that keeps starting over never reaches the
+ * end of a long log, and every one of its polls adds a full batch of old records to the history.
+ */
+const LONG_LOGS = 30_000
 
 export const log: Workload = {
   name: 'log',
@@ -32,10 +37,11 @@ export const log: Workload = {
 }
 
 /** Draws a random send or poll. `next` is the next unused value to send. */
-function draw(next: number, random: Random) {
+function draw(next: number, random: Random, worker: number) {
   const key = keyName(random.integer(0, LOGS - 1))
   const die = random.integer(1, OUT_OF)
-  if (die > POLLS + REPLAYS + CRASHES) return { request: { f: 'send', value: next, key }, state: next + 1 }
   const value = die <= CRASHES ? 'after-crash' : die <= CRASHES + REPLAYS ? 'beginning' : 'next'
+  const mayPoll = next <= LONG_LOGS || (worker === 0 && value === 'next')
+  if (die > POLLS + REPLAYS + CRASHES || !mayPoll) return { request: { f: 'send', value: next, key }, state: next + 1 }
   return { request: { f: 'poll', value, key }, state: next }
 }

@@ -26,6 +26,13 @@ describe('the log workload', () => {
     expect(share('after-crash')).toBeGreaterThan(0.005)
   })
 
+  it('lets only one client poll once the logs are long, and that client does not seek', () => {
+    const { operations } = simulate(limit(42_000, log.generator(CONTEXT)), { workers: [0, 1, 2] })
+    const late = operations.slice(operations.findIndex(({ value }) => value === 30_000))
+    const polls = late.filter(({ f }) => f === 'poll').map(({ worker, value }) => `${worker} ${value}`)
+    expect(new Set(polls)).toEqual(new Set(['0 next']))
+  })
+
   it('requests only operations that match its schema', () => {
     for (const { f, value } of LONG) expect(schemaProblem(log.schema, f, 'invoke', value)).toBeUndefined()
   })
