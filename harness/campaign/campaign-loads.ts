@@ -2,7 +2,7 @@
  * Lists the workloads that campaigns draw. Their generators and checkers are those of any other run, so a row holds only
  * what a campaign needs besides.
  */
-import { type Statement, TRANSACTION } from '../core/isolation.ts'
+import { TRANSACTION } from '../core/isolation.ts'
 import { unknownName } from '../core/nearest.ts'
 import { CHANGE, WATCH_STREAM } from '../core/watch.ts'
 import type { Request } from '../generator/source.ts'
@@ -32,6 +32,15 @@ const STATEMENTS = {
   'key-choice': ['uniform', 'hot'],
 }
 
+/**
+ * Each write pays into a new account, and a read takes the newest one. Retries can leave dozens of writes with an unknown outcome,
+ * and on one account the checker would have to try their subsets. The negative keys are apart from the bank's own accounts.
+ */
+const NEW_ACCOUNTS: Probe = {
+  write: (_, value) => ({ f: TRANSACTION, value: [['inc', -value, 1]] }),
+  read: (_, next) => ({ f: TRANSACTION, value: [['r', -(next - 1), null]] }),
+}
+
 export const CAMPAIGN_LOADS: readonly CampaignLoad[] = [
   { name: REGISTER, weight: 35, probe: keyed('write', 'read') },
   { name: 'set', weight: 10, probe: keyed('append', 'read-list') },
@@ -47,7 +56,7 @@ export const CAMPAIGN_LOADS: readonly CampaignLoad[] = [
   },
   { name: 'append', weight: 14, probe: transactions('append'), settings: STATEMENTS },
   { name: 'rw-register', weight: 6, probe: transactions('w'), settings: STATEMENTS },
-  { name: 'bank', weight: 4, probe: transactions('inc'), settings: { keys: ['2', '3', '5'], transfers: ['8'] } },
+  { name: 'bank', weight: 4, probe: NEW_ACCOUNTS, settings: { keys: ['2', '3', '5'], transfers: ['8'] } },
   { name: 'long-fork', weight: 4, probe: transactions('w'), settings: { keys: ['2', '3', '5'] } },
 ]
 
@@ -66,7 +75,7 @@ function keyed(write: string, read: string, written = (value: number): Request['
   }
 }
 
-function transactions(write: Exclude<Statement[0], 'r'>): Probe {
+function transactions(write: 'append' | 'w'): Probe {
   return {
     write: (key, value) => ({ f: TRANSACTION, value: [[write, key, value]] }),
     read: (key) => ({ f: TRANSACTION, value: [['r', key, null]] }),

@@ -61,6 +61,8 @@ function drawRandomCase(seed: number, subject: CampaignSubject, drawOptions: Dra
     },
     random.stream('faults'),
   )
+  // Standard cases never change, so their core may have no client.
+  const core = drawCore(names, drawOptions.standard === true ? names : clients, random.stream('core'))
   return {
     format: CASE_FORMAT,
     system: system.name,
@@ -74,8 +76,7 @@ function drawRandomCase(seed: number, subject: CampaignSubject, drawOptions: Dra
     faults,
     timeNs,
     deadlineMs: random.stream('deadline').pick(campaignLoad(workload.name).deadlinesMs ?? [500, 1_000, 2_000, 5_000]),
-    core:
-      system.raft === undefined ? [] : changesVoters(settings, faults) ? names : drawCore(names, random.stream('core')),
+    core: system.raft === undefined ? [] : changesVoters(settings, faults) ? names : core,
     finalReads: true,
   }
 }
@@ -143,11 +144,15 @@ function changesVoters(settings: Settings, faults: readonly PlannedFault[]): boo
   return (settings['members'] ?? 'all') !== 'all' || faults.some(({ fault }) => fault.type === 'members')
 }
 
-/** Draws the nodes that are tested for liveness: usually a bare majority, which must work without the other nodes. */
-function drawCore(names: readonly string[], random: Random): readonly string[] {
+/**
+ * Draws the nodes that are tested for liveness: usually a bare majority, which must work without the other nodes. It includes one of
+ * the nodes `withClient`, since it would otherwise have nobody to serve.
+ */
+function drawCore(names: readonly string[], withClient: readonly string[], random: Random): readonly string[] {
   const majority = Math.floor(names.length / 2) + 1
   const size = chance(random, 70) ? majority : random.integer(majority, names.length)
   const chosen = new Set(random.shuffle(names).slice(0, size))
+  if (!withClient.some((name) => chosen.has(name))) return drawCore(names, withClient, random)
   return names.filter((name) => chosen.has(name))
 }
 

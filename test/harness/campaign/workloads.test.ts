@@ -82,6 +82,22 @@ describe('a case of transactions', () => {
   })
 })
 
+describe('the liveness phase of a case', () => {
+  it('leaves a bank that can be decided, although many of its writes have an unknown outcome', () => {
+    const { history, result } = run(drawn('raft-kv', 2485, { workload: 'bank' }))
+    const ops = [...history.ops()]
+    const late = ops.slice(ops.findIndex(({ value }) => value?.phase === 'liveness'))
+    expect(late.filter(({ type, f }) => type === 'info' && f === 'transaction').length).toBeGreaterThan(12)
+    expect(result.verdict).toBe('valid')
+  })
+
+  // The first majority that these seeds draw has no client.
+  it.each([190, 234, 7992])('has a client at the healed majority (seed %i)', (seed) => {
+    const { core, clients } = drawn('raft-kv', seed)
+    expect(clients.filter((node) => core.includes(node))).not.toEqual([])
+  })
+})
+
 describe('a case with the operations that its turns became', () => {
   it.each(NAMES.slice(1))('gives the same run of %s, and stays valid with any half of them', (workload) => {
     const planned = short('raft-kv', 3, { workload })
