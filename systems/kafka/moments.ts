@@ -3,19 +3,22 @@ import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { Moments } from '../../harness/core/plan/aimed.ts'
 import { logMoment } from '../log-moment.ts'
 
+/** The line does not say whether a failure or a transfer caused the election. */
+const ELECTED = logMoment('election', 'partition leader elected', /Leader \S+ with topic id .* starts at leader epoch/)
+
 export function kafkaMoments(settings: Settings): Moments {
   return {
     paceMs: setting(settings, 'failover') === 'fast' ? 4_000 : 11_000,
     moments: [
       logMoment('election', 'controller election begun', /Completed transition to Candidate/),
       logMoment('election', 'controller elected', /Completed transition to Leader/),
-      logMoment('election', 'partition leader elected', /Leader \S+ with topic id .* starts at leader epoch/),
+      ELECTED,
       logMoment('restart', 'segment being recovered', /Recovering unflushed segment/),
       logMoment('return', 'log truncated', /Truncating to offset/),
       logMoment('return', 'in-sync replicas changed', /ISR updated to/),
       logMoment('members', 'replica removed', /is scheduled for deletion/),
       logMoment('members', 'replica added', /Created log for partition/),
-      logMoment('transfer', 'leadership transferred', /Leader \S+ with topic id .* starts at leader epoch/),
+      { ...ELECTED, cause: 'transfer' },
     ],
   }
 }
