@@ -24,7 +24,7 @@ export const SIMULATOR = [
     'a search for each [deliberate defect](../generated/bugs.md)',
     'bugs-searched',
     ([{ caught, of, rows, byClientsAlone, clientBudget }]) =>
-      `${caught} of ${of} found, by seed ${most(rows, 'seed')} at the latest; ${byClientsAlone} from the history alone within ${clientBudget} seeds`,
+      `${caught} of ${of} found, by seed ${most(rows, 'seed')} at the latest; ${byClientsAlone} from the history alone, in the first failing seed or within ${clientBudget} seeds`,
   ],
   [
     '[defects that the campaigns were not written for](#unseen-defects)',
@@ -50,14 +50,14 @@ export const SIMULATOR = [
 ]
 
 const hits = ([{ verdict, moments, inForce, operations }]) =>
-  `${verdict}; ${n(operations)} operations; ${sum(Object.values(moments))} of ${inForce} faults hit ${Object.keys(moments).length} different moments`
+  `${verdict}; ${n(operations)} operations; ${sum(Object.values(moments))} of ${inForce} faults hit a moment`
 
 export const AIMED = [
   ['etcd 3.7.5 with frequent snapshots, 10 min', 'aimed-etcd', hits],
   ['a quorum queue of RabbitMQ 4.3.6, 10 min', 'aimed-rabbitmq', hits],
   ['Kafka 4.4.0, 10 min', 'aimed-kafka', hits],
   [
-    '[rabbitmq/ra#508](../findings/rabbitmq.md) on RabbitMQ 4.0.5, in runs of 120 s',
+    '[rabbitmq/ra#508](#aimed-against-random-faults) on RabbitMQ 4.0.5, in runs of 120 s',
     'aimed-ra-508',
     ([{ of, aimed, random }]) =>
       `aimed faults: ${aimed.found} of ${of} runs invalid; random faults: ${random.found} of ${of}`,
