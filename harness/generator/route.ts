@@ -3,7 +3,7 @@
  * `clients`, `nemesis` and `on-threads`.
  */
 import type { Generator, Worker } from '../contracts/generator.ts'
-import { isClient, restrict } from './steps.ts'
+import { followedBy, isClient, restrict } from './steps.ts'
 
 /**
  * Runs `inner` on the client workers only. It still receives all events, because what a client reads may depend on a
@@ -23,7 +23,7 @@ export function onWorkers(belongs: (worker: Worker) => boolean, inner: Generator
   return {
     next(context) {
       const step = inner.next(restrict(context, belongs))
-      return step.type === 'done' ? step : { ...step, next: onWorkers(belongs, step.next) }
+      return step.type === 'done' ? step : followedBy(step, onWorkers(belongs, step.next))
     },
     update(event) {
       const updated = inner.update(event)

@@ -3,6 +3,7 @@
  * that part may still be in progress. Use `phases` to wait for them.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
+import { followedBy } from './steps.ts'
 
 /**
  * Every part receives all events from the start, so later parts know what earlier ones did. Each event costs O(parts).
@@ -12,7 +13,7 @@ export function sequence(...parts: readonly Generator[]): Generator {
     next(context) {
       for (const [i, part] of parts.entries()) {
         const step = part.next(context)
-        if (step.type !== 'done') return { ...step, next: sequence(step.next, ...parts.slice(i + 1)) }
+        if (step.type !== 'done') return followedBy(step, sequence(step.next, ...parts.slice(i + 1)))
       }
       return DONE
     },

@@ -12,6 +12,11 @@ export function pending(next: Generator, wakeAtNs: number | undefined): Step {
   return wakeAtNs === undefined ? { type: 'pending', next } : { type: 'pending', wakeAtNs, next }
 }
 
+/** Returns the step with another generator to follow it. Steps have many shapes, so a spread would be slow. */
+export function followedBy(step: Exclude<Step, { type: 'done' }>, next: Generator): Step {
+  return step.type === 'op' ? { type: 'op', op: step.op, next } : pending(next, step.wakeAtNs)
+}
+
 /** Returns the earlier of two wake-up times. Undefined means never. */
 export function earliest(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b

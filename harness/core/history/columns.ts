@@ -19,6 +19,8 @@ export class NameTable {
 
 type NumberArray = Float64Array | Int32Array | Uint8Array
 
+const COPIED_BYTES_MAX = 1 << 20
+
 /** A typed array that grows by 50 % when it is full. */
 export class Column<Numbers extends NumberArray> {
   #numbers: Numbers
@@ -49,12 +51,15 @@ export class Column<Numbers extends NumberArray> {
   }
 
   /**
-   * Resizes the buffer with `transfer`, which avoids a copy where the allocator can, so that the column is not in
-   * memory twice.
+   * A large buffer is resized with `transfer`, which avoids a copy where the allocator can, so that the column is not in
+   * memory twice. A small one is copied, because after the first transfer V8 checks every access to any typed array.
    */
   #resize(length: number): void {
     const bytes = length * this.#make.BYTES_PER_ELEMENT
-    this.#numbers = new this.#make((this.#numbers.buffer as ArrayBuffer).transfer(bytes))
+    const old = this.#numbers
+    const isSmall = bytes <= COPIED_BYTES_MAX
+    this.#numbers = new this.#make(isSmall ? new ArrayBuffer(bytes) : (old.buffer as ArrayBuffer).transfer(bytes))
+    if (isSmall) this.#numbers.set(old.subarray(0, this.#length))
   }
 }
 

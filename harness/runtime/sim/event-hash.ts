@@ -11,7 +11,8 @@ const TAGS = { null: 1, true: 2, false: 3, string: 0x1000_0000, array: 0x2000_00
 
 export class EventHash {
   #low = 0x243f6a88
-  #high = 0x85a308d3
+  /** With an unsigned first value, V8 would keep this field as a boxed float for good. */
+  #high = 0x85a308d3 | 0
 
   /** Hashes one event. `kind` and `node` must be below 256, and only the low 32 bits of `digest` count. */
   event(timeUs: number, kind: number, node: number, digest: number): void {

@@ -33,7 +33,9 @@ export function emptyWindow(events: number): EventWindow {
 
 export function withEvent(window: EventWindow, event: ChangeEvent): EventWindow {
   const { chunks, newest, floor, chunksMax } = window
-  if (newest.length < CHUNK_EVENTS) return { chunks, newest: [...newest, event], floor, chunksMax }
+  // A spread would copy the chunk, and then copy it again to make room for the event.
+  if (newest.length < CHUNK_EVENTS)
+    return { chunks, newest: newest.toSpliced(newest.length, 0, event), floor, chunksMax }
   const kept = [...chunks, newest]
   const dropped = kept.length > chunksMax ? kept.shift() : undefined
   // The floor moves past the last dropped revision, because only some of that revision's events may be left.

@@ -9,6 +9,7 @@
  * unknown session with `openedAt` >= `forgottenAt` is therefore definitely new. Any other unknown session may have been
  * dropped, so its commands are not applied and its client must open a new session.
  */
+import { shortList } from '../../../harness/core/short-list.ts'
 import type { Session } from './command.ts'
 import { hashOf, hashOfText, hashReplaced, KIND } from './hash.ts'
 import { PersistentMap } from './persistent-map.ts'
@@ -80,7 +81,7 @@ export function withEntry(
   const old = known ?? FRESH
   const name = hashOfText(id)
   const acked = Math.max(old.ackedBelow, ackedBelow)
-  const kept: Kept[] = []
+  const kept = shortList<Kept>()
   let sum = hash
   for (const one of old.kept) {
     if (one.serial >= acked) kept.push(one)
