@@ -12,9 +12,9 @@ export function pending(next: Generator, wakeAtNs: number | undefined): Step {
   return wakeAtNs === undefined ? { type: 'pending', next } : { type: 'pending', wakeAtNs, next }
 }
 
-/** Returns the step with another generator to follow it. Steps have many shapes, so a spread would be slow. */
+/** Copies a generator's answer with a new `next`. On hot paths it replaces a spread, which is slow for objects of many shapes. */
 export function followedBy(step: Exclude<Step, { type: 'done' }>, next: Generator): Step {
-  return step.type === 'op' ? { type: 'op', op: step.op, next } : pending(next, step.wakeAtNs)
+  return step.type === 'pending' ? pending(next, step.wakeAtNs) : { type: 'op', op: step.op, next }
 }
 
 /** Returns the earlier of two wake-up times. Undefined means never. */

@@ -3,7 +3,7 @@ import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { Moments } from '../../harness/core/plan/aimed.ts'
 import { logMoment } from '../log-moment.ts'
 
-/** The line does not say whether a failure or a transfer caused the election. */
+/** Kafka logs the same line for a partition's new leader after a failure and after a transfer. */
 const ELECTED = logMoment('election', 'partition leader elected', /Leader \S+ with topic id .* starts at leader epoch/)
 
 export function kafkaMoments(settings: Settings): Moments {
