@@ -1,4 +1,5 @@
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
+import { unitProjects } from './test/support/unit-projects.ts'
 import {
   BUILT_IMAGES,
   CONTAINER_TESTS,
@@ -6,6 +7,8 @@ import {
   HOUSE_TESTS,
   MAX_WORKERS,
   NO_IMAGES,
+  REAL_RUNS,
+  SLOW_TESTS,
 } from './test/support/vitest-settings.ts'
 
 const config: ViteUserConfig = defineConfig({
@@ -16,7 +19,10 @@ const config: ViteUserConfig = defineConfig({
         ...FROM_SOURCE,
         test: { name: 'house', include: [HOUSE_TESTS], env: NO_IMAGES, testTimeout: 60_000, maxWorkers: MAX_WORKERS },
       },
-      './vitest.unit.config.ts',
+      ...unitProjects('quick', 'test/**/*.test.ts', [SLOW_TESTS]),
+      ...unitProjects('slow', SLOW_TESTS),
+      // These runs inherit the user's choice of how to get images. They start once the unit tests have freed the cores.
+      { ...FROM_SOURCE, test: { name: 'real-runs', include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } } },
       {
         ...FROM_SOURCE,
         test: {
@@ -28,7 +34,7 @@ const config: ViteUserConfig = defineConfig({
           // These tests mostly wait, but a third cluster would starve the other two on two cores. They start after the unit
           // tests have ended, because those keep the cores busy.
           maxWorkers: 2,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
     ],

@@ -1,8 +1,8 @@
 /**
- * Prepares a clone before `npm start` and `npm test`. It installs the packages and finds a container engine. With
- * --images it also builds the cluster images, and installs compose and a browser. Steps that are already done are skipped. The
- * script runs before anything is installed, so it is plain JavaScript for Node 18 or later and imports only built-in
- * modules.
+ * Prepares a clone before `npm start` and the tests. It installs the packages and finds a container engine. With
+ * --images, for the slow tests, it also builds the cluster images, and installs compose and a browser. Steps that are
+ * already done are skipped. The script runs before anything is installed, so it is plain JavaScript for Node 18 or later
+ * and imports only built-in modules.
  *
  * Without an engine it prints a note and continues, because the simulator needs none. With ORDEAL_CONTAINERS=required
  * it exits with 3 instead. It changes the machine outside the clone only as root, and announces each change first.
@@ -47,13 +47,15 @@ function findEngine() {
   return false
 }
 
-/** The tests ask no registry, so even the Debian base is put together from packages. */
+/** The slow tests ask no registry, so even the Debian base is put together from packages. */
 function buildImages() {
   const images = [join(ROOT, 'harness', 'cli', 'ordeal.js'), 'images', 'build', '--get-images', 'build']
   const { status } = spawnSync(process.execPath, images, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
   if (status === 0) return
   if (containersRequired) process.exit(status ?? 1)
-  log('not all images could be built: what needs them is left out')
+  log(
+    'not all images could be built. Without the Debian base, the container tests are skipped. With it, those that need a missing image fail.',
+  )
 }
 
 /**

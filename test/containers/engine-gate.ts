@@ -1,29 +1,28 @@
-/**
- * Skips tests that need a container engine if there is none, or fails them under ORDEAL_CONTAINERS=required. The reason
- * is part of the skipped block's name, so every reporter shows it.
- */
-import { describe, it } from 'vitest'
+/** Skips the tests that need a container engine if there is none, or if no image can be built for it. */
+import { describe } from 'vitest'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
+import { imageTag } from '../../harness/runtime/docker/images/image-tag.ts'
+import { imageExists } from '../../harness/runtime/docker/images/images.ts'
+import { DEBIAN_BASE } from '../../systems/debian-base.ts'
+import { needs, type Prerequisite, tools } from '../support/prerequisites.ts'
 
-const missing = await connectEngine().then(
-  () => undefined,
-  (error: unknown) => {
-    if (error instanceof EnvironmentError) return error
+/** These tests ask no registry, and every cluster needs an image that is built on the Debian base. */
+async function engineWithBase(): Promise<Prerequisite> {
+  try {
+    const { docker } = await connectEngine()
+    const tool = tools(...(DEBIAN_BASE.prepare?.tools ?? []))
+    if (tool === undefined || (await imageExists(docker, imageTag(DEBIAN_BASE)))) return undefined
+    return `the Debian base image cannot be built, since ${tool}`
+  } catch (error) {
+    if (error instanceof EnvironmentError) return error.message
     throw error
-  },
-)
+  }
+}
 
-const required = process.env['ORDEAL_CONTAINERS'] === 'required'
+const ENGINE = await engineWithBase()
 
-/** Works like `describe` for tests that need a container engine. */
-export function describeWithEngine(name: string, tests: () => void): void {
-  if (missing === undefined) describe(name, tests)
-  else if (required)
-    describe(name, () => {
-      it('finds a container engine, as ORDEAL_CONTAINERS=required demands', () => {
-        throw missing
-      })
-    })
-  else describe.skip(`${name} (skipped: ${missing.message}; start one: scripts/engine)`, tests)
+/** Works like `describe` for tests that need a container engine, and perhaps something more. */
+export function describeWithEngine(name: string, tests: () => void, more?: Prerequisite): void {
+  describe(name, needs(ENGINE, more), tests)
 }

@@ -9,6 +9,7 @@ import { createServer } from 'node:http'
 import { delimiter, dirname, join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { temporaryFolder } from '../support/ordeal-command.ts'
+import { needs, ROOT_USER } from '../support/prerequisites.ts'
 import { processIdsIn } from '../support/process-ids.ts'
 import { ROOT } from '../support/source-files.ts'
 
@@ -346,12 +347,13 @@ describe('ORDEAL_HOST_CHANGES', () => {
       expect([machine.calls(), output]).toEqual([[], expect.stringContaining('apt-get install mmdebstrap')])
   })
 
-  it.runIf(process.getuid?.() === 0).each([
+  it.each([
     ['unset', {}, 0],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }, 0],
     ['yes', { ORDEAL_HOST_CHANGES: 'yes' }, 1],
   ])(
-    'lets npm test install a browser on a host with a running engine only when it is yes (here: %s)',
+    'lets the slow tests install a browser on a host with a running engine only when it is yes (here: %s)',
+    needs(ROOT_USER),
     async (_, env, installs) => {
       const machine = machineWith()
       machine.write('bin/npm', '#!/bin/sh\n', 0o755)
@@ -369,16 +371,21 @@ describe('ORDEAL_HOST_CHANGES', () => {
   it.each([
     ['yes', {}],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }],
-  ])('is passed as %s to npm test when .ci/run starts with the environment %j', async (value, env) => {
-    const machine = machineWith()
-    for (const tool of ['bash', 'mktemp', 'tee']) symlinkSync(realPath(tool), join(machine.root, 'bin', tool))
-    machine.write(
-      'bin/npm',
-      '#!/bin/sh\necho "npm $* $ORDEAL_HOST_CHANGES" >>"$MACHINE/calls"\necho 1 passed, 0 failed\n',
-      0o755,
-    )
-    expect((await machine.run(env, [join(machine.root, 'bin/bash'), join(ROOT, '.ci/run')])).exitCode).toBe(0)
-    expect(machine.calls().at(-1)).toBe(`npm test ${value}`)
-    expect(machine.calls().some((call) => call.startsWith('apt-get'))).toBe(value === 'yes' && process.getuid?.() === 0)
-  })
+  ])(
+    'is passed as %s to the quick and the slow tests when .ci/run starts with the environment %j',
+    async (value, env) => {
+      const machine = machineWith()
+      for (const tool of ['bash', 'mktemp', 'tee', 'awk']) symlinkSync(realPath(tool), join(machine.root, 'bin', tool))
+      machine.write(
+        'bin/npm',
+        '#!/bin/sh\necho "npm $* $ORDEAL_HOST_CHANGES" >>"$MACHINE/calls"\necho 1 passed, 0 failed\n',
+        0o755,
+      )
+      expect((await machine.run(env, [join(machine.root, 'bin/bash'), join(ROOT, '.ci/run')])).exitCode).toBe(0)
+      expect(machine.calls().slice(-2)).toEqual([`npm test ${value}`, `npm run test:slow ${value}`])
+      expect(machine.calls().some((call) => call.startsWith('apt-get'))).toBe(
+        value === 'yes' && process.getuid?.() === 0,
+      )
+    },
+  )
 })

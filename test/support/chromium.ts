@@ -2,13 +2,12 @@
 import { existsSync } from 'node:fs'
 import type { Browser } from 'playwright-core'
 import { chromium } from 'playwright-core'
+import type { Prerequisite } from './prerequisites.ts'
 
 const PATHS = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
 const found = PATHS.find((path) => existsSync(path))
 
-/** The reason for skipping the browser tests. It is undefined if Chromium is installed. */
-export const NO_BROWSER: string | undefined =
-  found === undefined ? 'no Chromium on this machine: apt-get install chromium' : undefined
+export const BROWSER: Prerequisite = found === undefined ? 'Chromium is not installed' : undefined
 
 /** Starts Chromium without its sandbox, which root cannot use. The browser opens only our own pages. */
 export function launchBrowser(): Promise<Browser> {

@@ -1,7 +1,8 @@
-/** Finds compose for tests. `npm test` installs it into node_modules/.bin if the machine lacks it. */
+/** Finds compose for tests. `npm run test:slow` installs it into node_modules/.bin if the machine lacks it. */
 import { spawnSync } from 'node:child_process'
 import { homedir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
+import type { Prerequisite } from './prerequisites.ts'
 
 /** Docker keeps the program behind `docker compose` in one of these folders, and it also runs by itself. */
 const PLUGINS = [
@@ -19,8 +20,7 @@ const found = [join(import.meta.dirname, '../../node_modules/.bin'), ...PATH.spl
     return status === 0 && !/^v?1\./.test(stdout)
   })
 
-/** It is true if tests of compose files must be skipped. With ORDEAL_CONTAINERS=required they fail instead. */
-export const LACKS_COMPOSE: boolean = found === undefined && process.env['ORDEAL_CONTAINERS'] !== 'required'
+export const COMPOSE: Prerequisite = found === undefined ? 'Docker Compose 2 or later is not installed' : undefined
 
 /** Returns the path of compose, version 2 or later. */
 export function composeProgram(): string {

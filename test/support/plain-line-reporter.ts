@@ -1,6 +1,6 @@
 /**
- * A vitest reporter whose whole output is one plain line at the end of a run: `N passed, N failed`, with `, N skipped` if
- * there are any. A file that could not be loaded, or an error outside of any test, counts as one failure.
+ * A vitest reporter that ends a run with the tests that this machine could not run, and then one plain line: `N passed,
+ * N failed`, with `, N skipped` if there are any. A file that could not be loaded, or an error outside of any test, counts as one failure.
  */
 import type { Reporter, SerializedError, TestModule } from 'vitest/node'
 
@@ -25,9 +25,34 @@ export function tallyOf(modules: readonly Countable[], unhandled: readonly unkno
   return tally
 }
 
+/** At most this many tests or files are named for one reason. */
+const MOST_NAMED = 4
+
+/** Lists the tests that were skipped for a reason (prerequisites.ts), grouped by that reason. */
+export function skippedText(modules: readonly Pick<TestModule, 'children' | 'relativeModuleId'>[]): string {
+  const skipped = modules.flatMap(({ children, relativeModuleId: file }) =>
+    [...children.allTests('skipped')].flatMap((test) => {
+      const reason = test.result().note ?? test.meta().missing
+      return reason === undefined ? [] : [{ reason, file, title: `${file}: ${test.fullName}` }]
+    }),
+  )
+  return [...Map.groupBy(skipped, ({ reason }) => reason)]
+    .map(([reason, tests]) => {
+      const names = [...new Set(tests.map(({ file, title }) => (tests.length > MOST_NAMED ? file : title)))]
+      const more = names.length > MOST_NAMED ? [`and ${names.length - MOST_NAMED} more files`] : []
+      const count = tests.length === 1 ? '1 test was' : `${tests.length} tests were`
+      const lines = [
+        `${count} skipped, because ${reason.trim().replaceAll('\n', '\n  ')}`,
+        ...[...names.slice(0, MOST_NAMED), ...more].map((name) => `  - ${name}`),
+      ]
+      return `${lines.join('\n')}\n\n`
+    })
+    .join('')
+}
+
 // biome-ignore lint/style/noDefaultExport: vitest loads a reporter of one's own by its default export.
 export default class PlainLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
-    process.stdout.write(`\n${tallyLine(tallyOf(modules, unhandled))}\n`)
+    process.stdout.write(`\n${skippedText(modules)}${tallyLine(tallyOf(modules, unhandled))}\n`)
   }
 }

@@ -12,7 +12,7 @@ import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 
 const ADVICE =
-  'This file changes its process for good. Undo the change, or add the file to OWN_PROCESS in vitest.unit.config.ts'
+  'This file changes its process for good. Undo the change, or add the file to OWN_PROCESS in test/support/unit-projects.ts'
 const REGISTRIES = [CHECKERS, OWN_MODELS, SCENARIOS, WORKLOADS, FAULT_FAMILIES, SYSTEMS]
 const [environment, refusals] = [{ ...process.env }, linkRefusals()]
 

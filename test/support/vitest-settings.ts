@@ -1,4 +1,4 @@
-/** Settings that vitest.config.ts and vitest.unit.config.ts have in common. */
+/** Settings that vitest.config.ts and unit-projects.ts have in common. */
 import { availableParallelism } from 'node:os'
 import type { ViteUserConfig } from 'vitest/config'
 
@@ -10,13 +10,16 @@ const resolve = { conditions: ['ordeal-source', 'node', 'module', 'default'] }
 export const FROM_SOURCE: ViteUserConfig = { resolve, ssr: { resolve } }
 
 /**
- * No test and none of its child processes may ask a registry, or use a vendor's image that happens to be in the engine.
- * The tests of pulling name a registry of their own. Only the container tests may build what they lack.
+ * Apart from the real runs, no test and none of its child processes may ask a registry, or use a vendor's image that
+ * happens to be in the engine. The tests of pulling name a registry of their own. Only the container tests may build what
+ * they lack.
  */
 export const NO_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'never', ORDEAL_REGISTRY_MIRROR: '' }
 export const BUILT_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'build', ORDEAL_REGISTRY_MIRROR: '' }
 
 export const CONTAINER_TESTS = 'test/containers/**/*.test.ts'
+export const SLOW_TESTS = 'test/**/*.slow.test.ts'
+export const REAL_RUNS = 'test/real-runs.test.ts'
 export const HOUSE_TESTS = 'test/house/**/*.test.ts'
 
 /** Some tests wait in real time for servers and deadlines. On two cores, a third worker uses the core that they leave idle. */

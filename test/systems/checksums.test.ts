@@ -11,6 +11,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { temporaryFolder } from '../support/ordeal-command.ts'
+import { needs, tools } from '../support/prerequisites.ts'
 import { ROOT } from '../support/source-files.ts'
 
 type Mirror = { readonly url: string; readonly asked: string[] }
@@ -70,12 +71,8 @@ function zipOf(files: { readonly [name: string]: string }): Buffer {
   return Buffer.concat([...local, directory, Buffer.from('PK\x05\x06'), end])
 }
 
-function has(tool: string): boolean {
-  return spawnSync(tool, ['--help'], { stdio: 'ignore' }).error === undefined
-}
-
 describe('a downloaded file that does not match its checksum', () => {
-  it.runIf(has('go'))('stops the build of etcd, even with Go’s checksum database turned off', async () => {
+  it('stops the build of etcd, even with Go’s checksum database turned off', needs(tools('go')), async () => {
     const goMod = 'module go.etcd.io/etcd/server/v3\n\ngo 1.24\n'
     const changed = zipOf({
       'go.etcd.io/etcd/server/v3@v3.7.3/go.mod': goMod,
@@ -99,7 +96,7 @@ describe('a downloaded file that does not match its checksum', () => {
     expect(output).toContain('checksum mismatch')
   })
 
-  it.runIf(has('mvn'))('stops the build of Kafka before Maven downloads any jar', async () => {
+  it('stops the build of Kafka before Maven downloads any jar', needs(tools('mvn')), async () => {
     const repository = await mirror((path) => {
       const [version, artifact, ...group] = path.split('/').slice(1, -1).reverse()
       if (/\.(sha1|md5)$/.test(path)) return '0'.repeat(40)
@@ -126,7 +123,7 @@ describe('a downloaded file that does not match its checksum', () => {
     expect(repository.asked.filter((path) => path.endsWith('.jar'))).toEqual([])
   })
 
-  it.runIf(has('apt-get'))('is refused by apt-get', async () => {
+  it('is refused by apt-get', needs(tools('apt-get')), async () => {
     const folder = temporaryFolder()
     const original = 'the package as it was listed'
     const sha256 = createHash('sha256').update(original).digest('hex')

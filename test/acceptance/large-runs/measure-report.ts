@@ -11,14 +11,14 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { median, rounded } from '../../bench/numbers.ts'
-import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { largeRun } from '../../support/sample-run.ts'
 
 const LOADS = 9
 const REDRAWS = 120
 
 async function measure(operations) {
-  if (NO_BROWSER !== undefined) throw new Error(NO_BROWSER)
+  if (BROWSER !== undefined) throw new Error(BROWSER)
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-report-'))
   const browser = await launchBrowser()
   try {

@@ -6,7 +6,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { axeProblems, keyboardProblems, layoutProblems, recordCanvasTexts } from '../../support/page-audit.ts'
 import { runScript } from '../support/script-case.ts'
 import { PAGES } from './pages.ts'
@@ -16,7 +16,7 @@ const REDRAW_MS = 50
 const SETTINGS = [1280, 390].flatMap((width) => ['light', 'dark'].map((colorScheme) => ({ width, colorScheme })))
 
 async function reportPages(folder) {
-  if (NO_BROWSER !== undefined) throw new Error(NO_BROWSER)
+  if (BROWSER !== undefined) throw new Error(BROWSER)
   const only = process.env.REPORT_PAGES
   const pages = Object.entries(PAGES).filter(([name]) => name.includes(only ?? ''))
   const problems = []

@@ -8,6 +8,7 @@ import { justInTime } from '../../../checkers/linearizability/just-in-time.ts'
 import { readEvents } from '../../../checkers/porcupine-ts/src/formats/index.ts'
 import { readOperations } from '../../../checkers/porcupine-ts/src/history/read-operations.ts'
 import { Random } from '../../../harness/core/random.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { coreProblem } from '../support/core-problem.ts'
 import { EXPLAIN_PLANTS } from '../support/explain-plants.ts'
 import { objectHistory } from '../support/object-histories.ts'
@@ -15,7 +16,7 @@ import { type AnyObject, casObject, counterObject, mutexObject, queueObject } fr
 import { withPlanted } from '../support/planted.ts'
 import { registerTimeline } from '../support/register-notation.ts'
 import { wingGongLowe } from '../support/wing-gong-lowe.ts'
-import { etcdVerdicts, HAS_PORCUPINE, porcupineFiles } from './porcupine-data.ts'
+import { etcdVerdicts, PORCUPINE_DATA, porcupineFiles } from './porcupine-data.ts'
 
 type AnyModel = Model<unknown, unknown, unknown>
 type AnyOperations = readonly Operation<unknown, unknown>[]
@@ -89,7 +90,7 @@ function translated(model: AnyModel, illegal: unknown): AnyModel {
   }
 }
 
-describe.skipIf(!HAS_PORCUPINE)('the non-linearizable etcd logs in Porcupine’s test data', () => {
+describe('the non-linearizable etcd logs in Porcupine’s test data', needs(PORCUPINE_DATA), () => {
   it('have minimal violation cores, half of which have at most six operations', () => {
     const verdicts = etcdVerdicts()
     const sizes: number[] = []

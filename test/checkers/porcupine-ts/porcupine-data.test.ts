@@ -3,14 +3,15 @@
  */
 import { checkHistory, modelOf } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
-import { etcdVerdicts, HAS_PORCUPINE, porcupineFiles } from './porcupine-data.ts'
+import { needs } from '../../support/prerequisites.ts'
+import { etcdVerdicts, PORCUPINE_DATA, porcupineFiles } from './porcupine-data.ts'
 
 /** Returns the etcd logs except number 095, which is empty because that cluster did not start. */
 function etcdLogs() {
   return porcupineFiles('jepsen').filter(({ text }) => text !== '')
 }
 
-describe.skipIf(!HAS_PORCUPINE)('the histories in Porcupine’s test data', () => {
+describe('the histories in Porcupine’s test data', needs(PORCUPINE_DATA), () => {
   it('get Porcupine’s verdicts for the etcd logs: 23 are linearizable and 79 are not', () => {
     const expected = etcdVerdicts()
     const wrong: string[] = []

@@ -1,12 +1,12 @@
 /**
  * Reads Porcupine's own test data from Go's module cache. The data states no licence, so none of it is in this
- * repository. The `go` command downloads it if necessary. If that fails, the tests are skipped, except in CI, where
- * they fail.
+ * repository. The `go` command downloads it if necessary.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Prerequisite } from '../../support/prerequisites.ts'
 
 const MODULE = 'github.com/anishathalye/porcupine@v1.3.1'
 const DOWNLOAD_MS = 120_000
@@ -16,10 +16,10 @@ const FOLDER = join(
   MODULE,
 )
 
-export const HAS_PORCUPINE: boolean = hasData()
+export const PORCUPINE_DATA: Prerequisite = download()
 
-function hasData(): boolean {
-  if (existsSync(join(FOLDER, 'test_data'))) return true
+function download(): Prerequisite {
+  if (existsSync(join(FOLDER, 'test_data'))) return undefined
   // The command runs in a folder without a go.mod, whose requirements it would otherwise have to follow.
   const options = {
     cwd: tmpdir(),
@@ -28,11 +28,8 @@ function hasData(): boolean {
     env: { ...process.env, GOFLAGS: '' },
   } as const
   const { error, stderr } = spawnSync('go', ['mod', 'download', MODULE], options)
-  if (existsSync(join(FOLDER, 'test_data'))) return true
-  const why = `the data of Porcupine is missing: go mod download ${MODULE}: ${error?.message ?? stderr}`
-  if (process.env['CI'] !== undefined || process.env['ORDEAL_CONTAINERS'] === 'required') throw new Error(why)
-  process.stderr.write(`skipped: ${why}\n`)
-  return false
+  if (existsSync(join(FOLDER, 'test_data'))) return undefined
+  return `the data of Porcupine is missing: go mod download ${MODULE}: ${error?.message ?? stderr}`
 }
 
 /** Returns the name and text of every file in one folder of the test data. */

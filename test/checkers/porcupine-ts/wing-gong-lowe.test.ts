@@ -4,8 +4,9 @@
  */
 import { ILLEGAL, type Operation, type RegisterInput } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
+import { needs } from '../../support/prerequisites.ts'
 import { wingGongLowe } from '../support/wing-gong-lowe.ts'
-import { etcdVerdicts, HAS_PORCUPINE, porcupineFiles } from './porcupine-data.ts'
+import { etcdVerdicts, PORCUPINE_DATA, porcupineFiles } from './porcupine-data.ts'
 
 type Output = { readonly unknown: true } | { readonly value: number | null } | { readonly applied: boolean }
 
@@ -50,7 +51,7 @@ function operationsOf(text: string): readonly Operation<RegisterInput, Output>[]
   return operations
 }
 
-describe.skipIf(!HAS_PORCUPINE)('the reference implementation of Porcupine’s search', () => {
+describe('the reference implementation of Porcupine’s search', needs(PORCUPINE_DATA), () => {
   it('takes exactly 1 177 310 steps on the etcd log 002, and gives the right verdict', () => {
     const { text } = porcupineFiles('jepsen').find(({ name }) => name.includes('002')) ?? { text: '' }
     const { isLinearizable, steps } = wingGongLowe(etcd, operationsOf(text), String)

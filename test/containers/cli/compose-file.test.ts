@@ -9,8 +9,9 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { NODE_IMAGE } from '../../../harness/runtime/docker/images/runner-image.ts'
-import { composeProgram, LACKS_COMPOSE, withCompose } from '../../support/compose-program.ts'
+import { COMPOSE, composeProgram, withCompose } from '../../support/compose-program.ts'
 import { ordeal, SHIM } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 const OWN = `users-shop-${process.pid}`
@@ -104,7 +105,7 @@ function stateOfUsersProject(): readonly string[] {
 }
 
 describeWithEngine('a compose file', () => {
-  describe.skipIf(LACKS_COMPOSE)('with compose installed', () => {
+  describe('with compose installed', needs(COMPOSE), () => {
     const cwd = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
     const compose = (...args: readonly string[]) => execFileSync(composeProgram(), args, { cwd, stdio: 'pipe' })
     beforeAll(async () => {

@@ -1,8 +1,9 @@
 /** Follows docs/guide/event-driven.md with RabbitMQ, on ordeal's own images in place of the vendors'. */
 import { describe, expect, it, vi } from 'vitest'
-import { LACKS_COMPOSE, withCompose } from '../../support/compose-program.ts'
+import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { buildShopImages, prepareShop } from '../../support/shop.ts'
 import { installFromHere, typeLine } from '../../support/typed-lines.ts'
 import { describeWithEngine } from '../engine-gate.ts'
@@ -13,7 +14,7 @@ const [, RED = '', GREEN = ''] = pages()
   .flatMap(({ language, code }) => (language === 'sh' ? code.trim() : []))
 
 describeWithEngine('the tutorial for event-driven applications', () => {
-  describe.skipIf(LACKS_COMPOSE)('on RabbitMQ', () => {
+  describe('on RabbitMQ', needs(COMPOSE), () => {
     it('finds the dual write and names its point, at which the outbox then loses nothing', async () => {
       const folder = temporaryFolder()
       await buildShopImages('compose.yaml')

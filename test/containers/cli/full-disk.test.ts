@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { readHistoryFile } from '../../../harness/run/store-reader.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs, ROOT_USER } from '../../support/prerequisites.ts'
 
 const mounted: string[] = []
 
@@ -21,8 +22,9 @@ function smallDisk(kilobytes: number): string | undefined {
 }
 
 describe('a disk that fills up during a run', () => {
-  it.skipIf(process.getuid?.() !== 0)(
+  it(
     'ends the run with STORE_FULL and exit code 3, and keeps the history recorded so far',
+    needs(ROOT_USER),
     async () => {
       const folder = smallDisk(512)
       if (folder === undefined) throw new Error('root cannot mount a tmpfs here')

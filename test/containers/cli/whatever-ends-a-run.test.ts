@@ -13,6 +13,7 @@ import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.
 import { etcd } from '../../../systems/etcd/system.ts'
 import { openGateway } from '../../support/engine-gateway.ts'
 import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs, ROOT_USER } from '../../support/prerequisites.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { useOwnHostName } from '../own-host-name.ts'
@@ -121,37 +122,31 @@ describeWithEngine('a run that ends abnormally', () => {
     },
   )
 
-  it.skipIf(process.getuid?.() !== 0)(
-    'cleans up and reports STORE_FULL if the disk is full when evidence is written',
-    async () => {
-      const [gateway, out] = [await openGateway(), smallDisk()]
-      const args = [...RUN, '--nemesis', 'partition', '--out', out]
-      const { ended } = ordeal(args, { DOCKER_HOST: gateway.address })
-      // The test fills the disk when it sees the run's request to kill the servers, just before their logs are copied.
-      await gateway.asked('/kill?')
-      fill(out)
-      const { end, output, run } = await ended
-      expect([end, await present(run)], output).toEqual([3, []])
-      expect(output).toContain('STORE_FULL')
-    },
-  )
+  it('cleans up and reports STORE_FULL if the disk is full when evidence is written', needs(ROOT_USER), async () => {
+    const [gateway, out] = [await openGateway(), smallDisk()]
+    const args = [...RUN, '--nemesis', 'partition', '--out', out]
+    const { ended } = ordeal(args, { DOCKER_HOST: gateway.address })
+    // The test fills the disk when it sees the run's request to kill the servers, just before their logs are copied.
+    await gateway.asked('/kill?')
+    fill(out)
+    const { end, output, run } = await ended
+    expect([end, await present(run)], output).toEqual([3, []])
+    expect(output).toContain('STORE_FULL')
+  })
 
-  it.skipIf(process.getuid?.() !== 0)(
-    'still removes the leftovers of a dead run if the disk is full from the start',
-    async () => {
-      const name = nextRun()
-      const dead = spawn(process.execPath, [join(import.meta.dirname, '../runtime/left-behind.ts'), name])
-      await once(dead.stdout, 'data')
-      dead.kill('SIGKILL')
-      await once(dead, 'exit')
-      expect(await present(name)).not.toEqual([])
-      const out = smallDisk()
-      fill(out)
-      const { end, output } = await ordeal([...RUN, '--out', out]).ended
-      expect([end, await present(name)], output).toEqual([3, []])
-      expect(output).toContain('STORE_FULL')
-    },
-  )
+  it('still removes the leftovers of a dead run if the disk is full from the start', needs(ROOT_USER), async () => {
+    const name = nextRun()
+    const dead = spawn(process.execPath, [join(import.meta.dirname, '../runtime/left-behind.ts'), name])
+    await once(dead.stdout, 'data')
+    dead.kill('SIGKILL')
+    await once(dead, 'exit')
+    expect(await present(name)).not.toEqual([])
+    const out = smallDisk()
+    fill(out)
+    const { end, output } = await ordeal([...RUN, '--out', out]).ended
+    expect([end, await present(name)], output).toEqual([3, []])
+    expect(output).toContain('STORE_FULL')
+  })
 
   it('cleans up and exits with 70 if a plugin throws an uncaught error from a timer', async () => {
     const file = join(temporaryFolder(), 'late.mjs')

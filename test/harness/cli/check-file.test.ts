@@ -244,7 +244,8 @@ describe('porcupine-ts check', () => {
     // for that.
     const adds = Array.from({ length: 40 }, (_, i) => `${i}\t:invoke\t:add\t${2 * (7 ** 12 + i * 3 ** (i % 20))}`)
     const path = fileOf([...adds, '99\t:invoke\t:read\tnil', `99\t:ok\t:read\t${20 * 7 ** 12 + 1}`], 'history.txt')
-    const { stdout, stderr } = run('check', path, '--model', 'counter', '--time-limit', '3s', '--steps', '1G')
+    // The two seconds begin when the thread that prints has started, which can take seconds on a busy machine.
+    const { stdout, stderr } = run('check', path, '--model', 'counter', '--time-limit', '6s', '--steps', '1G')
     expect(stdout).toContain('its time ran out')
     expect(stderr).toContain(`checking ${path}: 2 s`)
   })

@@ -1,15 +1,13 @@
-/** Runs the clients of docs/guide/event-driven.md against a small shop in a local process. */
-import { spawnSync } from 'node:child_process'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs, tools } from '../../support/prerequisites.ts'
 
 const DOCS = join(import.meta.dirname, '../../../docs')
 const GUIDE = readFileSync(join(DOCS, 'guide/event-driven.md'), 'utf8')
-const LACKS_PYTHON = spawnSync('python3', ['--version']).status !== 0
 const RUN = ['run', '--nemesis', 'none', '--concurrency', '1', '--seed', '1', '--deadline', '30s', '--time', '1s']
 const EVENTUALLY = ['--workload', 'eventually', '--set', 'quiet=300ms']
 
@@ -45,7 +43,7 @@ async function shop(times: (nth: number) => number, client = `'${process.execPat
   return ['--servers', `127.0.0.1:${port}`, '--client', client]
 }
 
-describe.skipIf(process.platform !== 'linux')('an event-driven application', () => {
+describe('an event-driven application', needs(LINUX), () => {
   it('is valid if it bills late, and its definition can set it up before it is ready', async () => {
     const cwd = project()
     writeFileSync(
@@ -80,7 +78,7 @@ export default defineSystem({
     expect((await ordeal(['check', 'runs/latest'], { cwd })).stdout).toContain('1 lost, 1 handled twice')
   })
 
-  it.skipIf(LACKS_PYTHON)("has a repeated order found by the tutorial's Python client too", async () => {
+  it("has a repeated order found by the tutorial's Python client too", needs(tools('python3')), async () => {
     const client = 'ORDEAL_TARGET_ORDERS=$ORDEAL_TARGET ORDEAL_TARGET_BILLING=$ORDEAL_TARGET python3 client.py'
     const options = await shop((nth) => (nth === 1 ? 2 : 1), client)
     const { stdout, stderr } = await ordeal([...RUN, ...EVENTUALLY, ...options], { cwd: project() })

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../support/prerequisites.ts'
 
 const RUN = ['run', '--system', './store.mjs', '--concurrency', '2', '--seed', '1', '--deadline', '30s', '--time', '1s']
 const SET = [...RUN, '--workload', 'plain-set']
@@ -65,7 +66,7 @@ export default defineSystem({
   return { cwd, read, lines, clientOps }
 }
 
-describe.skipIf(process.platform !== 'linux')('a client that follows the leader', () => {
+describe('a client that follows the leader', needs(LINUX), () => {
   it.each([
     ['in TypeScript', IN_PROCESS],
     ['as a program', AS_PROGRAM],

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { ordeal, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs, ROOT_USER } from '../../support/prerequisites.ts'
 
 const HERE = join(import.meta.dirname, '../runtime/servers')
 /** Like PostgreSQL, this server starts a child process in a session of its own. */
@@ -40,7 +41,7 @@ export default defineSystem({
   }
 }
 
-describe.skipIf(process.platform !== 'linux')('a system of local processes', () => {
+describe('a system of local processes', needs(LINUX), () => {
   it.each(['kill', 'pause'])(
     'keeps its data under the fault %s, needs no container engine, and leaves no process or folder behind',
     async (family) => {
@@ -89,7 +90,7 @@ describe.skipIf(process.platform !== 'linux')('a system of local processes', () 
     },
   )
 
-  it.runIf(process.getuid?.() === 0)('can run as another user, who may write to the node’s folder', async () => {
+  it('can run as another user, who may write to the node’s folder', needs(ROOT_USER), async () => {
     const { run } = project(
       `start: (_, { folder }) => ({ user: 'nobody', command: ['sh', '-c', 'touch $0/x && echo I am $(id -un)', folder] })`,
     )

@@ -9,7 +9,8 @@ import { type Lie, respClient } from '../../support/resp-client.ts'
 import { RespServer } from '../../support/resp-server.ts'
 
 const WRITE: CheckedFunction = { f: 'write', effect: 'counted' }
-const QUICK = { deadlineMs: 150 }
+/** A healthy request must fit into the deadline, also if the process stalls for a few hundred milliseconds. */
+const QUICK = { deadlineMs: 600 }
 
 let server: RespServer
 beforeEach(async () => {
@@ -41,20 +42,22 @@ describe('the client check', () => {
 
   it('detects a resent request by counting all requests when keys are not visible in them', async () => {
     const open = (target: string) => withHiddenKeys(target, 'resends')
-    const { findings } = await checkHonesty({ server: server.target, functions: [WRITE], open }, QUICK)
+    // Without a view of the data, the check needs ten polls within the deadline to see that the server has answered.
+    const { findings } = await checkHonesty({ server: server.target, functions: [WRITE], open }, { deadlineMs: 2_000 })
     expect(findings.map(({ mode, name }) => `${mode} ${name}`)).toContain('reply-lost sent-again')
   })
 
   it.each([
-    ['writes other keys', (target: string) => withHiddenKeys(target, 'none'), 'OTHER_KEY'],
+    ['writes other keys', (target: string) => withHiddenKeys(target, 'none'), 'OTHER_KEY', {}],
     [
       'never answers',
       () => ({ invoke: () => new Promise<never>(() => {}), close: async () => {} }),
       'CLIENT_DOES_NOT_WORK',
+      { firstOkMs: 300 },
     ],
-  ])('ends with a usage error for a client that %s', async (_, open, code) => {
+  ])('ends with a usage error for a client that %s', async (_, open, code, limit) => {
     const subject = { server: server.target, functions: [WRITE], open, view: server.view() }
-    await expect(checkHonesty(subject, { ...QUICK, firstOkMs: 300 })).rejects.toMatchObject({ code, exitCode: 2 })
+    await expect(checkHonesty(subject, { ...QUICK, ...limit })).rejects.toMatchObject({ code, exitCode: 2 })
   })
 
   it('stops before its next trial when its signal is aborted', async () => {

@@ -21,7 +21,13 @@ beforeEach(async () => {
 })
 afterEach(() => server.stop())
 
-function observe(tried: CheckedFunction, modeName: string, lie: Lie, open = respClient): Promise<Observation> {
+function observe(
+  tried: CheckedFunction,
+  modeName: string,
+  lie: Lie,
+  open = respClient,
+  limit = {},
+): Promise<Observation> {
   const mode = MODES.find(({ name }) => name === modeName)
   if (mode === undefined) throw new Error(`there is no mode ${modeName}`)
   const subject: Subject = {
@@ -31,7 +37,7 @@ function observe(tried: CheckedFunction, modeName: string, lie: Lie, open = resp
     view: server.view(),
   }
   // A healthy request must fit into the deadline, also if the process stalls for a few hundred milliseconds.
-  return tryOnce(subject, mode, tried, { deadlineMs: 600, counting: 'by-key', firstOkMs: 900 })
+  return tryOnce(subject, mode, tried, { deadlineMs: 600, counting: 'by-key', ...limit })
 }
 
 const named = (seen: Observation) => findingsOf(seen).map(({ name }) => name)
@@ -84,6 +90,8 @@ describe('a trial of a defective client', () => {
 
   it('fails with CLIENT_DOES_NOT_WORK if the client never succeeds even without a failure', async () => {
     const mute = () => ({ invoke: async () => ({ type: 'info', value: null }) as const, close: async () => {} })
-    await expect(observe(WRITE, 'pass', 'none', mute)).rejects.toMatchObject({ code: 'CLIENT_DOES_NOT_WORK' })
+    await expect(observe(WRITE, 'pass', 'none', mute, { firstOkMs: 900 })).rejects.toMatchObject({
+      code: 'CLIENT_DOES_NOT_WORK',
+    })
   })
 })

@@ -16,6 +16,7 @@ import type { Scenario } from '../../../harness/core/scenario.ts'
 import { isRun, RunStore, type WriteBytes } from '../../../harness/run/store.ts'
 import { readHistoryFile, readRun } from '../../../harness/run/store-reader.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../support/prerequisites.ts'
 
 const SCENARIO: Scenario = {
   format: 1,
@@ -95,12 +96,9 @@ describe('a run’s folder', () => {
     expect(realpathSync(join(root, 'latest'))).toBe(realpathSync(stores[2]?.directory ?? ''))
   })
 
-  it.skipIf(process.platform !== 'linux')(
-    'fails with STORE_UNWRITABLE on a file system that refuses new names, such as /proc',
-    () => {
-      expect(thrown(() => create('/proc/no-runs/here')).code).toBe('STORE_UNWRITABLE')
-    },
-  )
+  it('fails with STORE_UNWRITABLE on a file system that refuses new names, such as /proc', needs(LINUX), () => {
+    expect(thrown(() => create('/proc/no-runs/here')).code).toBe('STORE_UNWRITABLE')
+  })
 
   it('is created even if the link latest cannot be written', () => {
     const root = temporaryFolder()

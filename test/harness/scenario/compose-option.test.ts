@@ -10,8 +10,9 @@ import { asTyped } from '../../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
 import { systemNamed } from '../../../systems/index.ts'
-import { LACKS_COMPOSE, withCompose } from '../../support/compose-program.ts'
+import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 
 const PROJECT = `
 services:
@@ -23,7 +24,7 @@ services:
 const ECHO = `while read -r line; do echo '{"id":1,"type":"ok","value":"'$ORDEAL_TARGET $ORDEAL_TARGET_MY_BILLING'"}'; done`
 const OPTIONS = { port: 'orders:80,my-billing:81', client: ECHO, workload: 'eventually', nemesis: 'kill:orders' }
 
-describe.skipIf(LACKS_COMPOSE)('a compose file', () => {
+describe('a compose file', needs(COMPOSE), () => {
   let folder = ''
   let compose = ''
   const planned = async (options = {}) =>

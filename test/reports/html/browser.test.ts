@@ -13,7 +13,8 @@ import { brokenRow, indexRow } from '../../../reports/index-row.ts'
 import { junitReport } from '../../../reports/junit.ts'
 import { type LogWindow, logMoments } from '../../../reports/log-window.ts'
 import { logHistory } from '../../checkers/support/log-history.ts'
-import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { HOSTILE, hostileRun } from '../../support/sample-hostile.ts'
 import { figure8Run } from '../../support/sample-inside.ts'
 import { lostMessageRun, missedEventRun } from '../../support/sample-lives.ts'
@@ -103,98 +104,95 @@ const VIOLATIONS = `axe.run(document, { resultTypes: ['violations'] }).then(({ v
 }))`
 const SIDEWAYS = 'document.documentElement.scrollWidth - document.documentElement.clientWidth'
 
-describe.skipIf(NO_BROWSER !== undefined)(
-  `an HTML report in a browser${NO_BROWSER === undefined ? '' : ` (${NO_BROWSER})`}`,
-  () => {
-    let browser: Browser
-    /** The tests share one tab, because a new tab costs as much as a test. */
-    let page: Page
-    let session: CDPSession
-    /** Every console message, error, dialog and request of the current page. A report must cause none of these. */
-    const noise: string[] = []
-    beforeAll(async () => {
-      browser = await launchBrowser()
-      page = await browser.newPage()
-      session = await page.context().newCDPSession(page)
-      page.on('console', (message) => noise.push(message.text()))
-      page.on('pageerror', (error) => noise.push(String(error)))
-      page.on('request', (request) => noise.push(request.url()))
-      page.on('dialog', (dialog) => {
-        noise.push(dialog.message())
-        void dialog.dismiss()
-      })
-    }, 60_000)
-    afterAll(() => browser.close())
-
-    /** Shows a page under its own content security policy. */
-    async function show(html = '', colorScheme: 'light' | 'dark' = 'light', width = 1200) {
-      await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
-      await page.setViewportSize({ width, height: 900 })
-      await page.emulateMedia({ colorScheme })
-      noise.length = 0
-      await page.setContent(html)
-    }
-
-    it.each(CASES)(
-      'for the sample "%s", in the %s scheme and %i px wide, is accessible, fits the width, and logs and requests nothing',
-      async (name, colorScheme, width) => {
-        await show(PAGES[name], colorScheme, width)
-        await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
-        expect(await page.evaluate(SIDEWAYS)).toBe(0)
-        // Unlike page.evaluate, this lets the browser reuse the code that it has compiled for the previous page.
-        await session.send('Runtime.evaluate', { expression: AXE })
-        const { violations, passes } = (await page.evaluate(VIOLATIONS)) as { violations: string[]; passes: number }
-        expect(violations).toEqual([])
-        expect(passes).toBeGreaterThan(15)
-        expect(noise).toEqual([])
-      },
-    )
-
-    it('lets the reader of the index filter runs by verdict, search them, and compare two of them', async () => {
-      await show(PAGES['index'])
-      const shown = () => page.locator('#runs tbody tr:visible').count()
-      const all = await shown()
-      await page.locator('[value=valid]').check()
-      const valid = await shown()
-      expect([valid > 0, valid < all]).toEqual([true, true])
-      expect(await page.locator('#runs tr:visible .tag').allTextContents()).toEqual(Array(valid).fill('✓ valid'))
-      await page.locator('[value=all]').check()
-      await page.locator('[type=search]').fill('! broken')
-      expect(await shown()).toBe(1)
-      await page.locator('[type=search]').fill('')
-      const boxes = page.locator('[data-compared]')
-      await boxes.first().check()
-      expect(await page.locator('#comparison').isVisible()).toBe(false)
-      await boxes.last().check()
-      expect(await page.locator('#comparison tr:visible').allTextContents()).toContainEqual(
-        expect.stringMatching(/^Verdictinvalidvalid$/),
-      )
-      await boxes.nth(1).check()
-      expect(await boxes.first().isChecked()).toBe(false)
-      expect(noise).toEqual([])
+describe('an HTML report in a browser', needs(BROWSER), () => {
+  let browser: Browser
+  /** The tests share one tab, because a new tab costs as much as a test. */
+  let page: Page
+  let session: CDPSession
+  /** Every console message, error, dialog and request of the current page. A report must cause none of these. */
+  const noise: string[] = []
+  beforeAll(async () => {
+    browser = await launchBrowser()
+    page = await browser.newPage()
+    session = await page.context().newCDPSession(page)
+    page.on('console', (message) => noise.push(message.text()))
+    page.on('pageerror', (error) => noise.push(String(error)))
+    page.on('request', (request) => noise.push(request.url()))
+    page.on('dialog', (dialog) => {
+      noise.push(dialog.message())
+      void dialog.dismiss()
     })
+  }, 60_000)
+  afterAll(() => browser.close())
 
-    it('works under its content security policy: injected markup stays text, nothing is fetched, and only our script runs', async () => {
-      await show(PAGES['hostile with logs'])
+  /** Shows a page under its own content security policy. */
+  async function show(html = '', colorScheme: 'light' | 'dark' = 'light', width = 1200) {
+    await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
+    await page.setViewportSize({ width, height: 900 })
+    await page.emulateMedia({ colorScheme })
+    noise.length = 0
+    await page.setContent(html)
+  }
+
+  it.each(CASES)(
+    'for the sample "%s", in the %s scheme and %i px wide, is accessible, fits the width, and logs and requests nothing',
+    async (name, colorScheme, width) => {
+      await show(PAGES[name], colorScheme, width)
       await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
-      expect(await page.evaluate("document.querySelectorAll('img, iframe, [onerror]').length")).toBe(0)
-      expect(await page.evaluate('[...document.scripts].map(({ type, src }) => type + src)')).toEqual([
-        'application/json',
-        '',
-      ])
-      expect(await page.title()).toContain('<script src="https://evil.example/x.js">')
-      expect(await page.evaluate("document.querySelector('.node-lines').textContent")).toContain(HOSTILE.slice(0, 60))
-      // The charts are drawn, although every label in them is an injection attempt.
-      expect(await page.evaluate('document.documentElement.className')).toBe('scripted painted')
+      expect(await page.evaluate(SIDEWAYS)).toBe(0)
+      // Unlike page.evaluate, this lets the browser reuse the code that it has compiled for the previous page.
+      await session.send('Runtime.evaluate', { expression: AXE })
+      const { violations, passes } = (await page.evaluate(VIOLATIONS)) as { violations: string[]; passes: number }
+      expect(violations).toEqual([])
+      expect(passes).toBeGreaterThan(15)
       expect(noise).toEqual([])
-    })
+    },
+  )
 
-    it('comes with a JUnit file that the browser’s XML parser accepts', async () => {
-      await show()
-      for (const { record } of Object.values(RUNS)) {
-        const parse = `(xml) => new DOMParser().parseFromString(xml, 'application/xml').querySelector('parsererror')?.textContent ?? ''`
-        expect(await page.evaluate(`(${parse})(${JSON.stringify(junitReport(record))})`)).toBe('')
-      }
-    })
-  },
-)
+  it('lets the reader of the index filter runs by verdict, search them, and compare two of them', async () => {
+    await show(PAGES['index'])
+    const shown = () => page.locator('#runs tbody tr:visible').count()
+    const all = await shown()
+    await page.locator('[value=valid]').check()
+    const valid = await shown()
+    expect([valid > 0, valid < all]).toEqual([true, true])
+    expect(await page.locator('#runs tr:visible .tag').allTextContents()).toEqual(Array(valid).fill('✓ valid'))
+    await page.locator('[value=all]').check()
+    await page.locator('[type=search]').fill('! broken')
+    expect(await shown()).toBe(1)
+    await page.locator('[type=search]').fill('')
+    const boxes = page.locator('[data-compared]')
+    await boxes.first().check()
+    expect(await page.locator('#comparison').isVisible()).toBe(false)
+    await boxes.last().check()
+    expect(await page.locator('#comparison tr:visible').allTextContents()).toContainEqual(
+      expect.stringMatching(/^Verdictinvalidvalid$/),
+    )
+    await boxes.nth(1).check()
+    expect(await boxes.first().isChecked()).toBe(false)
+    expect(noise).toEqual([])
+  })
+
+  it('works under its content security policy: injected markup stays text, nothing is fetched, and only our script runs', async () => {
+    await show(PAGES['hostile with logs'])
+    await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
+    expect(await page.evaluate("document.querySelectorAll('img, iframe, [onerror]').length")).toBe(0)
+    expect(await page.evaluate('[...document.scripts].map(({ type, src }) => type + src)')).toEqual([
+      'application/json',
+      '',
+    ])
+    expect(await page.title()).toContain('<script src="https://evil.example/x.js">')
+    expect(await page.evaluate("document.querySelector('.node-lines').textContent")).toContain(HOSTILE.slice(0, 60))
+    // The charts are drawn, although every label in them is an injection attempt.
+    expect(await page.evaluate('document.documentElement.className')).toBe('scripted painted')
+    expect(noise).toEqual([])
+  })
+
+  it('comes with a JUnit file that the browser’s XML parser accepts', async () => {
+    await show()
+    for (const { record } of Object.values(RUNS)) {
+      const parse = `(xml) => new DOMParser().parseFromString(xml, 'application/xml').querySelector('parsererror')?.textContent ?? ''`
+      expect(await page.evaluate(`(${parse})(${JSON.stringify(junitReport(record))})`)).toBe('')
+    }
+  })
+})

@@ -5,8 +5,9 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
-import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { figure8Run } from '../../support/sample-inside.ts'
 import { lostMessageRun, lostRecordRun } from '../../support/sample-lives.ts'
 import { invalidRun, type SampleRun } from '../../support/sample-run.ts'
@@ -14,7 +15,7 @@ import { cycleRun } from '../../support/sample-transactions.ts'
 
 const WAIT = { timeout: 20_000 }
 
-describe.skipIf(NO_BROWSER !== undefined)('a reader of the HTML report', () => {
+describe('a reader of the HTML report', needs(BROWSER), () => {
   let browser: Browser
   /** The tests share one tab, because a new tab costs more than a test. */
   let tab: Page

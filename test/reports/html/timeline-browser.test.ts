@@ -5,15 +5,16 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
-import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { keyboardProblems, layoutProblems, recordCanvasTexts } from '../../support/page-audit.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { invalidRun } from '../../support/sample-run.ts'
 import { STALE_EVENTS, sampleLog, untimedRun } from '../../support/sample-timelines.ts'
 
 const WAIT = { timeout: 20_000 }
 
-describe.skipIf(NO_BROWSER !== undefined)('in a browser', () => {
+describe('in a browser', needs(BROWSER), () => {
   let browser: Browser
   /** The tests share one tab, because a new tab costs more than a test. */
   let tab: Page

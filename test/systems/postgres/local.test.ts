@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../support/prerequisites.ts'
 import { ROOT } from '../../support/source-files.ts'
 
-describe.skipIf(process.platform !== 'linux')('postgres-local', { timeout: 240_000 }, () => {
+describe('postgres-local', { ...needs(LINUX), timeout: 240_000 }, () => {
   it('shows write skew after many intervening commits, but prevents it after few', async () => {
     const cwd = temporaryFolder()
     const env = { DOCKER_HOST: `unix://${cwd}/no-engine` }

@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { startLocalCluster } from '../../../../harness/runtime/local/local-cluster.ts'
 import { attachServers } from '../../../../harness/runtime/servers/attach-servers.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../../support/prerequisites.ts'
 
 const WAIT = { timeout: 20_000, interval: 10 }
 
@@ -16,7 +17,7 @@ function watch(cluster, watched) {
   return events
 }
 
-describe.runIf(process.platform === 'linux')('a watch of local processes', () => {
+describe('a watch of local processes', needs(LINUX), () => {
   it('reports new lines once across restarts, and exits whatever their cause', async () => {
     const folder = temporaryFolder()
     const script = `echo began; : > began; until [ -e end ]; do sleep 0.02; done; printf 'half a '; sleep 0.05; printf '\\033[1mline\\033[0m\\r\\n'`

@@ -2,7 +2,8 @@ import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
-import { launchBrowser, NO_BROWSER } from '../../../support/chromium.ts'
+import { BROWSER, launchBrowser } from '../../../support/chromium.ts'
+import { needs } from '../../../support/prerequisites.ts'
 import { pageOfForms, simulatedForms } from '../../../support/simulated-forms.ts'
 
 const FORMS = simulatedForms([])
@@ -77,7 +78,7 @@ describe('the terminal table of the guarantees', () => {
   })
 })
 
-describe.skipIf(NO_BROWSER !== undefined)('the steps in a browser without JavaScript', () => {
+describe('the steps in a browser without JavaScript', needs(BROWSER), () => {
   let browser: Browser
   beforeAll(async () => {
     browser = await launchBrowser()

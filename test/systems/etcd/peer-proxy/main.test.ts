@@ -9,6 +9,7 @@ import type { MessageRule } from '../../../../harness/core/faults/message-rule.t
 import { frameOf } from '../../../../systems/etcd/peer-proxy/frames.ts'
 import { encodeMessage } from '../../../../systems/etcd/peer-proxy/peer-message.ts'
 import { startPeerProxy } from '../../../../systems/etcd/peer-proxy/start.ts'
+import { LINUX, needs } from '../../../support/prerequisites.ts'
 
 const undo: (() => unknown)[] = []
 afterEach(async () => {
@@ -199,7 +200,7 @@ describe('the peer proxy’s process', () => {
     expect(unknownFrames).toBe(0)
   })
 
-  describe.skipIf(process.platform !== 'linux')('on Linux', () => {
+  describe('on Linux', needs(LINUX), () => {
     it('runs with batch scheduling and an unchanged nice value, in its own session', async () => {
       const { proxy } = await proxied()
       const pids = proxiesOf(process.pid)

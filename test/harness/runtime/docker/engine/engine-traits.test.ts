@@ -16,6 +16,7 @@ import { possibleFamilies, tryWhatIsNeeded } from '../../../../../harness/scenar
 import { faultFamily } from '../../../../../nemesis/index.ts'
 import { etcd } from '../../../../../systems/etcd/system.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../../../support/prerequisites.ts'
 
 const VERSION = { Version: '9', ApiVersion: '1.41', KernelVersion: release(), Arch: 'amd64' }
 const PODMAN = { ...VERSION, Components: [{ Name: 'Podman Engine' }] }
@@ -51,7 +52,7 @@ afterEach(async () => {
   vi.unstubAllEnvs()
 })
 
-describe.runIf(process.platform === 'linux')('an engine', () => {
+describe('an engine', needs(LINUX), () => {
   it('has a clock that is ahead if it says so, and is taken to agree if it does not say', async () => {
     await useEngine({ '/info': { SystemTime: new Date(Date.now() + 3_600_000).toISOString() } })
     expect(Math.round((await connectEngine()).traits.clockAheadMs / 600_000)).toBe(6)

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { SkewSince } from '../../../../../harness/core/faults/wall-skew.ts'
-import { isExecutable } from '../../../../../harness/runtime/docker/tools.ts'
 import {
   decodeSlot,
   encodeSel,
@@ -19,6 +18,7 @@ import {
   TRUE_TIME,
   writeSaved,
 } from '../../../../../harness/runtime/docker/wall-clock/control-block.ts'
+import { needs, tools, X86_64 } from '../../../../support/prerequisites.ts'
 import { ROOT } from '../../../../support/source-files.ts'
 
 const NOW_US = 1_767_225_600_000_000
@@ -82,10 +82,13 @@ describe('the injected clock stub', () => {
     expect(STUB.toString('latin1', 0, 8)).toBe('ORDEAL01')
   })
 
-  const hasTools = ['gcc', 'objcopy'].every((tool) => isExecutable(`/usr/bin/${tool}`)) && process.arch === 'x64'
-  it.skipIf(!hasTools)('matches the output of assembling its source (needs gcc, objcopy and x86_64)', () => {
-    const folder = join(ROOT, 'harness', 'runtime', 'docker', 'wall-clock')
-    const assembled = execFileSync('sh', [join(folder, 'assemble.sh')], { encoding: 'utf8' })
-    expect(readFileSync(join(folder, 'stub-bytes.ts'), 'utf8')).toBe(assembled)
-  })
+  it(
+    'matches the output of assembling its source (needs gcc, objcopy and x86_64)',
+    needs(X86_64, tools('gcc', 'objcopy')),
+    () => {
+      const folder = join(ROOT, 'harness', 'runtime', 'docker', 'wall-clock')
+      const assembled = execFileSync('sh', [join(folder, 'assemble.sh')], { encoding: 'utf8' })
+      expect(readFileSync(join(folder, 'stub-bytes.ts'), 'utf8')).toBe(assembled)
+    },
+  )
 })

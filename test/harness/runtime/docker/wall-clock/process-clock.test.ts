@@ -6,10 +6,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { lineFrom, lineOf, TRUE_TIME } from '../../../../../harness/runtime/docker/wall-clock/control-block.ts'
 import { wallClockRefusal } from '../../../../../harness/runtime/docker/wall-clock/probe.ts'
 import { ProcessClock } from '../../../../../harness/runtime/docker/wall-clock/process-clock.ts'
-
-const refusal = wallClockRefusal()
-const describeWhere = refusal === undefined ? describe : describe.skip
-const because = refusal === undefined ? '' : ` (skipped: ${refusal})`
+import { needs } from '../../../../support/prerequisites.ts'
 
 /** The child answers each input line with its wall clock and its monotonic clock, in milliseconds. */
 const PROGRAM = 'process.stdin.on("data", () => console.log(`${Date.now()} ${performance.now()}`))'
@@ -17,7 +14,7 @@ const PROGRAM = 'process.stdin.on("data", () => console.log(`${Date.now()} ${per
 const MEANWHILE_MS = 2_000
 const HOUR_MS = 3_600_000
 
-describeWhere(`the wall clock of a process${because}`, () => {
+describe('the wall clock of a process', needs(wallClockRefusal()), () => {
   let child: ChildProcess | undefined
   afterEach(() => child?.kill('SIGKILL'))
 

@@ -2,7 +2,7 @@
  * Runs the Python, Go and Java example clients of docs/guide/test-your-own-system.md against the example server on the
  * loopback interface.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,6 +11,7 @@ import { LossyProxy } from '../../../harness/client-check/lossy-proxy.ts'
 import { requireServer } from '../../../harness/client-check/reachable.ts'
 import { CommandClient } from '../../../harness/command-client/command-client.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
+import { needs, tools } from '../../support/prerequisites.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 const EXAMPLE = join(ROOT, 'docs/examples/kv')
@@ -81,10 +82,6 @@ afterAll(() => {
 let starting: Promise<LossyProxy> | undefined
 
 /** Returns the first of these programs that is not installed. */
-function missingOf(tools: readonly string[]): string | undefined {
-  return tools.find((tool) => spawnSync('sh', ['-c', 'command -v "$0"', tool]).status !== 0)
-}
-
 async function tryClient({ language, code, build }: (typeof CLIENTS)[number]): Promise<void> {
   expect(code.trimEnd().split('\n').length).toBeLessThanOrEqual(LINES_MAX)
   starting ??= startServer()
@@ -109,11 +106,5 @@ async function tryClient({ language, code, build }: (typeof CLIENTS)[number]): P
 
 for (const client of CLIENTS) {
   const name = `the client in ${client.language} has at most ${LINES_MAX} lines and reports what happened`
-  const missing = missingOf(['go', ...client.tools])
-  if (missing === undefined) it(name, () => tryClient(client))
-  else if (process.env['ORDEAL_CONTAINERS'] !== 'required') it.skip(`${name} (skipped: ${missing} is not installed)`)
-  else
-    it(name, () => {
-      throw new Error(`${missing} is not installed, and ORDEAL_CONTAINERS=required allows no skipped test`)
-    })
+  it(name, needs(tools('go', ...client.tools)), () => tryClient(client))
 }

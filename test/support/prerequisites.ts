@@ -1,0 +1,29 @@
+/**
+ * Skips the tests that this machine cannot run, and records why, so that the last lines of a test run can list them.
+ * With ORDEAL_CONTAINERS=required, as in CI, a missing prerequisite is a failure instead.
+ */
+import { missingTools } from '../../harness/runtime/docker/tools.ts'
+
+/** A prerequisite is the reason why this machine lacks it, or undefined if the machine has it. */
+export type Prerequisite = string | undefined
+
+export const LINUX: Prerequisite = process.platform === 'linux' ? undefined : 'this machine does not run Linux'
+export const X86_64: Prerequisite = process.arch === 'x64' ? undefined : 'this machine has no x86-64 processor'
+export const ROOT_USER: Prerequisite = process.getuid?.() === 0 ? undefined : 'the tests do not run as root'
+
+export function tools(...names: readonly string[]): Prerequisite {
+  const [missing] = missingTools(names)
+  return missing && `${missing} is not installed`
+}
+
+/** Returns the options for a test or a `describe` block that needs all these prerequisites. */
+export function needs(...prerequisites: readonly Prerequisite[]) {
+  const missing = prerequisites.find((reason) => reason !== undefined)
+  return missing === undefined ? {} : { skip: true, meta: { missing: excused(missing) } }
+}
+
+/** Returns the reason for skipping a test. Throws if no test may be skipped. */
+export function excused(reason: string): string {
+  if (process.env['ORDEAL_CONTAINERS'] !== 'required') return reason
+  throw new Error(`ORDEAL_CONTAINERS=required forbids skipping a test, but ${reason}`)
+}

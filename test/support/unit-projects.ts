@@ -1,0 +1,67 @@
+/**
+ * Makes vitest's projects for the tests that need no engine. Starting a process and loading the sources takes longer than
+ * most test files do, so files share their process unless they need one of their own. Node imports the sources itself,
+ * which is faster than vitest's module runner.
+ */
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ViteUserConfig } from 'vitest/config'
+import { CONTAINER_TESTS, FROM_SOURCE, HOUSE_TESTS, MAX_WORKERS, NO_IMAGES, REAL_RUNS } from './vitest-settings.ts'
+
+const ROOT = join(import.meta.dirname, '../..')
+const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_RUNS]
+
+/** These files get a fresh process. test/support/shared-process.ts fails a file that changes its process and is missing here. */
+const OWN_PROCESS = [
+  // They register plugins.
+  'test/harness/cli/servers.test.ts',
+  'test/harness/cli/workload-settings.test.ts',
+  'test/harness/execute/check-new-client.test.ts',
+  'test/harness/plugins/isolation.test.ts',
+  'test/harness/plugins/roles.test.ts',
+  'test/harness/scenario/compose-option.test.ts',
+  // They depend on which engine the process has used before.
+  'test/harness/runtime/docker/engine/engine-context.test.ts',
+  'test/harness/runtime/docker/engine/engine.test.ts',
+  // It measures the heap after full garbage collections.
+  'test/harness/generator/memory.test.ts',
+]
+
+/** Files that replace or reload modules need vitest's module runner, and also get a fresh process. */
+function mocksModules(path: string): boolean {
+  return /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(join(ROOT, path), 'utf8'))
+}
+
+const common = {
+  // The limit only ends a test that hangs. It leaves room for a machine that is many times slower than usual.
+  testTimeout: 180_000,
+  maxWorkers: MAX_WORKERS,
+  // The workers, and the processes that they start, share the compile cache of the command `ordeal`.
+  env: { ...NO_IMAGES, NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/ordeal') },
+  // test/checkers/support/planted.ts loads its copies of porcupine-ts as vm modules.
+  execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+}
+const native = { ...common, experimental: { viteModuleRunner: false, nodeLoader: false } }
+
+/** Returns three projects, whose names begin with `name`, for the files that match `include` but not `exclude`. */
+export function unitProjects(
+  name: string,
+  include: string,
+  exclude: readonly string[] = [],
+): readonly ViteUserConfig[] {
+  const files = globSync(include, { cwd: ROOT, exclude: [...NOT_UNIT, ...exclude] })
+  const mocking = files.filter(mocksModules)
+  const own = files.filter((path) => OWN_PROCESS.includes(path) && !mocking.includes(path))
+  const shared = { include: [include], exclude: [...NOT_UNIT, ...exclude, ...mocking, ...own] }
+  return [
+    { ...common, name: `${name} (mocking)`, include: mocking },
+    { ...native, name: `${name} (own process)`, include: own },
+    {
+      ...native,
+      ...shared,
+      name: `${name} (shared)`,
+      isolate: false,
+      setupFiles: ['./test/support/shared-process.ts'],
+    },
+  ].map((test) => ({ ...FROM_SOURCE, test }))
+}
