@@ -1,5 +1,6 @@
 /** The phrases about a run's result that all renderers share, so that the terminal, JUnit and the page agree. */
 
+import { inPlainWords } from '../harness/core/plain-words.ts'
 import { quoted } from '../harness/core/replay-command.ts'
 import { NEMESIS_CHECKER, type OpCounts, type RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
@@ -33,7 +34,7 @@ export function runFacts(record: RunRecord): readonly string[] {
  * Returns the command that repeats the run. If the run's folder is known, the command only names that folder, which
  * stores all options.
  */
-export function againCommand({ replay }: RunRecord, folder: string | undefined): string {
+export function againCommand({ replay }: Pick<RunRecord, 'replay'>, folder: string | undefined): string {
   return folder === undefined || !replay.startsWith('ordeal run ') ? replay : `ordeal run ${quoted(folder)}`
 }
 
@@ -145,7 +146,7 @@ export function reasonsOf(record: RunRecord): readonly string[] {
       ? [`${checker}: ${reason}`]
       : [],
   )
-  return [...record.reasons, ...undecided]
+  return [...record.reasons, ...undecided].map(inPlainWords)
 }
 
 /** Formats counts of outcomes, such as '5 927 ok, 34 fail, 39 unknown'. */

@@ -1,9 +1,11 @@
 /** Runs a command line and turns its result into an exit code. Errors are printed as readable text. */
+
 import { CommanderError } from 'commander'
 import { undoAll, unlessEnding } from '../runtime/docker/cleanup.ts'
 import { closeEngineConnections } from '../runtime/docker/engine/close-connections.ts'
 import { EXIT, exitCodeOfError } from './exit-codes.ts'
 import { createProgram } from './program/program.ts'
+import { withRemedy } from './remedies.ts'
 import { endOnErrors, ignoreSignals, printNotRemoved } from './terminal/interruptible.ts'
 import { printError, tolerateClosedOutput } from './terminal/output.ts'
 
@@ -19,7 +21,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return exitCode
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.valid : EXIT.usage
-    printError(error)
+    printError(withRemedy(error, argv))
     return exitCodeOfError(error)
   } finally {
     closeEngineConnections()

@@ -1,8 +1,10 @@
 /** Lets a script use the interpreter of plans. It executes the script's steps in one scope, and turns a doubt into NotReached. */
+
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { NotReached } from '../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import { invariant, UsageError } from '../core/errors.ts'
+import { abilityOf } from '../core/plain-words.ts'
 import type { PlanStep, StepOutcome } from '../core/plan/step.ts'
 import type { Roles } from '../core/roles.ts'
 import type { Host, Task } from './ask.ts'
@@ -124,7 +126,7 @@ export class ScriptVerbs {
     const missing = family?.needs.find((port) => !this.#runtime.cluster.ports.names.includes(port))
     if (family === undefined || missing === undefined) return family
     throw new Mistake(
-      `'${family.type}' needs the port '${missing}', which this cluster lacks`,
+      `'${family.type}' needs ${abilityOf(missing)}, which this cluster does not support`,
       `Add uses: ['${family.type}'] to the scenario. Ordeal then prepares the cluster, or says why it cannot.`,
     )
   }

@@ -13,6 +13,7 @@ import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/fau
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
+import { abilityOf } from '../core/plain-words.ts'
 
 /**
  * The name of a port, which is one mechanism for injecting faults, such as `process` or `disk`. `PORTS` says which
@@ -256,10 +257,10 @@ export interface AsyncPorts {
 /**
  * Returns the error for using a fault-injection mechanism that the runtime lacks.
  * @example
- * noSuchPort('disk').message // "this runtime has no port 'disk'"
+ * noSuchPort('disk').message // 'this cluster does not support disk faults'
  */
 export function noSuchPort(port: PortName): UsageError {
-  return new UsageError('NO_SUCH_PORT', `this runtime has no port '${port}'`, { facts: { port } })
+  return new UsageError('NO_SUCH_PORT', `this cluster does not support ${abilityOf(port)}`, { facts: { port } })
 }
 
 /**

@@ -28,7 +28,15 @@ export function parseFile<Schema extends AnySchema>(
       facts,
     })
   }
-  throw new UsageError(code, `not a ${what}: ${path}: ${issue.message}`, { hint })
+  throw new UsageError(code, `not a ${what}: ${missingField(issue) ?? `${path}: ${issue.message}`}`, { hint })
+}
+
+/** Returns a sentence if the issue is that a required field is missing. Valibot calls that an invalid key. */
+export function missingField({ path, input }: Issue): string | undefined {
+  const keys = (path ?? []).map(({ key }) => String(key))
+  const field = keys.pop()
+  if (field === undefined || input !== undefined) return undefined
+  return `the field '${field}' is missing${keys.length === 0 ? '' : ` in ${keys.join('.')}`}`
 }
 
 /** Returns the valid field names of the object in which the validation issue occurred. */

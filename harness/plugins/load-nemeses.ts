@@ -156,13 +156,13 @@ const func = v.function()
 function noPort(name: string): string {
   const nearest = nearestName(name, PORT_NAMES)
   const meant = nearest === undefined ? '' : ` (did you mean '${nearest}'?)`
-  return `there is no port '${name}'${meant}; there are ${PORT_NAMES.join(', ')}`
+  return `'${name}' is no way to inject faults${meant}; there are ${PORT_NAMES.join(', ')}`
 }
 
 const familySchema = v.looseObject({
   type: v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first')),
   summary: nonEmpty,
-  needs: v.pipe(v.array(port), v.minLength(1, 'name the ports that its steps and checks use')),
+  needs: v.pipe(v.array(port), v.minLength(1, 'name the ways to inject faults that its steps and checks use')),
   targets: v.pipe(v.array(v.picklist(EVERY_TARGET)), v.minLength(1, 'name at least one target')),
   inTurns: v.optional(v.pipe(v.array(v.picklist(EVERY_TARGET)), v.minLength(1, 'name at least one target'))),
   minNodes: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),

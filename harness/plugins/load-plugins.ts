@@ -72,7 +72,7 @@ const KINDS: readonly Kind[] = [
   },
   {
     what: 'workload',
-    isOne: (part) => 'generator' in part,
+    isOne: (part) => 'generator' in part || 'finalGenerator' in part,
     registry: WORKLOADS,
     schema: v.looseObject({
       name,
@@ -88,7 +88,7 @@ const KINDS: readonly Kind[] = [
   },
   {
     what: 'checker',
-    isOne: (part) => 'check' in part,
+    isOne: (part) => 'check' in part || 'applies' in part,
     registry: CHECKERS,
     schema: v.looseObject({
       name,
@@ -107,7 +107,7 @@ const KINDS: readonly Kind[] = [
   },
   {
     what: 'scenario',
-    isOne: (part) => 'script' in part,
+    isOne: (part) => 'script' in part || 'forms' in part,
     registry: SCENARIOS,
     schema: v.looseObject({
       name,

@@ -1,6 +1,8 @@
 /** Validates a value from a user's plugin against a schema, and reports a mismatch as the plugin's error. */
+
 import * as v from 'valibot'
 import { PluginError } from '../core/errors.ts'
+import { missingField } from '../core/file-schema.ts'
 import { nearestName } from '../core/nearest.ts'
 
 export const nonEmpty: v.GenericSchema<string> = v.pipe(v.string(), v.minLength(1))
@@ -22,7 +24,7 @@ export function requireShape(schema: v.GenericSchema, value: unknown, { code, wh
   const [issue] = result.issues
   const field = v.getDotPath(issue)
   const why = field !== null && issue.expected === 'never' ? unknownField(field, schema) : issue.message
-  throw new PluginError(code, `${what}: ${field === null ? '' : `${field}: `}${why}`, {
+  throw new PluginError(code, `${what}: ${missingField(issue) ?? `${field === null ? '' : `${field}: `}${why}`}`, {
     hint,
     facts: { field },
   })

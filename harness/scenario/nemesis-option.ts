@@ -12,6 +12,7 @@
  * Several families rotate because independent ones would leave a cluster of three without a majority most of the time.
  * No write would be acknowledged then, so none could be lost (nemesis/limits.ts).
  */
+
 import { FAULT_FAMILIES, parseNemesis, targetOf } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { System } from '../contracts/system.ts'
@@ -28,6 +29,7 @@ import { getHelperImage } from '../runtime/start.ts'
 import { allFamilies } from './all-families.ts'
 import { DEFAULTS } from './defaults.ts'
 import type { LoadedPlans } from './load-faults.ts'
+import { unknownNemesis } from './meant-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { duration } from './option-values.ts'
 import { tryWhatIsNeeded } from './possible-families.ts'
@@ -39,6 +41,8 @@ export type NemesisOptions = {
   readonly beyondPromises?: boolean
   readonly tolerance?: string
 }
+
+type Place = Pick<Scenario, 'settings' | 'nodes'> & { readonly system: System; readonly roles?: Roles | undefined }
 
 const ALL = 'all'
 
@@ -66,7 +70,7 @@ export async function tryForAll(
 export function nemesesOf(
   text: string,
   options: NemesisOptions,
-  place: Pick<Scenario, 'settings' | 'nodes'> & { readonly system: System; readonly roles?: Roles | undefined },
+  place: Place,
   own: OwnNemeses,
   plans: LoadedPlans = new Map(),
 ): Pick<Scenario, 'nemeses' | 'intensity' | 'beyondPromises'> {
@@ -77,7 +81,7 @@ export function nemesesOf(
     if (word === ALL)
       return allFamilies(place.system, { ...place, ...beyond }).families.map(({ type }) => ({ family: type }))
     const file = fileWithWord(word)
-    return file === undefined ? [requestOf(word, roles)] : requestsFrom(file, own, roles)
+    return file === undefined ? [requestOf(word, roles, place)] : requestsFrom(file, own, roles)
   })
   const intensity = intensityOf(asksForAll(text) || isSeveral(nemeses), options)
   if (intensity === undefined) {
@@ -95,12 +99,12 @@ export function nemesesOf(
 }
 
 /** Parses a family with its target. The error for an unknown name also offers the names of the shipped plans. */
-function requestOf(word: string, roles: readonly string[]): NemesisRequest {
+function requestOf(word: string, roles: readonly string[], { system, settings }: Place): NemesisRequest {
   const [name = ''] = word.split(':').map((part) => part.trim())
   const families = FAULT_FAMILIES.map(({ type }) => type)
   if (families.includes(name)) return parseNemesis(word, roles)
   const plans = [AIMED, CRASH_POINTS, ...shippedPlans().keys()]
-  if (!plans.includes(name)) throw unknownName('UNKNOWN_NEMESIS', 'nemesis', name, [...families, ...plans])
+  if (!plans.includes(name)) throw unknownNemesis(name, [...families, ...plans], system, { settings })
   throw new UsageError('UNKNOWN_TARGET', `'${name}' is a plan, and its steps choose their own nodes`, {
     hint: `Leave out the target: --nemesis ${name}`,
   })

@@ -2,6 +2,7 @@
  * Finds out which of a scenario's fault families its runtime can inject. The run leaves the others out and reports why.
  * Its verdict is then unknown, because a requested fault was never in force.
  */
+
 import { faultFamily } from '../../nemesis/index.ts'
 import { whyNeverSimulated } from '../../nemesis/real-files.ts'
 import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
@@ -9,6 +10,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
+import { inPlainWords } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { diskRefusal, tryDisks } from '../runtime/docker/disk/disk-support.ts'
@@ -67,7 +69,7 @@ export function possibleFamilies(
   own: readonly FaultFamily[] = [],
 ): PossibleFamilies {
   const requested = [...new Set(scenario.nemeses.map(({ family }) => faultFamily(family, own)))]
-  const examined = requested.map((family) => ({ family, lacks: whyNotInjected(family, system, scenario) }))
+  const examined = requested.map((family) => ({ family, lacks: storedReasons(family, system, scenario) }))
   return {
     families: examined.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
     leftOut: examined.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
@@ -81,13 +83,16 @@ export function possiblePart(schedule: Schedule, families: readonly FaultFamily[
 }
 
 /** Returns the reasons why the family cannot be injected into this cluster. There are none if it can. */
-export function whyNotInjected(
-  family: FaultFamily,
-  system: System,
-  { settings, attached }: Pick<Scenario, 'settings' | 'attached'>,
-): readonly string[] {
+export function whyNotInjected(family: FaultFamily, system: System, cluster: Cluster): readonly string[] {
+  return storedReasons(family, system, cluster).map(inPlainWords)
+}
+
+type Cluster = Pick<Scenario, 'settings' | 'attached'>
+
+/** Returns the reasons in the words that a record stores. */
+function storedReasons(family: FaultFamily, system: System, { settings, attached }: Cluster): readonly string[] {
   const refused = attached === undefined ? [] : refusedIfAttached(family, system)
-  return refused.length > 0 ? refused : lacking(family, system, settings)
+  return refused.length > 0 ? refused : storedLacks(family, system, settings)
 }
 
 /** Returns the reasons why the family may not run on a cluster that the user started. */
@@ -113,6 +118,10 @@ function where(system: System, settings: Scenario['settings']): string {
 
 /** Returns one sentence for each thing that the family needs and the system's runtime lacks. */
 export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
+  return storedLacks(family, system, settings).map(inPlainWords)
+}
+
+function storedLacks(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
   // `portFacts` throws if the family needs an injection mechanism that ordeal does not know. That is a bug, which must
   // not be reported as a feature that this runtime lacks.
   for (const port of family.needs) portFacts(port)

@@ -59,7 +59,7 @@ export async function planStoredRun(
     onMessage(`the seed draws the faults anew; to execute the stored ones: ordeal run ${quoted(dirname(file))}`)
   if (folder !== undefined && !trustPlugins) refuseUnkeptCode(folder, stored)
   if (folder !== undefined && existsSync(join(folder, SHRUNK_FILE)))
-    onMessage(`${SHRUNK_FILE} is not read; to run an edit of it, give it to --nemesis in the replay command`)
+    onMessage(`${SHRUNK_FILE} is not read; to run an edit of it, use the command in its comment`)
   // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
   const plugins = await loadPlugins(
     stored.plugins ?? [],

@@ -1,11 +1,13 @@
-/** Builds the message of a failed test: the witness and the command that repeats the run, in at most 15 lines. */
-import { anomaliesOf, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+/** Builds the message of a failed test: what broke and why, the witness, and the command that repeats the run. */
+import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
+import { againCommand, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped, visibleLine } from '../../reports/visible.ts'
 import type { History } from '../core/history/history.ts'
 import type { RunRecord } from '../core/results/record.ts'
 
 const SENTENCE_LENGTH = 400
+const WHY_LENGTH = 700
 const REPLAY_LENGTH = 1_000
 const REASONS_MAX = 8
 
@@ -17,7 +19,7 @@ export function scenarioText(record: RunRecord, history: History, folder: string
     visibleLine(`${headline(record)}${wanted}  ${runFacts(record).join(' · ')}`),
     ...whatBroke(record, history),
     visibleLine(`report  ${folder}/report.html`),
-    clipped(visibleLine(`replay  npx ${record.replay}`), REPLAY_LENGTH),
+    clipped(visibleLine(`replay  npx ${againCommand(record, folder)}`), REPLAY_LENGTH),
   ].join('\n')
 }
 
@@ -35,18 +37,20 @@ function headline({ verdict }: RunRecord): string {
 }
 
 /**
- * Describes the first anomaly in at most 12 lines. Without an anomaly, it lists the reasons why the verdict is unknown.
+ * Describes the leading anomaly as the report does, in at most 13 lines. Without an anomaly, it lists the reasons why the verdict is unknown.
  */
 function whatBroke(record: RunRecord, history: History): readonly string[] {
-  const [found] = anomaliesOf(record)
-  if (found === undefined)
+  const diagnosis = diagnosisOf(record, history)
+  if (diagnosis === undefined)
     return reasonsOf(record)
       .slice(0, REASONS_MAX)
       .map((reason) => clipped(visibleLine(`- ${reason}`), SENTENCE_LENGTH))
-  const { checker, anomaly } = found
+  const { what, why, lead } = diagnosis
+  const { checker, anomaly } = lead
   return [
     visibleLine(`Broken: ${checker}, by a ${anomaly.name}`),
-    clipped(visibleLine(anomaly.sentence), SENTENCE_LENGTH),
+    clipped(visibleLine(`What: ${what}`), SENTENCE_LENGTH),
+    ...(why === undefined ? [] : [clipped(visibleLine(`Why: ${why}`), WHY_LENGTH)]),
     ...witnessLines(record, history, anomaly).map(visibleLine),
   ]
 }

@@ -1,5 +1,6 @@
 /** Declares a suite as vitest tests, one for each cell and seed. */
 
+import { againCommand } from '../../reports/run-sentences.ts'
 import { failureText } from '../../reports/suite/rows.ts'
 import { visible } from '../core/visible.ts'
 import { displayPath } from '../execute/display-path.ts'
@@ -51,8 +52,11 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
             },
           )
           if (run.folder !== undefined) indexRuns(out, observerOfTest(signal))
-          if (run.failure !== undefined)
-            throw failure(visible(`${failureText(run.failure)}\nReport: ${displayPath(run.folder ?? out)}/report.html`))
+          if (run.failure === undefined) return
+          const folder = run.folder && displayPath(run.folder)
+          const repeat = `npx ${againCommand({ replay: run.failure.repeat }, folder)}`
+          const report = folder === undefined ? '' : `\nReport: ${folder}/report.html`
+          throw failure(visible(`${failureText({ ...run.failure, repeat })}${report}`))
         })
       }
   })

@@ -5,6 +5,7 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
+import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { chosenSettings } from '../chosen-settings.ts'
@@ -142,7 +143,9 @@ function expectation(record: RunRecord): Content {
 
 function reasons(record: RunRecord): Content {
   const more =
-    record.verdict === 'unknown' ? [...record.leftOut.map((what) => `Left out: ${what}`), ...hints(record)] : []
+    record.verdict === 'unknown'
+      ? [...record.leftOut.map((what) => `Left out: ${inPlainWords(what)}`), ...hints(record)]
+      : []
   const all = [...reasonsOf(record), ...more]
   if (all.length === 0) return undefined
   const rest = all.length - MOST_REASONS

@@ -1,8 +1,11 @@
 /** Renders the result of a suite for a terminal. The verdict comes last, because people read a CI log from its end. */
+
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
+import { againCommand } from '../run-sentences.ts'
 import {
   countText,
+  type FailureRow,
   failureRows,
   failureTitle,
   firstOf,
@@ -17,8 +20,10 @@ const WIDTH = 78
 
 export function suiteText(result: SuiteResult, pagePath: string): string {
   const { status, cells } = result
+  const out = pagePath.replace(/[^/]*$/, '')
+  const again = ({ repeat, folder }: FailureRow) => againCommand({ replay: repeat }, folder && out + folder)
   const failures = failureRows(result).map((row) =>
-    block(`${STATUS_SYMBOL[row.status]} ${failureTitle(row)}`, [...wrapped(row.cause, WIDTH), `repeat  ${row.repeat}`]),
+    block(`${STATUS_SYMBOL[row.status]} ${failureTitle(row)}`, [...wrapped(row.cause, WIDTH), `repeat  ${again(row)}`]),
   )
   const notRun = notRunRows(result).map(({ why, count, runs }) =>
     block(`${STATUS_SYMBOL.incomplete} ${counted(count, 'run')} not run: ${why}`, firstOf(runs, MOST)),

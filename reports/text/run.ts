@@ -2,8 +2,10 @@
  * Renders the report of a run for a terminal of 80 columns. For an invalid run it shows what broke, why, and the
  * witness. For any other run it shows the verdict, the checks and the faults. The HTML page has the remaining details.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
+import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows, errorExample, errorRow } from '../availability-rows.ts'
 import { chosenSettings } from '../chosen-settings.ts'
@@ -260,7 +262,7 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
     ...(effort === undefined ? [] : [row('tried', effort, paint)]),
     ...servedLines(record, paint),
     ...(changes === undefined ? [] : [row('leader', counted(changes, 'change'), paint)]),
-    ...(record.leftOut.length === 0 ? [] : rows('left out', record.leftOut.join('; '), paint, 200)),
+    ...(record.leftOut.length === 0 ? [] : rows('left out', inPlainWords(record.leftOut.join('; ')), paint, 200)),
   ]
 }
 

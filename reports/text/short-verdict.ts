@@ -1,7 +1,9 @@
 /**
  * Builds the rows of the short verdict on a terminal. They have the same content as the first screen of the HTML page.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
+import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { errorRow } from '../availability-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
@@ -93,6 +95,6 @@ function figureRows(record: RunRecord): readonly Row[] {
       text: leaderChanges === undefined || leadership.length > 0 ? '' : counted(leaderChanges, 'change'),
       isOptional: true,
     },
-    { label: 'left out', text: leftOut.join('; ') },
+    { label: 'left out', text: inPlainWords(leftOut.join('; ')) },
   ]
 }

@@ -1,7 +1,9 @@
 /** Renders the result of shrinking a case or a run for a terminal. */
+
 import type { Case } from '../../harness/core/case.ts'
 import type { PlanSize, ShrinkResult, ShrunkPlan } from '../../harness/core/results/shrunk-plan.ts'
 import { counted } from '../format.ts'
+import { againCommand } from '../run-sentences.ts'
 
 /** Describes the size of a case, such as '3 nodes, 2 clients, 5 operations, 1 fault, 4.2 s'. */
 export function sizeText({ nodes, clients, operations, faults, aimed = [], timeNs }: Case): string {
@@ -66,7 +68,8 @@ export function shrunkPlanText(result: ShrinkResult): string {
     ['search', `${counted(result.tries, 'try', 'tries')} in ${result.seconds.toFixed(1)} s; ${ENDINGS[result.ended]}`],
     ['plan', result.file],
     ['example', result.folder],
-    ['run it', result.command],
+    ['run it', againCommand({ replay: result.command }, result.folder)],
+    ['edit it', 'the comment in the plan has the command that runs an edited plan'],
   ] as const
   return [
     isSmaller

@@ -9,12 +9,15 @@ type Variables = { readonly [name: string]: string }
 const resolve = { conditions: ['ordeal-source', 'node', 'module', 'default'] }
 export const FROM_SOURCE: ViteUserConfig = { resolve, ssr: { resolve } }
 
+/** Printed commands then begin with `ordeal`, however it is installed on this machine. */
+const PLAIN_COMMANDS: Variables = { ORDEAL_COMMAND: 'ordeal' }
+
 /**
  * No test and none of its child processes may ask a registry, or use a vendor's image that happens to be in the engine.
  * The tests of pulling name a registry of their own. Only the container tests may build what they lack.
  */
-export const NO_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'never', ORDEAL_REGISTRY_MIRROR: '' }
-export const BUILT_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'build', ORDEAL_REGISTRY_MIRROR: '' }
+export const NO_IMAGES: Variables = { ...PLAIN_COMMANDS, ORDEAL_GET_IMAGES: 'never', ORDEAL_REGISTRY_MIRROR: '' }
+export const BUILT_IMAGES: Variables = { ...PLAIN_COMMANDS, ORDEAL_GET_IMAGES: 'build', ORDEAL_REGISTRY_MIRROR: '' }
 
 export const CONTAINER_TESTS = 'test/containers/**/*.test.ts'
 export const HOUSE_TESTS = 'test/house/**/*.test.ts'

@@ -1,6 +1,7 @@
 /** `ordeal bisect` finds the versions or images at which the verdict of a run or of a directed scenario changes. */
 
 import { UsageError } from '../../core/errors.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
 import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
 import { type Runner, runnerOf, type Subject, searchBranch } from '../../suite/bisect-subject.ts'
@@ -74,7 +75,7 @@ export async function bisect(args: readonly string[], options: BisectOptions): P
         for (const [branch, members] of branches) {
           const search = await searchBranch(subject, branch, members, { certainty, out, anomaly }, terminal)
           searches.push(search)
-          if (json !== true) print(searchText(search, certainty))
+          if (json !== true) print(pasteable(searchText(search, certainty)))
         }
     },
     () => removingAndKeptIn(out),

@@ -8,6 +8,7 @@ import { killTableText } from '../../../reports/text/kill-table.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { isKilled, type KillRow } from '../../core/results/kill-table.ts'
 import { bugNamed, huntBugs } from '../../execute/campaign/hunt-bug.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
@@ -32,7 +33,7 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
   const clientBudget = integer('client-budget', options.clientBudget ?? CLIENT_BUDGET_DEFAULT, 1, BUDGET_MAX)
   const workers = integer('workers', options.workers ?? String(availableParallelism()), 1, 256)
   const rows: KillRow[] = []
-  const printRows = () => print(options.json === true ? `${JSON.stringify(rows)}\n` : killTableText(rows))
+  const printRows = () => print(options.json === true ? `${JSON.stringify(rows)}\n` : pasteable(killTableText(rows)))
   const afterSignal = () => {
     printRows()
     return `${rows.length} of ${asked.length} bugs were tried`

@@ -2,6 +2,7 @@
  * The part of `ordeal check` that judges a stored folder again: that of a run, or that of one execution (attempt) of a
  * scripted scenario.
  */
+
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { checkerNamed } from '../../../checkers/index.ts'
@@ -14,6 +15,7 @@ import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { planPathIn } from '../../execute/finished-run.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { judgeAgain, storedRecord } from '../../execute/stored-run.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { codeKeptIn } from '../../plugins/plugin-files.ts'
@@ -79,7 +81,9 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
   if (json === true) print(jsonReport(record))
   else
     printColoured(
-      textReport(record, history, { colour: coloursOn(process.stdout), verbose: options.verbose === true, ...page }),
+      pasteable(
+        textReport(record, history, { colour: coloursOn(process.stdout), verbose: options.verbose === true, ...page }),
+      ),
     )
   return exitCodeOf(record)
 }

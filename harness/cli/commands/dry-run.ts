@@ -1,8 +1,10 @@
 /** `ordeal run --dry-run` prints the faults that a run would inject, and starts nothing. */
+
 import { seconds } from '../../../reports/format.ts'
 import { table } from '../../../reports/text/table.ts'
 import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { formatDurationMs } from '../../core/duration.ts'
+import { inPlainWords } from '../../core/plain-words.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import type { RunPlan } from '../../scenario/run-plan.ts'
@@ -42,7 +44,7 @@ function timelineText({ scenario, timeline, leftOut, isEndless }: Timeline): str
     ...(scenario.pace === 'adaptive' && scenario.nemeses.length > 0
       ? ['Random faults may wait for a failover or a recovery, which postpones the later ones.']
       : []),
-    ...leftOut.map((reason) => `left out: ${reason}`),
+    ...leftOut.map((reason) => `left out: ${inPlainWords(reason)}`),
     'Nothing was started.',
   ]
   const faults =

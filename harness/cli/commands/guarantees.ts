@@ -19,6 +19,7 @@ import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, worstExitCode } from '../exit-codes.ts'
 import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
+import { withSystemArguments } from './bare-names.ts'
 
 export type GuaranteesOptions = ScriptOptions & {
   readonly repeat?: string
@@ -29,7 +30,8 @@ export type GuaranteesOptions = ScriptOptions & {
 const REPEAT_MAX = 100_000
 
 /** Runs each form (variant) of the named directed scenarios `repeat` times. Resolves with the exit code. */
-export async function guarantees(args: readonly string[], typed: GuaranteesOptions): Promise<number> {
+export async function guarantees(words: readonly string[], given: GuaranteesOptions): Promise<number> {
+  const [args, typed] = withSystemArguments(words, given)
   const startedAt = new Date().toISOString()
   const { systems, options: ofAll } = await loadNamedSystems(typed)
   const { names, options } = await loadNamedScripts(args, ofAll)

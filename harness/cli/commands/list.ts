@@ -20,6 +20,7 @@ import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { AIMED } from '../../core/plan/aimed.ts'
 import { SCENARIOS } from '../../directed/index.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { loadPlanFile, readPlanText } from '../../plugins/plan-file.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { shippedPlans } from '../../scenario/shipped-plans.ts'
@@ -82,7 +83,9 @@ export function list(kind: string, name?: string, { all = false }: ListOptions =
   const listings = Object.hasOwn(KINDS, kind) ? KINDS[kind]?.() : undefined
   if (listings === undefined) throw unknownName('UNKNOWN_KIND', 'kind', kind, Object.keys(KINDS))
   print(
-    name === undefined ? table(listings.map((one) => [one.name, one.summary])) : detailsOf(listings, kind, name, all),
+    name === undefined
+      ? table(listings.map((one) => [one.name, one.summary]))
+      : pasteable(detailsOf(listings, kind, name, all)),
   )
   return EXIT.valid
 }

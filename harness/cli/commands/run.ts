@@ -6,10 +6,12 @@ import { systemNamed } from '../../../systems/index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
 import type { AttachOptions } from '../../scenario/attach-option.ts'
+import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
@@ -20,6 +22,7 @@ import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
+import { isStoredRun, refuseMisplacedName, withSystemArguments } from './bare-names.ts'
 import { printDryRun } from './dry-run.ts'
 
 export type RunCommandOptions = ScenarioOptions &
@@ -38,7 +41,9 @@ type Output = { readonly json: boolean; readonly verbose: boolean }
 const CONFIRM_MAX = 1000
 
 /** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
-export async function run(paths: readonly string[], options: RunCommandOptions): Promise<number> {
+export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
+  const [paths, options] = withSystemArguments(args, typed, isStoredRun)
+  paths.forEach(refuseMisplacedName)
   const {
     out,
     json = false,
@@ -54,10 +59,13 @@ export async function run(paths: readonly string[], options: RunCommandOptions):
     paths.length === 0
       ? [withPaceOfReplay(await planFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
       : []
-  for (const { scenario } of plans) notePlainWorkload(scenarioOptions.workload, scenario.workload)
+  for (const { scenario } of plans) {
+    notePlainWorkload(scenarioOptions.workload, scenario.workload)
+    for (const line of substitutesOf(scenario, systemNamed(scenario.system))) printMessage(`warning: ${line}`)
+  }
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
-  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, printMessage))
+  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, (line) => printMessage(pasteable(line))))
   if (dryRun) {
     for (const plan of plans) printDryRun(plan, json)
     return EXIT.valid
@@ -127,7 +135,7 @@ function refuseTogether(options: ScenarioOptions): void {
   throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
     hint:
       'Only --out, --json, --verbose, --confirm, --dry-run and the options of this machine may go with it.\n' +
-      'To change a choice, copy the replay command and change it there.',
+      'To change a choice, copy the command `replay` from record.json and change it there.',
     facts: { given },
   })
 }
@@ -159,5 +167,5 @@ function printRun(
 ): void {
   const paths = { ...planPathIn(directory), ...(reportPath && { reportPath }), ...(bundlePath && { bundlePath }) }
   if (json) print(jsonReport(record))
-  else printColoured(textReport(record, history, { colour: coloursOn(process.stdout), verbose, ...paths }))
+  else printColoured(pasteable(textReport(record, history, { colour: coloursOn(process.stdout), verbose, ...paths })))
 }

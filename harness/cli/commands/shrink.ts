@@ -9,6 +9,7 @@ import type { ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import { keepShrunk, searchSmallest } from '../../execute/campaign/shrink-stored-case.ts'
 import { isCaseRun, readCaseRun } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { chosenAnomaly, type FailedRunOptions, readFailedRun } from '../../execute/shrink/failed-run.ts'
 import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
 import { sizeOf } from '../../execute/shrink/timeline.ts'
@@ -52,7 +53,7 @@ async function shrinkFaults(directory: string, options: ShrinkOptions): Promise<
         ? 'removing what was started; no try has shown the anomaly yet'
         : `removing what was started; the best plan so far showed ${shownText(kept)}, and stays in ${kept.file}`,
   )
-  print(`${options.json === true ? JSON.stringify(result, null, 2) : shrunkPlanText(result)}\n`)
+  print(`${options.json === true ? JSON.stringify(result, null, 2) : pasteable(shrunkPlanText(result))}\n`)
   return EXIT.valid
 }
 
@@ -83,7 +84,7 @@ async function shrinkCase(directory: string, options: ShrinkOptions): Promise<nu
   const { record, history, directory: folder, reportPath } = keepShrunk(found.smallest, options.out, MESSAGES)
   const page = reportPath === undefined ? {} : { reportPath }
   if (options.json === true) print(jsonReport(record))
-  else printColoured(textReport(record, history, { colour: coloursOn(process.stdout), ...page }))
+  else printColoured(pasteable(textReport(record, history, { colour: coloursOn(process.stdout), ...page })))
   printMessage(`kept in ${displayPath(folder)}`)
   return EXIT.valid
 }

@@ -9,6 +9,7 @@ import { INDEX_FILE } from '../../../reports/write-index.ts'
 import { messageOf } from '../../core/errors.ts'
 import type { SuiteResult } from '../../core/results/suite-result.ts'
 import { displayPath } from '../../execute/display-path.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { readParsed } from '../../run/store-reader.ts'
 import { type Baseline, changesSince, parseBaseline } from '../../suite/baseline.ts'
 import { baselineFile, resultJson, writeResultFiles } from '../../suite/result-files.ts'
@@ -34,7 +35,7 @@ export function readBaseline({ baseline }: ResultOptions): Baseline | undefined 
 export function publish(found: SuiteResult, baseline: Baseline | undefined, { out, json }: ResultOptions): number {
   const result = { ...found, ...(baseline && { changes: changesSince(baseline, found) }) }
   writeResultFiles(out, result, MESSAGES)
-  print(json === true ? resultJson(result) : suiteText(result, displayPath(join(out, INDEX_FILE))))
+  print(json === true ? resultJson(result) : pasteable(suiteText(result, displayPath(join(out, INDEX_FILE)))))
   // A single shard writes no annotations and no step summary, because `ordeal merge` does that once for all shards.
   if (result.shard === undefined) {
     if (process.env['GITHUB_ACTIONS'] === 'true') gitHubAnnotations(result).forEach(annotate)

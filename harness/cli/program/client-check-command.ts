@@ -6,7 +6,7 @@ import { addMachineOptions } from './machine-options.ts'
 export function addClientCheck(program: Command, ended: Ended): void {
   const command = program
     .command('client-check')
-    .summary('test your own client: does it report outcomes correctly when the network fails?')
+    .summary('test whether your own client reports outcomes correctly')
     .description(
       'Runs your client against a correct server, drops and delays messages between them, and reports operations that were ' +
         'sent twice, applied writes that were reported as failed, and answers after the deadline. The client finds the ' +

@@ -15,7 +15,7 @@ export function addGuarantees(program: Command, ended: Ended): void {
     )
     .argument(
       '[scenarios...]',
-      'NAME, NAME:FORM or a file; see `ordeal list scenarios` (default: every guarantee, every form)',
+      'NAME, NAME:FORM, a file or a system; see `ordeal list scenarios` (default: every guarantee, every form)',
     )
     .option(
       '--system <names>',

@@ -2,27 +2,41 @@
  * Declares every command with its options and its help. A command's implementation is loaded only when the command is
  * called, so that help appears quickly.
  */
-import { Command } from 'commander'
+
+import { Command, Help } from 'commander'
+import { ordealCommand, pasteable } from '../../execute/pasteable.ts'
 import { ordealVersion } from '../../execute/version.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { addCampaigns } from './campaign-commands.ts'
 import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
 import type { Ended } from './ended.ts'
+import { EXAMPLES } from './examples.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
+import { withAdvice } from './misplaced-words.ts'
 import { addRun } from './run-command.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
 import { addBeside, addBisect, addSuite } from './suite-commands.ts'
 
 export function createProgram(ended: Ended): Command {
   const program = new Command('ordeal')
-    .description('Tests distributed systems: runs clients and faults, records every operation, and checks the history.')
+    .description('Tests distributed systems: runs clients and faults, and checks the history.')
+    .usage('[--version] [--help] command')
     .version(ordealVersion(), '-V, --version', 'print the version of ordeal')
-    .configureOutput({ writeOut: print, writeErr: (text) => printMessage(text.trimEnd()) })
+    .configureOutput({
+      writeOut: print,
+      writeErr: (text) => printMessage(pasteable(text.trimEnd())),
+    })
     .enablePositionalOptions()
     .exitOverride()
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .configureHelp({
+      subcommandTerm: (command) => command.name(),
+      // The usage line has the program's two options, so that its page fits one screen.
+      visibleOptions(command) {
+        return command.parent === null ? [] : Help.prototype.visibleOptions.call(this, command)
+      },
+    })
     .showHelpAfterError('(run with --help for usage)')
     .helpCommand(false)
     .addHelpText('after', EXIT_CODES_HELP)
@@ -44,7 +58,19 @@ export function createProgram(ended: Ended): Command {
   addNew(program, ended)
   addImages(program, ended)
   addMachine(program, ended)
+  addGuidance(program, [])
   return program
+}
+
+/** Gives the command and those below it their examples, and remedies for misplaced words. */
+function addGuidance(command: Command, path: readonly string[]): void {
+  const examples = EXAMPLES[path.join(' ')] ?? []
+  command
+    .addHelpText('after', () =>
+      ['\nExamples:', ...examples.map((example) => `  ${ordealCommand()} ${example}`)].join('\n'),
+    )
+    .configureOutput({ outputError: (message, write) => write(withAdvice(message, command)) })
+  for (const child of command.commands) addGuidance(child, [...path, child.name()])
 }
 
 const EXIT_CODES_HELP = `

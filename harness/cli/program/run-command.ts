@@ -10,13 +10,13 @@ export function addRun(program: Command, ended: Ended): void {
   const command = program
     .command('run')
     .summary('test a system: run clients and faults, then check the history')
-    .description('Runs clients against a system while faults happen, checks the recorded history, and keeps all files.')
-    .argument('[scenarios...]', 'run these again: scenario.json files, or folders of runs')
+    .description('Runs clients against a system while faults happen, and checks their history.')
+    .argument('[scenarios...]', 'folders or scenario.json of runs to repeat, or a system')
   addTested(command)
   addRunningCluster(command)
   addFaults(command)
   command.option('--dry-run', 'print the timeline of the faults, and start nothing')
-  addLoad(command, 'repeats all random choices (default: a random seed, which is printed)')
+  addLoad(command, 'repeats all random choices (default: random, and printed)')
   addOutcome(command)
   addNodeLimits(command)
   addMachineOptions(command)
@@ -29,7 +29,7 @@ export function addRun(program: Command, ended: Ended): void {
 function addTested(command: Command): void {
   command
     .optionsGroup('System:')
-    .option('--system <name>', `name or ./file.ts; see \`ordeal list systems\` (default: ${DEFAULTS.system})`)
+    .option('--system <name>', `etcd, kafka, ... or ./file.ts (default: ${DEFAULTS.system})`)
     .option(
       '--version <version>',
       'version to test, also one that only the vendor has (default: see `ordeal list systems`)',
@@ -38,7 +38,7 @@ function addTested(command: Command): void {
     .option('--image <reference>', 'container image to test instead')
     .option('--same-image <name@digest>', 'image of an earlier run, used if it can still be had; repeatable', collect)
     .option('--nodes <count>', `number of nodes (default: ${DEFAULTS.nodes})`)
-    .option('--set <name=value>', 'setting of the system; repeatable; see `ordeal list systems NAME`', collect)
+    .option('--set <name=value>', 'repeatable; see `ordeal list systems NAME`', collect)
     .option('--plugin <file>', 'file with systems, workloads or checkers of your own; repeatable', collect)
 }
 
@@ -52,7 +52,7 @@ function addRunningCluster(command: Command): void {
     .option('--others <names>', 'containers or services that faults hit but no client calls')
     .option('--port <ports>', 'port for clients, or several as SERVICE:PORT,...')
     .option('--servers <addresses>', 'servers outside containers, such as localhost:7101,localhost:7102')
-    .option('--client <command>', 'client in any language: reads operations from stdin, answers on stdout')
+    .option('--client <command>', 'client in any language, which talks on stdin and stdout')
     .option('--kill <command>', 'command that kills the server $ORDEAL_NODE of --servers')
     .option('--start <command>', 'command that starts it again')
     .option('--before <command>', 'command to run first, for example to empty the store')
@@ -70,7 +70,7 @@ export function addFaults(command: Command): void {
     .optionsGroup('Faults:')
     .option(
       '--nemesis <faults>',
-      `such as kill,partition:leader or ./plan.yaml; all; none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
+      `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
       lastNemesis,
     )
     .option(
@@ -97,10 +97,7 @@ export function addLoad(command: Command, seedHelp: string): void {
   command
     .optionsGroup('Clients:')
     .option('--workload <name>', `what clients do; see \`ordeal list workloads\` (default: ${DEFAULTS.workload})`)
-    .option(
-      '--time <duration>',
-      `how long clients and faults run: 500ms, 60s, 2m (default: ${DEFAULTS.time}, or as a plan needs)`,
-    )
+    .option('--time <duration>', `such as 500ms or 2m (default: ${DEFAULTS.time}, or as a plan needs)`)
     .option('--rate <operations>', `operations per second of all clients together (default: ${DEFAULTS.rate})`)
     .option('--concurrency <clients>', `in total, or per node as in 2n (default: ${DEFAULTS.workersPerNode}n)`)
     .option('--deadline <duration>', `after it an operation's outcome is unknown (default: ${DEFAULTS.deadline})`)
@@ -110,13 +107,13 @@ export function addLoad(command: Command, seedHelp: string): void {
 function addOutcome(command: Command): void {
   command
     .optionsGroup('Verdict and files:')
-    .option('--expect <verdict>', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met')
+    .option('--expect <verdict>', 'exit 0 only for this: valid, unknown, invalid[:ANOMALY]')
     .option('--stop-on-violation', 'stop at the first linearizability violation')
     .option('--confirm <times>', 're-run an invalid scenario this many times, on fresh clusters (default: 0)')
     .option('--name <name>', 'name of the folder of the run')
     .option('--out <folder>', 'where runs are kept', 'runs')
     .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
-    .option('--verbose', 'also print the witness, or figures for each function and fault')
+    .option('--verbose', 'also print the witness, or all figures')
     .option('--json', 'print the record as JSON')
 }
 
@@ -141,6 +138,8 @@ const COMMON = [
   'time',
   'seed',
   'expect',
+  'dry-run',
+  'verbose',
   'help',
   'help-all',
 ]

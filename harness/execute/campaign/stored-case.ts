@@ -16,6 +16,7 @@ import { type Case, parseCase } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
 import { nodeNames } from '../../core/node-names.ts'
+import { quoted } from '../../core/replay-command.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
 import { withInside } from '../../run/judge.ts'
 import { HISTORY_FILE, RunStore, SCHEDULE_FILE } from '../../run/store.ts'
@@ -55,7 +56,7 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   const circumstances = {
     versions: { ...ownVersions(), ...run.cluster.versions },
     startedAt: startedAt.toISOString(),
-    replay: `ordeal replay ${displayPath(store.directory)}`,
+    replay: `ordeal replay ${quoted(displayPath(store.directory))}`,
   }
   const record = recordOf(planned, name, run, circumstances)
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined

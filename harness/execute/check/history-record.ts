@@ -2,6 +2,7 @@
  * Judges and prints a history file that belongs to no run. Its system, its faults and its end are unknown, so only what
  * the history shows by itself is judged.
  */
+
 import { basename } from 'node:path'
 import { styleText } from 'node:util'
 import { compose } from '../../../checkers/compose.ts'
@@ -12,6 +13,7 @@ import { witnessLines } from '../../../reports/text/witness.ts'
 import { visibleLine } from '../../../reports/visible.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
+import { quoted } from '../../core/replay-command.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
 import { judge } from '../../run/judge.ts'
@@ -32,7 +34,7 @@ export function recordOfHistory(
     versions: {},
     startedAt: 'unknown',
     leftOut,
-    replay: `ordeal check ${path}${model === undefined ? '' : ` --model ${model}`}`,
+    replay: `ordeal check ${quoted(path)}${model === undefined ? '' : ` --model ${model}`}`,
   })
 }
 

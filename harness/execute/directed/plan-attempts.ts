@@ -12,7 +12,7 @@ import { acceptsAnyFunction, optionsOfRun, unsupported, type Workload, workloadF
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { nodeNames } from '../../core/node-names.ts'
-import { limitArgs, sameImageArgs } from '../../core/replay-command.ts'
+import { limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
@@ -99,7 +99,7 @@ export function replayOf(plan: ScriptPlan): string {
   for (const [name, value] of Object.entries(settings)) args.push('--set', `${name}=${value}`)
   args.push(...limitArgs(limits))
   if (seed !== undefined) args.push('--seed', String(seed))
-  return [...args, ...sameImageArgs(plan)].join(' ')
+  return [...args, ...sameImageArgs(plan)].map(quoted).join(' ')
 }
 
 /**

@@ -95,7 +95,7 @@ export const CONTAINER_KINDS = {
   },
   command: {
     name: 'command beside a server',
-    does: 'what a fault family runs through the port exec; removed when the command has ended',
+    does: 'a command that a fault family runs in an `exec` step; removed when the command has ended',
     capabilities: {
       SYS_PTRACE: 'looks into the processes of the server: /proc/1/fd, /proc/1/root',
       NET_ADMIN: 'changes the network of the node',

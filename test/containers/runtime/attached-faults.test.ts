@@ -165,7 +165,9 @@ describeWithWallClocks('the wall clocks of containers that the user started', ()
       expect(await cluster.ports.measure({ port: 'wall-clock', fault: 1, nodes: [name], skew })).toMatchObject(HOLDS)
       await expect.poll(() => users.secondsAhead(name), { timeout: 20_000 }).toBeGreaterThan(3_000)
       expect(cluster.ports.names).toEqual(['wall-clock'])
-      await expect(cluster.ports.perform({ port: 'process', do: 'kill', nodes: [name] })).rejects.toThrow('no port')
+      await expect(cluster.ports.perform({ port: 'process', do: 'kill', nodes: [name] })).rejects.toThrow(
+        'does not support',
+      )
     } finally {
       await cluster.stop()
     }

@@ -19,7 +19,7 @@ it.each(['acceptsAnyFunction', 'doesWhatIsAsked'])(
 )
 
 it.each(['toleratesMonotonicSkew', 'bearsMonotonicSkew'])('%s gives a system in containers the port clock', (field) => {
-  const noPort = "containers have no port 'clock'"
+  const noPort = 'containers do not support skewing monotonic clocks'
   expect(lacking(faultFamily('clock'), zookeeper, {})).toEqual([noPort])
   expect(lacking(faultFamily('clock'), { ...zookeeper, [field]: true }, {})).not.toContain(noPort)
 })

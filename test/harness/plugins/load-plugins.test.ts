@@ -46,7 +46,7 @@ describe('a plugin', () => {
     ['export default 7', 'PLUGIN_SHAPE', 'no system, workload, checker, model, fault family or scenario'],
     ['export const system = 1', 'PLUGIN_NO_DEFAULT', 'no default export'],
     ['export default {', 'PLUGIN_NOT_LOADED', 'could not be loaded'],
-    ["export default { generator() {}, name: 'mine' }", 'PLUGIN_SHAPE', 'workload: summary: '],
+    ["export default { generator() {}, name: 'mine' }", 'PLUGIN_SHAPE', "workload: the field 'summary' is missing"],
   ])('with a malformed export is refused before anything starts: %#', async (text, code, message) => {
     const folder = folderWith({ 'mine.ts': text })
     const { exitCode, stderr } = await ordealHere(['run', '--system', join(folder, 'mine.ts'), '--out', folder])

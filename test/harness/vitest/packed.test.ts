@@ -83,7 +83,7 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
   )
 
   it(
-    'reports an invalid run in at most 15 lines, with the witness and the replay command',
+    'reports an invalid run in at most 16 lines, with the witness and the replay command',
     () => {
       const bug = "settings: { bug: 'leader-local-read', 'check-quorum': 'off' }, nemesis: 'partition:leader'"
       const code = `scenario('breaks', { ${bug}, nodes: 5, workload: 'set', rate: 200, time: '20s', seed: 3 })`
@@ -93,9 +93,9 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
       expect(text).toMatch(/^::error file=.*broken.test.ts,.*line=2,.*::.*Broken: .*%0A.*process \d+/m)
       const message = /^ScenarioFailure: ([\s\S]*?replay {2}.*)/m.exec(text)?.[1]?.split('\n') ?? []
       expect(message.length).toBeGreaterThan(3)
-      expect(message.length).toBeLessThanOrEqual(15)
+      expect(message.length).toBeLessThanOrEqual(16)
       expect(message[0]).toMatch(/^✗ INVALID/)
-      expect(message.at(-1)).toMatch(/^replay {2}npx ordeal run --system raft-kv .* --seed 3$/)
+      expect(message.at(-1)).toMatch(/^replay {2}npx ordeal run runs\/\S+$/)
     },
     3 * MINUTE_MS,
   )

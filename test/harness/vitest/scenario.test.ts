@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { scenarioText } from '../../../harness/vitest/failure-text.ts'
 import { scenario } from '../../../harness/vitest.ts'
+import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { play } from '../../support/simulate.ts'
 
@@ -47,14 +48,16 @@ describe('the message of a failed scenario test', () => {
   const settings = resolveSettings(raftKv.options, { bug: 'leader-local-read', 'check-quorum': 'off' })
   const broken = play({ settings, nemeses: [{ family: 'partition', target: 'leader' }], timeMs: 30_000 })
 
-  it('has the verdict, the witness and the replay command, in at most 15 lines', () => {
+  it('has the verdict, what broke and why, the witness and the replay command, in at most 16 lines', () => {
     const record = { ...broken.record, replay: 'ordeal run --seed 1' }
     const lines = scenarioText(record, broken.history, 'runs/x').split('\n')
-    expect(lines.length).toBeLessThanOrEqual(15)
+    expect(lines.length).toBeLessThanOrEqual(16)
     expect(lines[0]).toBe('✗ INVALID  raft-kv · register · 5 nodes · seed 1')
     expect(lines[1]).toMatch(/^Broken: linearizability, by a /)
-    expect(lines[3]).toMatch(/^Witness: /)
-    expect(lines.slice(-2)).toEqual(['report  runs/x/report.html', 'replay  npx ordeal run --seed 1'])
+    const { what, why } = diagnosisOf(record, broken.history)
+    expect(lines.slice(2, 4)).toEqual([`What: ${what}`, `Why: ${why}`])
+    expect(lines[4]).toMatch(/^Witness: /)
+    expect(lines.slice(-2)).toEqual(['report  runs/x/report.html', 'replay  npx ordeal run runs/x'])
   })
 
   it('has the expected verdict and the reasons if the verdict is unknown', () => {

@@ -151,7 +151,7 @@ describe('the verbs of plans in a script', () => {
 
   it.each([
     ['a misspelt node', (t) => t.kill('leadr'), /leadr/],
-    ['a family that the cluster lacks', (t) => t.cpu('n1'), /needs the port 'cpu'/],
+    ['a family that the cluster lacks', (t) => t.cpu('n1'), /needs CPU limits/],
     ['a verb without yield*', (t) => t.kill('n1') && t.wait('1s'), /never executed/],
   ])('are refused for %s, instead of being tried again', (_, step, message) => {
     const script = function* ({ t }) {

@@ -1,0 +1,49 @@
+/** Reads the names that people give as arguments where ordeal has an option, as in `ordeal run etcd`. */
+import { existsSync } from 'node:fs'
+import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
+import { UsageError } from '../../core/errors.ts'
+import { nearestName } from '../../core/nearest.ts'
+import { quoted } from '../../core/replay-command.ts'
+import { SCENARIOS } from '../../directed/index.ts'
+import { fileNamed } from '../../plugins/file-named.ts'
+import { shippedPlans } from '../../scenario/shipped-plans.ts'
+import { WORKLOADS } from '../../workloads/index.ts'
+
+const namesOf = (parts: readonly { readonly name: string }[]) => parts.map(({ name }) => name)
+
+/** Moves the arguments that name systems into `--system`. `isTaken` says that an argument has its usual meaning. */
+export function withSystemArguments<Options extends { readonly system?: string }>(
+  args: readonly string[],
+  options: Options,
+  isTaken: (arg: string) => boolean = () => false,
+): readonly [args: readonly string[], options: Options] {
+  const systems = args.filter((arg) => !isTaken(arg) && arg.split(',').every((name) => namesOf(SYSTEMS).includes(name)))
+  if (systems.length === 0) return [args, options]
+  const system = [...new Set([...systems, options.system ?? []].flat())].join()
+  return [args.filter((arg) => !systems.includes(arg)), { ...options, system }]
+}
+
+/** Returns true if `ordeal run` can take the path for a stored run. A folder of sources may have a system's name. */
+export function isStoredRun(path: string): boolean {
+  return existsSync(`${path}/scenario.json`)
+}
+
+/** Throws UsageError NOT_FOUND if an argument of `ordeal run` is no file, but a name that belongs elsewhere. */
+export function refuseMisplacedName(arg: string): void {
+  const remedy = existsSync(arg) ? undefined : remedyFor(arg)
+  if (remedy === undefined) return
+  throw new UsageError('NOT_FOUND', `there is no stored run ${arg}`, { hint: remedy, facts: { path: arg } })
+}
+
+function remedyFor(arg: string): string | undefined {
+  const [name = ''] = arg.split(/[:,]/)
+  if ([...FAULT_FAMILIES.map(({ type }) => type), ...shippedPlans().keys()].includes(name))
+    return `To inject these faults, write --nemesis ${quoted(arg)}`
+  if (namesOf(WORKLOADS).includes(arg)) return `To run this workload, write --workload ${arg}`
+  if (namesOf(SCENARIOS).includes(name)) return `To run this directed scenario: ordeal guarantees ${quoted(arg)}`
+  const file = fileNamed(arg)
+  if (file !== undefined) return `For a plan, write --nemesis ${quoted(file)}; for a system, --system ${quoted(file)}`
+  const system = nearestName(arg, namesOf(SYSTEMS))
+  return system && `Did you mean --system ${system}?`
+}

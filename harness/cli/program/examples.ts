@@ -1,0 +1,30 @@
+/** Holds the two examples of every help page, by the words that lead to the page. The program's own page has the key ''. */
+
+export const EXAMPLES: { readonly [command: string]: readonly [string, string] } = {
+  '': ['run --nemesis kill,partition --time 20s', 'guarantees --system etcd'],
+  run: ['run --system etcd --nemesis kill:leader,partition --time 30s', 'run --nemesis failover --dry-run'],
+  guarantees: ['guarantees --system raft-kv', 'guarantees leader-crash-after-commit --system etcd --repeat 3'],
+  elections: ['elections --seeds 100', 'elections --real --time 30s'],
+  'client-check': [
+    'client-check --system etcd -- python3 client.py',
+    'client-check --target localhost:7100 -- node client.js',
+  ],
+  suite: ['suite suite.yaml --list', 'suite suite.yaml --budget 20m --shard 2/4'],
+  merge: ['merge shard-1 shard-2', 'merge shards --baseline last-night --out runs/tonight'],
+  bisect: ['bisect runs/latest --versions 3.5.16,3.5.30,3.5.36', 'bisect runs/latest --images my-etcd:old,my-etcd:new'],
+  beside: ['beside run --system etcd', 'beside --with ./clients suite suite.yaml'],
+  explore: ['explore --seeds 200', 'explore --bug ack-on-leader-write --until-failure'],
+  replay: ['replay runs/latest', 'replay runs/latest --json'],
+  shrink: ['shrink runs/latest', 'shrink runs/latest --anomaly stale-read --time 5m'],
+  bugs: ['bugs ack-on-leader-write', 'bugs leader-local-read --search --budget 500'],
+  check: ['check runs/latest --verbose', 'check history.edn --model register --report history.html'],
+  report: ['report runs/latest', 'report --index'],
+  bundle: ['bundle runs/latest', 'bundle runs/latest --out lost-write.tar.gz'],
+  list: ['list nemeses', 'list systems etcd'],
+  new: ['new plan my-plan', 'new system my-store'],
+  images: ['images list', 'images build etcd'],
+  'images build': ['images build etcd:3.5.16', 'images build kafka --fresh'],
+  'images list': ['images list', 'images list | grep etcd'],
+  doctor: ['doctor', 'doctor > doctor.txt'],
+  clean: ['clean', 'clean --older-than 2h --images'],
+}

@@ -1,0 +1,38 @@
+/** Puts the hint of an error into the terms of the command line, where that gives a more exact remedy. */
+import { HarnessError } from '../core/errors.ts'
+import { quoted } from '../core/replay-command.ts'
+import { pasteable } from '../execute/pasteable.ts'
+import { scriptNamed } from '../plugins/file-named.ts'
+
+/** The words before the path of a user's own file, by the code of the error for an unknown name. */
+const BEFORE_FILE: { readonly [code: string]: string } = {
+  UNKNOWN_SYSTEM: '--system',
+  UNKNOWN_WORKLOAD: '--workload',
+  UNKNOWN_SCENARIO: 'ordeal guarantees',
+}
+
+/** Changes the hint of the error, and returns the error. `argv` has the arguments that caused it. */
+export function withRemedy(error: unknown, argv: readonly string[]): unknown {
+  if (!(error instanceof HarnessError)) return error
+  const hint = remedyFor(error, argv) ?? error.hint
+  return hint === undefined ? error : Object.assign(error, { hint: pasteable(hint) })
+}
+
+function remedyFor({ code, facts: { got, legal } }: HarnessError, argv: readonly string[]): string | undefined {
+  const before = BEFORE_FILE[code]
+  if (before === undefined || typeof got !== 'string') return undefined
+  const file = scriptNamed(got)
+  if (file !== undefined) return `To use your file, give its path: ${before} ${quoted(file)}`
+  const names = got.split(',')
+  if (code !== 'UNKNOWN_SYSTEM' || !Array.isArray(legal) || !names.every((name) => legal.includes(name)))
+    return undefined
+  const others = argv.filter(
+    (arg, i) => !/^--system(=|$)/.test(arg) && argv[i - 1] !== '--system' && !names.includes(arg),
+  )
+  const [command = '', ...rest] = others.filter((arg) => arg !== got).map(quoted)
+  return [
+    'This command tests one system at a time:',
+    ...names.map((name) => `  ${['ordeal', command, '--system', name, ...rest].join(' ')}`),
+    'A suite runs several and writes one report; see docs/guide/suites.md.',
+  ].join('\n')
+}

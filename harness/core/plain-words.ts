@@ -1,0 +1,34 @@
+/**
+ * Rewrites the internal words in a reason for a reader. Records keep those words, because programs and earlier releases
+ * have them too, so a reason is rewritten when it is shown.
+ */
+
+/** What each port of harness/contracts/ports.ts does to a cluster. A user would take the word "port" for a TCP port. */
+const ABILITIES: { readonly [port: string]: string } = {
+  process: 'killing or pausing servers',
+  links: 'cutting links',
+  messages: 'holding back single messages',
+  quality: 'losing or delaying packets',
+  rate: 'bandwidth limits',
+  clock: 'skewing monotonic clocks',
+  'wall-clock': 'skewing wall clocks',
+  clients: 'cutting off clients',
+  connections: "stalling or resetting clients' connections",
+  cpu: 'CPU limits',
+  disk: 'disk faults',
+  admin: 'changes of members or of the leader',
+  version: 'upgrades',
+  shutdown: 'graceful stops',
+  exec: 'running commands beside a server',
+}
+
+/** Returns a phrase such as 'CPU limits', which can follow "do not support". */
+export function abilityOf(port: string): string {
+  return ABILITIES[port] ?? `'${port}' faults`
+}
+
+export function inPlainWords(reason: string): string {
+  return reason
+    .replace(/\bhave no port '([\w-]+)'/g, (_, port: string) => `do not support ${abilityOf(port)}`)
+    .replace(/(?<=\d )impugned\b/g, 'not confirmed')
+}

@@ -1,0 +1,46 @@
+/**
+ * Makes the commands in a text ready to paste. Records and messages write them as `ordeal ...`, which a shell finds only
+ * after a global install.
+ */
+import { existsSync } from 'node:fs'
+import { delimiter, dirname, join, sep } from 'node:path'
+import { quoted } from '../core/replay-command.ts'
+import { packageRoot } from '../runtime/docker/package-root.ts'
+import { displayPath } from './display-path.ts'
+
+/** This variable replaces the guess, for example with `pnpm ordeal`. */
+export const COMMAND_VARIABLE = 'ORDEAL_COMMAND'
+
+/**
+ * A command stands in backticks, after a label, or at the start of a line. There a wrapped sentence can also begin with
+ * "ordeal", so the next word must be a command. A label may end in a colour code.
+ */
+const COMMAND = new RegExp(
+  '(?<=^|`|[:;] | {2}|\\[0m)ordeal(?= (?:run|guarantees|elections|client-check|suite|merge|bisect|beside|explore|replay|' +
+    'shrink|bugs|check|report|bundle|list|init|new|images|doctor|clean)(?:[ `]|$))',
+  'gm',
+)
+
+/** Returns the text with `command` in place of `ordeal` in each of its commands. */
+export function pasteable(text: string, command: string = ordealCommand()): string {
+  return text.replace(COMMAND, () => command)
+}
+
+/** Returns the words that start ordeal in the user's shell, in this folder. */
+export function ordealCommand(env: NodeJS.ProcessEnv = process.env, folder: string = process.cwd()): string {
+  const chosen = env[COMMAND_VARIABLE]
+  if (chosen) return chosen
+  // npx and npm scripts put folders on the PATH that the user's shell does not have.
+  const own = (env['PATH'] ?? '').split(delimiter).filter((each) => !each.endsWith(`node_modules${sep}.bin`))
+  if (own.some((each) => existsSync(join(each, 'ordeal')))) return 'ordeal'
+  // Outside a project that has ordeal, npx would download whichever package has this name.
+  return isFoundByNpx(folder)
+    ? 'npx ordeal'
+    : `node ${quoted(displayPath(join(packageRoot(), 'harness/cli/ordeal.js')))}`
+}
+
+function isFoundByNpx(folder: string): boolean {
+  if (existsSync(join(folder, 'node_modules/.bin/ordeal')) || join(folder, sep) === join(packageRoot(), sep))
+    return true
+  return dirname(folder) !== folder && isFoundByNpx(dirname(folder))
+}
