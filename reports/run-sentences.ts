@@ -141,12 +141,17 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
  * not decide.
  */
 export function reasonsOf(record: RunRecord): readonly string[] {
+  return storedReasonsOf(record).map(inPlainWords)
+}
+
+/** Returns the same reasons in the words of the record, for a file that stores them. */
+export function storedReasonsOf(record: RunRecord): readonly string[] {
   const undecided = record.results.flatMap(({ checker, verdict, reason }) =>
     verdict === 'unknown' && reason !== undefined && !record.reasons.some((known) => known.includes(reason))
       ? [`${checker}: ${reason}`]
       : [],
   )
-  return [...record.reasons, ...undecided].map(inPlainWords)
+  return [...record.reasons, ...undecided]
 }
 
 /** Formats counts of outcomes, such as '5 927 ok, 34 fail, 39 unknown'. */

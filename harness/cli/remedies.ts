@@ -11,16 +11,20 @@ const BEFORE_FILE: { readonly [code: string]: string } = {
   UNKNOWN_SCENARIO: 'ordeal guarantees',
 }
 
+/** These commands take the names of such parts, or their files, from the command line. */
+const WITH_OWN_FILES: readonly string[] = ['run', 'guarantees', 'bisect']
+
 /** Changes the hint of the error, and returns the error. `argv` has the arguments that caused it. */
 export function withRemedy(error: unknown, argv: readonly string[]): unknown {
   if (!(error instanceof HarnessError)) return error
-  const hint = remedyFor(error, argv) ?? error.hint
+  const hint =
+    remedyFor(error, argv) ?? error.hint ?? (error.cause instanceof HarnessError ? error.cause.hint : undefined)
   return hint === undefined ? error : Object.assign(error, { hint: pasteable(hint) })
 }
 
 function remedyFor({ code, facts: { got, legal } }: HarnessError, argv: readonly string[]): string | undefined {
   const before = BEFORE_FILE[code]
-  if (before === undefined || typeof got !== 'string') return undefined
+  if (before === undefined || typeof got !== 'string' || !WITH_OWN_FILES.includes(argv[0] ?? '')) return undefined
   const file = scriptNamed(got)
   if (file !== undefined) return `To use your file, give its path: ${before} ${quoted(file)}`
   const names = got.split(',')

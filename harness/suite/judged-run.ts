@@ -4,7 +4,7 @@
  */
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
-import { reasonsOf } from '../../reports/run-sentences.ts'
+import { storedReasonsOf } from '../../reports/run-sentences.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped } from '../../reports/visible.ts'
@@ -75,7 +75,8 @@ function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
 export function failureOfRun(record: RunRecord, history: History): Failure {
   const diagnosis = diagnosisOf(record, history)
   const repeat = record.replay
-  if (diagnosis === undefined) return { kind: record.verdict, cause: reasonsOf(record).join('; '), witness: '', repeat }
+  if (diagnosis === undefined)
+    return { kind: record.verdict, cause: storedReasonsOf(record).join('; '), witness: '', repeat }
   const { headline, what, why = '', lead } = diagnosis
   const witness = [lead.anomaly.sentence, ...witnessLines(record, history, lead.anomaly)].join('\n')
   return { kind: lead.anomaly.name, cause: `${headline}. ${what} ${why}`, witness, repeat }

@@ -46,9 +46,9 @@ function whatBroke(record: RunRecord, history: History): readonly string[] {
       .slice(0, REASONS_MAX)
       .map((reason) => clipped(visibleLine(`- ${reason}`), SENTENCE_LENGTH))
   const { what, why, lead } = diagnosis
-  const { checker, anomaly } = lead
+  const { checkers, anomaly } = lead
   return [
-    visibleLine(`Broken: ${checker}, by a ${anomaly.name}`),
+    visibleLine(`Broken: ${checkers.join(' and ')}, by a ${anomaly.name}`),
     clipped(visibleLine(`What: ${what}`), SENTENCE_LENGTH),
     ...(why === undefined ? [] : [clipped(visibleLine(`Why: ${why}`), WHY_LENGTH)]),
     ...witnessLines(record, history, anomaly).map(visibleLine),

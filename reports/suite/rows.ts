@@ -1,4 +1,5 @@
 /** Builds the rows that all reports of a suite share. Runs with the same cause share a row. */
+import { inPlainWords } from '../../harness/core/plain-words.ts'
 import {
   type CellResult,
   type Change,
@@ -52,6 +53,7 @@ export function failureRows({ cells, changes = [] }: SuiteResult): readonly Fail
       )
       return {
         ...shown.failure,
+        cause: inPlainWords(shown.failure.cause),
         cell,
         status: shown.status,
         seeds: runs.map(({ seed }) => seed),
@@ -92,7 +94,7 @@ export function failureTitle({ cell, seeds, kind, isNew }: FailureRow): string {
 }
 
 export function failureText({ cause, witness, repeat }: Failure): string {
-  return [cause, witness, `Repeat: ${repeat}`].filter((part) => part !== '').join('\n')
+  return [inPlainWords(cause), witness, `Repeat: ${repeat}`].filter((part) => part !== '').join('\n')
 }
 
 export function suiteTitle({ name, shard }: SuiteResult): string {

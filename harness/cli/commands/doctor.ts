@@ -2,6 +2,7 @@
 
 import { wrapped } from '../../../reports/format.ts'
 import { conclusionOf, examineMachine } from '../../execute/machine/examine-machine.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { tryDisks } from '../../runtime/docker/disk/disk-support.ts'
 import { tryLinks } from '../../runtime/docker/quality/link-support.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -16,8 +17,8 @@ export async function doctor(): Promise<number> {
   const findings = await examineMachine(() => interruptible(tryKernel, () => 'removing the containers of the trial'))
   for (const { state, what, follows } of findings) {
     print(`${state === 'good' ? '✓' : '✗'} ${wrapped(what, WIDTH - 2).join('\n  ')}\n`)
-    for (const line of follows?.split('\n') ?? []) print(`    ${wrapped(line, WIDTH - 4).join('\n    ')}\n`)
+    for (const line of follows?.split('\n') ?? []) print(`    ${wrapped(pasteable(line), WIDTH - 4).join('\n    ')}\n`)
   }
-  print(`${conclusionOf(findings)}\n`)
+  print(`${pasteable(conclusionOf(findings))}\n`)
   return EXIT.valid
 }

@@ -15,8 +15,8 @@ const REMEDIES: readonly Remedy[] = [
     needs: '--fault-time',
     text: (value = '10') => `Write --fault-time ${seconds(value)} --quiet-time ${seconds(value)}`,
   },
-  { flags: '--test-count', needs: '--repeat', text: (value = '10') => `Write --repeat ${quoted(value)}` },
-  { flags: '--test-count', needs: '--first-seed', text: () => 'Use --seeds, as --help describes it.' },
+  { flags: '--test-count --seeds', needs: '--repeat', text: (value = '10') => `Write --repeat ${quoted(value)}` },
+  { flags: '--test-count', needs: '--seeds', text: () => 'Use --seeds, as --help describes it.' },
   {
     flags: '--test-count --seeds --repeat',
     needs: '--seed',
@@ -28,7 +28,7 @@ const REMEDIES: readonly Remedy[] = [
     flags: '--bug',
     needs: '--set',
     text: (value = 'NAME') =>
-      `Write --set ${quoted(`bug=${value}`)}\n` +
+      `For a simulated system, write --set ${quoted(`bug=${value}`)}\n` +
       `Some defects show only with certain settings and faults. To search for those: ordeal explore --bug ${quoted(value)}`,
   },
   {

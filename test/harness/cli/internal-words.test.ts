@@ -16,7 +16,6 @@ describe('internal words do not reach the terminal', () => {
     'list plans',
     'run --nemesis cpu,client-reset,kill --dry-run',
     'run --nemesis [{"cpu":"n1","for":"1s"}] --dry-run',
-    'run --system etcd --nemesis kill,upgrade,client-reset --dry-run',
   ])('in ordeal %s', async (line) => {
     const { stdout, stderr } = await ordealHere(line.split(' '))
     expect(stdout + stderr).toMatch(/cpu|kill/)

@@ -37,3 +37,15 @@ describe('a file that lacks a field says so in words', () => {
     expect(await errorOf('guarantees', 'mine.ts', text)).toContain(`the field '${field}' is missing in forms.0`)
   })
 })
+
+it.each([
+  ['matrix: { nemesis: }', 'nemesis must have one value'],
+  ['matrix: { nemesis: [] }', 'the axis nemesis has no value'],
+  ['include: []', 'the suite has no cell'],
+  ['include: [{ scenario: }]', 'scenario must have one value'],
+])('a suite needs no field, but says what is empty in %s', async (text, words) => {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'suite.yaml'), text)
+  const { exitCode, stderr } = await ordealHere(['suite', join(folder, 'suite.yaml'), '--list'])
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining(words)])
+})

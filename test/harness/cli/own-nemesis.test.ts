@@ -46,7 +46,7 @@ describe('a nemesis from a user’s file', () => {
     ['export const mine = 1', 'NEMESIS_NO_DEFAULT', 'no default export'],
     ['export default {', 'NEMESIS_NOT_LOADED', 'could not be loaded'],
     ['export default 7', 'NEMESIS_SHAPE', 'Object'],
-    [`${SOUND} delete family.verify; export default family`, 'NEMESIS_SHAPE', 'verify: '],
+    [`${SOUND} delete family.verify; export default family`, 'NEMESIS_SHAPE', "the field 'verify' is missing"],
     [`${SOUND} export default { ...family, type: 'Mine' }`, 'NEMESIS_SHAPE', 'type: small letters'],
     [`${SOUND} export default [family, { ...family, targets: ['boss'] }]`, 'NEMESIS_SHAPE', 'family 2: targets.0: '],
     [`${SOUND} export default { ...family, needs: [] }`, 'NEMESIS_SHAPE', 'needs: '],

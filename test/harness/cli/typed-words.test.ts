@@ -40,7 +40,7 @@ describe('a mistake gets its remedy', () => {
     ['run --test-count 3', 'npx ordeal suite FILE --seeds 1..3\n'],
     ['guarantees --test-count 3', 'Write --repeat 3\n'],
     ['run --nodes-file nodes', '--nodes 5 sets their number'],
-    ['run --bug leader-local-read', 'Write --set bug=leader-local-read\n'],
+    ['run --bug leader-local-read', 'write --set bug=leader-local-read\n'],
     ['explore --nemesis kill', 'Only these commands have it: run, bisect\n'],
     ['explore txn-kv', 'write --system txn-kv\n'],
     ['analyze', 'npx ordeal check runs/latest\n'],

@@ -55,7 +55,14 @@ describe('a printed command', () => {
     const folder = temporaryFolder()
     const typed = (...args) => ordealHere([...args, '--out', join(folder, args[0])], { ORDEAL_COMMAND: 'npx ordeal' })
     const folderIn = ({ stdout }) => /^ {2}(?:repeat|run it|run again) +npx ordeal run (\S+)$/m.exec(stdout)[1]
-    const cell = { settings: { bug: 'log-before-fsync' }, nemesis: 'power:all', rate: 50, time: '10s', seeds: [1] }
+    const cell = {
+      system: 'txn-kv',
+      workload: 'append',
+      settings: { bug: 'write-skew' },
+      nemesis: 'none',
+      time: '1s',
+      seeds: [1],
+    }
     writeFileSync(join(folder, 'suite.json'), JSON.stringify(cell))
     const ofSuite = folderIn(await typed('suite', join(folder, 'suite.json')))
     const again = await typed('run', folderIn(await typed('shrink', ofSuite)))

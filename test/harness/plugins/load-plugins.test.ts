@@ -87,7 +87,9 @@ describe('a plugin', () => {
 
   it('whose client() returns no valid client gets an error that names the missing method', () => {
     const system = defineSystem({ ...DEFINITION, client: () => ({}) } as unknown as SystemDefinition)
-    expect(() => system.open({ name: 'n1', address: '198.18.0.2' }, {})).toThrow('client(): invoke: ')
+    expect(() => system.open({ name: 'n1', address: '198.18.0.2' }, {})).toThrow(
+      "client(): the field 'invoke' is missing",
+    )
   })
 
   it('whose workload names an unknown checker is refused before anything starts', async () => {
