@@ -69,13 +69,17 @@ describe("the anomalies of a user's checker", () => {
   })
 
   it.each([
-    ['meaning', { meaning: undefined }],
-    ['samples', { samples: [] }],
-    ['samples.0.invalid.0', { samples: [{ invalid: [{ returns: 1 }], valid: [] }] }],
-  ])('are refused before the run if the declared field %s is wrong', async (field, wrong) => {
+    ['meaning', { meaning: undefined }, "the field 'meaning' is missing in anomalies.overdraft "],
+    ['samples', { samples: [] }, 'anomalies.overdraft.samples'],
+    [
+      'samples.0.invalid.0',
+      { samples: [{ invalid: [{ returns: 1 }], valid: [] }] },
+      'anomalies.overdraft.samples.0.invalid.0',
+    ],
+  ])('are refused before the run if the declared field %s is wrong', async (_field, wrong, words) => {
     const cwd = folderWith({ overdraft: { ...OVERDRAFT, ...wrong } })
     const { exitCode, stderr } = await ordeal(RUN, { cwd })
-    expect([exitCode, stderr]).toEqual([4, expect.stringContaining(`anomalies.overdraft.${field}`)])
+    expect([exitCode, stderr]).toEqual([4, expect.stringContaining(words)])
     expect(existsSync(join(cwd, 'runs'))).toBe(false)
   })
 })
