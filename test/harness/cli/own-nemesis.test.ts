@@ -46,14 +46,14 @@ describe('a nemesis from a user’s file', () => {
     ['export const mine = 1', 'NEMESIS_NO_DEFAULT', 'no default export'],
     ['export default {', 'NEMESIS_NOT_LOADED', 'could not be loaded'],
     ['export default 7', 'NEMESIS_SHAPE', 'Object'],
-    [`${SOUND} delete family.verify; export default family`, 'NEMESIS_SHAPE', 'verify: '],
+    [`${SOUND} delete family.verify; export default family`, 'NEMESIS_SHAPE', "the field 'verify' is missing"],
     [`${SOUND} export default { ...family, type: 'Mine' }`, 'NEMESIS_SHAPE', 'type: small letters'],
     [`${SOUND} export default [family, { ...family, targets: ['boss'] }]`, 'NEMESIS_SHAPE', 'family 2: targets.0: '],
     [`${SOUND} export default { ...family, needs: [] }`, 'NEMESIS_SHAPE', 'needs: '],
     [
       `${SOUND} export default { ...family, needs: ['proces'] }`,
       'NEMESIS_SHAPE',
-      "needs.0: there is no port 'proces' (did you mean 'process'?); there are process, links,",
+      "needs.0: 'proces' is no way to inject faults (did you mean 'process'?); there are process, links,",
     ],
     [`${SOUND} export default [family, family]`, 'NEMESIS_TWICE', "'mine'"],
     [`${SOUND} export default { ...family, type: 'kill' }`, 'NEMESIS_TWICE', "'kill'"],
@@ -77,7 +77,7 @@ describe('a nemesis from a user’s file', () => {
     const { exitCode, stderr } = await ordealHere(['run', '--system', 'etcd', '--nemesis', file, '--out', out])
     expect([exitCode, stderr]).toEqual([
       4,
-      expect.stringContaining("there is no port 'proces' (did you mean 'process'?)"),
+      expect.stringContaining("'proces' is no way to inject faults (did you mean 'process'?)"),
     ])
     expect(stderr).toContain(where)
     expect(existsSync(out)).toBe(false)
