@@ -84,7 +84,9 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
   const { target, role } = fault
   if (atNs >= scenario.timeMs * 1e6)
     throw new Error(`atNs is ${atNs}, but the run ends after ${formatDurationMs(scenario.timeMs)}`)
-  targetOf(family, role ?? target, roleNames(scenario.roles))
+  // A rotation may draw a target that nobody can ask for by name.
+  if (role !== undefined || family.inTurns?.includes(target) !== true)
+    targetOf(family, role ?? target, roleNames(scenario.roles))
   const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(scenario).hasLeader }
   if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
     throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)
