@@ -18,6 +18,7 @@ import { type OwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
 import { workloadOn } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
+import { defaultWorkload } from './default-workload.ts'
 import { DEFAULTS } from './defaults.ts'
 import type { LoadedPlans } from './load-faults.ts'
 import { type NemesisOptions, nemesesOf, plansOf } from './nemesis-option.ts'
@@ -111,7 +112,7 @@ type Loaded = {
 function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
   const { randomSeed, own, running, plans } = loaded
   const system = systemNamed(options.system ?? DEFAULTS.system)
-  const workload = workloadOn(system, options.workload ?? system.usual?.workload ?? DEFAULTS.workload)
+  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOn(system, options.workload)
   const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? (workload.pace ?? DEFAULTS).rate : rateOf(options.rate)
   const table = optionsOfRun(system, workload)

@@ -66,6 +66,7 @@ export const kafka: ContainerSystem = {
   promises,
   outcomes,
   nodes: { min: 1, max: 5 },
+  usual: { workload: 'log' },
   refuses,
   runtime: 'containers',
   clientPort: CLIENT_PORT,

@@ -22,6 +22,7 @@ import { AIMED } from '../../core/plan/aimed.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { loadPlanFile, readPlanText } from '../../plugins/plan-file.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { defaultWorkload } from '../../scenario/default-workload.ts'
 import { shippedPlans } from '../../scenario/shipped-plans.ts'
 import { WORKLOADS } from '../../workloads/index.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -144,11 +145,11 @@ function familyDetails(family: FaultFamily): string {
 
 /** Returns the text of `ordeal list systems NAME`, which fits what a user needs to run the system on one screen. */
 function systemSummary(system: System): string {
-  const { name, nodes, functions, runtime } = system
+  const { name, functions, runtime } = system
   const promised = system.promises.filter(({ promised: kind }) => kind === 'promised').map(({ guarantee }) => guarantee)
   const versions = runtime === 'containers' ? system.versions : []
   return [
-    `runs ${placeOf(system)}, on ${nodes.min} to ${nodes.max} nodes\n`,
+    runsLine(system),
     versions.length === 0 ? '' : `versions\n${lines(versions.join(', '))}`,
     functions.length === 0 ? '' : `functions\n${lines(functions.join(', '))}`,
     settingsText(system.options, (option) => [valuesText(option, VALUES_SHOWN)]),
@@ -172,6 +173,11 @@ function valuesText({ values, default: usual }: SettingOption, most = values.len
   return `${shown.join(', ')}${values.length > most ? `, and ${values.length - most} more` : ''}`
 }
 
+function runsLine(system: System): string {
+  const { min, max } = system.nodes
+  return `runs ${placeOf(system)}, on ${min} to ${max} nodes; default workload: ${defaultWorkload(system).name}\n`
+}
+
 function placeOf(system: System): string {
   if (system.runtime === 'sim') return 'in the simulator'
   return isLocal(system) ? 'as local processes' : 'in containers'
@@ -185,13 +191,13 @@ function lines(text: string): string {
 
 /** Returns the long text about a system: its settings, and its promises and error outcomes with their sources. */
 function systemDetails(system: System): string {
-  const { nodes, functions } = system
+  const { functions } = system
   const settings = Object.entries(system.options).flatMap(([name, option]) => [
     [name, valuesText(option)],
     ['', option.summary],
   ])
   return [
-    `runs ${placeOf(system)}, on ${nodes.min} to ${nodes.max} nodes\n`,
+    runsLine(system),
     system.runtime === 'containers' ? `versions\n${table(system.versions.map((version) => [version]))}` : '',
     `functions\n${table(functions.map((f) => [f]))}`,
     settings.length === 0 ? '' : `settings (--set NAME=VALUE)\n${table(settings)}`,

@@ -3,7 +3,7 @@ import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 it.each([
   ['guarantees --system txn-kv --out OUT', 'NO_SCENARIO'],
-  ['run --system txn-kv --out OUT', 'append, rw-register, bank, long-fork'],
+  ['run --system txn-kv --workload register --out OUT', 'append, rw-register, bank, long-fork'],
   ['bugs write-skew', 'explore --system txn-kv --bug write-skew'],
 ])('the command "ordeal %s" is refused with an explanation', async (line, why) => {
   const { exitCode, stderr } = await ordealHere(line.replace('OUT', temporaryFolder()).split(' '))
