@@ -16,3 +16,8 @@ export function isBefore(version: string | undefined, release: string): boolean 
   }
   return false
 }
+
+/** Returns a test for the versions from `first` up to, but without, `end`. */
+export function isBetween(first: string, end: string): (version: string) => boolean {
+  return (version) => isBefore(version, end) && !isBefore(version, first)
+}

@@ -6,6 +6,7 @@ import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { Moments } from '../core/plan/aimed.ts'
 import type { Roles } from '../core/roles.ts'
+import type { KnownBug } from './known-bug.ts'
 import type { OptionTable, Settings } from './options.ts'
 
 /**
@@ -80,6 +81,8 @@ export type SystemFacts = {
   readonly options: OptionTable
   readonly promises: readonly PromiseRow[]
   readonly outcomes: readonly OutcomeRow[]
+  /** A run warns of those that it may meet on its version. */
+  readonly knownBugs?: readonly KnownBug[]
   /** The smallest and the largest supported number of nodes. */
   readonly nodes: { readonly min: number; readonly max: number }
   /** The system's own defaults for `ordeal run`. */

@@ -34,16 +34,22 @@ import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { declareAhead } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
+import { warnOfKnownBugs } from './known-bugs.ts'
 import type { Observer } from './observer.ts'
+import { retryingMissed } from './retry-missed.ts'
 import { runTraced } from './trace-run.ts'
 import { ownVersions } from './version.ts'
-import { withImages } from './with-images.ts'
+import { testedVersion, withImages } from './with-images.ts'
 
 /**
  * Runs the plan in a new folder below `out`, and returns its finished record. The caller writes the reports, since a
  * suite discards most runs. Rejects as `runScenario` does.
  */
-export async function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
+export function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
+  return retryingMissed(plan, observer, (each) => executeOnce(each, out, observer))
+}
+
+async function executeOnce(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
   const { signal = new AbortController().signal, onBegun, onProgress } = observer
   const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
   signal.throwIfAborted()
@@ -57,6 +63,8 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
   const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
   const faults = await faultsOf({ ...plan, scenario }, system, { ...observer, onMessage })
   const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
+  const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
+  const warnings = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
   const store = RunStore.create(out, scenario, new Date())
   const { directory } = store
   const familyFiles = keepFiles(store, plan)
@@ -88,7 +96,8 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     onStatus: (status) => onProgress?.(() => statusText(status)),
     signal,
   }).finally(() => keepPlanDigest(store))
-  return { record: withRecheck(withBlame(record, history), history), history, directory }
+  const judged = withRecheck(withBlame(record, history), history)
+  return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
 }
 
 /**

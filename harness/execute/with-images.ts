@@ -26,3 +26,11 @@ export async function withImages<Given extends Plan>(
   const pinned = { ...unpinned, ...(images.pins.length > 0 && { sameImages: [...images.pins] }) } as Given
   return { pinned, images }
 }
+
+/** Returns the version in the image, or that of local processes. The version of a cluster that ordeal did not start is unknown. */
+export function testedVersion(
+  { version, attached }: Pick<Scenario, 'version' | 'attached'>,
+  images: ClusterImages | undefined,
+): string | undefined {
+  return attached === undefined ? (images?.version ?? version) : undefined
+}

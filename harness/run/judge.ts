@@ -37,6 +37,7 @@ export type RunCircumstances = Pick<
   | 'stopped'
   | 'eventBridge'
   | 'limitsReached'
+  | 'warnings'
   | 'steps'
   | 'links'
   | 'crashPoints'
@@ -68,6 +69,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     stopped,
     eventBridge,
     limitsReached,
+    warnings,
     steps,
     links,
     crashPoints,
@@ -91,6 +93,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     ...(stopped === undefined ? {} : { stopped }),
     ...(eventBridge === undefined ? {} : { eventBridge }),
     ...(limitsReached === undefined ? {} : { limitsReached }),
+    ...(warnings === undefined ? {} : { warnings }),
     ...(steps === undefined ? {} : { steps }),
     ...(links === undefined ? {} : { links }),
     ...(crashPoints === undefined ? {} : { crashPoints }),
@@ -155,6 +158,7 @@ const CIRCUMSTANCES: { readonly [name in keyof RunCircumstances]-?: 1 } = {
   stopped: 1,
   eventBridge: 1,
   limitsReached: 1,
+  warnings: 1,
   steps: 1,
   links: 1,
   crashPoints: 1,

@@ -11,7 +11,7 @@ import { type AttachOptions, attachedBy } from './attach-option.ts'
 import { DEFAULTS } from './defaults.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
-import { tryForAll } from './nemesis-option.ts'
+import { asksForAll, tryForAll } from './nemesis-option.ts'
 import { type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
 export type RunPlan = {
@@ -22,6 +22,8 @@ export type RunPlan = {
   readonly faultPlans?: readonly FaultPlan[]
   /** The random faults to execute in place of those that the seed draws. */
   readonly schedule?: Schedule
+  /** True for `--nemesis all`, whose run may start again (retry-missed.ts). Stored runs and replay commands repeat exactly. */
+  readonly retriesMissed?: boolean
   /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */
   readonly nemeses: readonly UserCode[]
   /** The files among `nemeses` that export families, as they were typed. */
@@ -61,7 +63,8 @@ export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPl
     register() // Another cell of a suite may have registered its own client since.
     return scenarioFromOptions(options, seed, faults.own, running, faults.plans)
   }
-  const planOffline = (seed: number) => runPlanOf(scenarioOf(seed), faults, plugins)
+  const retry = asksForAll(options.nemesis ?? '') && { retriesMissed: true }
+  const planOffline = (seed: number) => ({ ...runPlanOf(scenarioOf(seed), faults, plugins), ...retry })
   return {
     code: [...plugins, ...faults.code, ...faults.planFiles],
     draft: () => scenarioOf(0),

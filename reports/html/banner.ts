@@ -70,7 +70,7 @@ export function banner(
     diagnosis === undefined
       ? [beside(html`<p class="lead">${meaning(record)}</p>`, servicesPicture(record)), backlog]
       : cause(record, history, diagnosis, colour, backlog),
-    [reasons(record), eventBridge(record)],
+    [warnings(record), reasons(record), eventBridge(record)],
     guarantees(record),
     confirmationList(record),
     [expectation(record), stopped(record)],
@@ -138,6 +138,10 @@ function expectation(record: RunRecord): Content {
   return record.expectationMet
     ? html`<p class="lead"><b>As expected</b>: the run was asked to end with <code>${text}</code>, and did.</p>`
     : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${text}</code>.</p>`
+}
+
+function warnings({ warnings: all = [] }: RunRecord): Content {
+  return all.slice(0, MOST_REASONS).map((text) => html`<p class="lead">Warning: ${clipped(text, 800)}</p>`)
 }
 
 function reasons(record: RunRecord): Content {

@@ -10,6 +10,7 @@ import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { CLIENT_PORT, container } from './container.ts'
 import { image, vendorImage, versions } from './images.ts'
+import { knownBugs } from './known-bugs.ts'
 import { etcdMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
@@ -44,6 +45,7 @@ export const etcd: ContainerSystem = {
   election: () => election,
   options,
   promises,
+  knownBugs,
   outcomes,
   nodes: { min: 1, max: 9 },
   runtime: 'containers',

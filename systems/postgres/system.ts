@@ -5,6 +5,7 @@ import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { sqlOutcomes } from '../sql/outcomes.ts'
 import { connect, examine, features, open, perform, ready } from './client.ts'
 import { image, vendorImage, versions } from './images.ts'
+import { knownBugs } from './known-bugs.ts'
 import { options } from './options.ts'
 import { ISOLATION_PAGE, isolation, promises } from './promises.ts'
 import { refuses } from './refusals.ts'
@@ -17,6 +18,7 @@ const common: ContainerSystem = {
   functions: [TRANSACTION, 'count-held', 'release-after'],
   options,
   promises,
+  knownBugs,
   isolation,
   outcomes: sqlOutcomes(`${ISOLATION_PAGE}: the transaction is rolled back, and the application must retry it`),
   nodes: { min: 1, max: 5 },

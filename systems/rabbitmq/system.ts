@@ -6,6 +6,7 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
 import { image, versions } from './images.ts'
+import { knownBugs } from './known-bugs.ts'
 import { bindingsMayLag } from './metadata.ts'
 import { rabbitmqMoments } from './moments.ts'
 import { options } from './options.ts'
@@ -32,8 +33,10 @@ export const rabbitmq: ContainerSystem = {
   functions: ['declare', 'publish', 'subscribe', 'emit', 'consume', 'drain', 'send', 'poll'],
   options,
   promises,
+  knownBugs,
   outcomes,
   nodes: { min: 1, max: 5 },
+  usual: { workload: 'queue' },
   bindingsMayLag,
   refuses,
   runtime: 'containers',

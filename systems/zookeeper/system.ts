@@ -5,6 +5,7 @@ import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { openClient, type Reads } from './client.ts'
 import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
 import { image, refuses, versions } from './images.ts'
+import { knownBugs } from './known-bugs.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { leader, ready, status, targetOf } from './status.ts'
@@ -28,6 +29,7 @@ export const zookeeper: ContainerSystem = {
     },
   },
   promises,
+  knownBugs,
   outcomes,
   nodes: { min: 1, max: 7 },
   refuses,

@@ -8,6 +8,7 @@ import { CASES as ciSuites } from './ci-suites/cases.ts'
 import { CASES as composeProject } from './compose-project.ts'
 import { CASES as consul } from './consul.ts'
 import { CASES as coordination } from './coordination.ts'
+import { CASES as defaults } from './defaults.ts'
 import { CASES as elections } from './elections.ts'
 import { CASES as etcdBugs } from './etcd-bugs.ts'
 import { CASES as etcdMembers } from './etcd-members.ts'
@@ -47,6 +48,7 @@ export const SUITES = {
   'compose-project': composeProject,
   consul,
   coordination,
+  defaults,
   elections,
   'etcd-bugs': etcdBugs,
   'etcd-members': etcdMembers,

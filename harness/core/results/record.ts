@@ -125,6 +125,8 @@ export type RunRecord = {
    * reached a limit.
    */
   readonly limitsReached?: readonly string[]
+  /** Sentences on the known bugs of the tested version that the run could meet. They do not change the verdict. */
+  readonly warnings?: readonly string[]
   /** What the stand-in for EventBridge did. It is absent if the run had none. */
   readonly eventBridge?: EventBridgeRecord
   /** Sentences on what was requested but left out of the run, and why. */

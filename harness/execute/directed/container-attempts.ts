@@ -18,9 +18,10 @@ import { RunStore } from '../../run/store.ts'
 import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
 import { tryDisksIfNeeded, tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
+import { warnOfKnownBugs } from '../known-bugs.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
-import { withImages } from '../with-images.ts'
+import { testedVersion, withImages } from '../with-images.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, functionsOf, refuseLacking, replayOf } from './plan-attempts.ts'
 
@@ -48,12 +49,15 @@ async function tryOnce(
 ) {
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
   if (!isLocal(system)) await removeDeadRuns(onStep)
-  const { pinned: plan, images } = await withImages(system, given, functionsOf(system, scenario), observer)
+  const functions = functionsOf(system, scenario)
+  const { pinned: plan, images } = await withImages(system, given, functions, observer)
   const families = familiesOf(scenario)
   await tryWhatIsNeeded(system, families)
   const ports = [...new Set(families.flatMap(({ needs }) => needs))]
   await tryDisksIfNeeded(system, plan, ports, observer)
   refuseLacking(scenario, system, plan)
+  const exposure = { ...plan, version: testedVersion(plan, images), functions, scenario: scenario.name }
+  const warnings = warnOfKnownBugs(system, exposure, observer)
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
   writePlan(store, plan)
@@ -70,6 +74,7 @@ async function tryOnce(
       startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep, images }, ports),
     versions: ownVersions(),
     replay: replayOf(plan),
+    warnings,
     monotonicNs: () => process.hrtime.bigint(),
     onStep,
     signal,

@@ -29,7 +29,7 @@ export type AttemptFacts = {
   readonly stopped?: string
   /** This is set if the script ran to its end, and only the healing or the final reads stopped early. */
   readonly stoppedAfterScript?: true
-  /** The likely mistakes in the script, such as a step without `yield*`. They do not change the verdict. */
+  /** The likely mistakes in the script, such as a step without `yield*`, and the known bugs of the version. They do not change the verdict. */
   readonly warnings?: readonly string[]
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]

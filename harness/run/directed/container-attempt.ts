@@ -28,6 +28,8 @@ export type ContainerAttemptParts = {
   readonly raftLog?: EvidenceReader | undefined
   readonly versions: { readonly [name: string]: string }
   readonly replay: string
+  /** The warnings that are known before the attempt. */
+  readonly warnings?: readonly string[]
   /** This function reads the machine's monotonic clock, in nanoseconds. */
   readonly monotonicNs: () => bigint
   readonly onStep?: (text: string) => void
@@ -74,7 +76,7 @@ async function runOnCluster(
   // No seed repeats an attempt in containers, so any will do that differs from one attempt to the next.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const running = runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, isScriptDone, warnings, conductor } = await runtime.run(running).finally(() => {
+  const { notes, reasons, isScriptDone, conductor, ...script } = await runtime.run(running).finally(() => {
     supervisor.stop()
     return runtime.close()
   })
@@ -87,6 +89,7 @@ async function runOnCluster(
   onStep('collecting evidence')
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
   conductor.assertNoBreach()
+  const warnings = [...script.warnings, ...(parts.warnings ?? [])]
   return {
     startedAt: parts.startedAt.toISOString(),
     versions: { ...parts.versions, ...cluster.versions },

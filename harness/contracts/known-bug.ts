@@ -1,0 +1,23 @@
+/** A system declares the known bugs of its releases, so that nobody takes one of them for a new finding or for a flaky test. */
+import type { Settings } from './options.ts'
+
+export type KnownBug = {
+  /** The name under which the bug is known upstream, if it has one, such as 'rabbitmq/ra#508'. */
+  readonly name?: string
+  /** A clause that says what goes wrong, such as 'a watch misses a delete'. */
+  readonly what: string
+  /** Returns whether this version is known to have the bug. It may also be given the name of an image. */
+  readonly isIn: (version: string) => boolean
+  /** A newer version without the bug. It is absent if none is known. */
+  readonly newer?: string
+  /** The directed scenario that forces the bug. */
+  readonly scenario?: string
+  /** The conditions under which any other run may meet the bug. Without them, only `scenario` does. */
+  readonly needs?: {
+    /** The clients must call one of these functions. */
+    readonly functions: readonly string[]
+    /** The run must have one of these fault families. By default the bug needs no fault. */
+    readonly faults?: readonly string[]
+    readonly setup?: (run: { readonly settings: Settings; readonly nodes: number }) => boolean
+  }
+}

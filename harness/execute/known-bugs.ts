@@ -1,0 +1,41 @@
+/** Warns of the known bugs that a run may meet on the version that it tests. */
+import type { KnownBug } from '../contracts/known-bug.ts'
+import type { Settings } from '../contracts/options.ts'
+import type { System } from '../contracts/system.ts'
+import type { Observer } from './observer.ts'
+import { sayOnce } from './say-once.ts'
+
+export type Exposure = {
+  /** It is absent if ordeal does not know the version, as for a cluster that it did not start. */
+  readonly version: string | undefined
+  readonly settings: Settings
+  readonly nodes: number
+  readonly functions: readonly string[]
+} & ({ readonly faults: readonly string[] } | { readonly scenario: string })
+
+/** Tells the observer, and returns the same sentences for the record. Bugs that one newer version fixes share a line. */
+export function warnOfKnownBugs(
+  { name, knownBugs = [] }: System,
+  run: Exposure,
+  observer: Observer,
+): readonly string[] {
+  const { version } = run
+  const bugs = knownBugs.filter((bug) => version !== undefined && bug.isIn(version) && mayMeet(run, bug))
+  const warnings = [...Map.groupBy(bugs, ({ newer }) => newer)].map(([newer, same]) => {
+    const [some, them] = same.length === 1 ? ['a known bug', 'it'] : ['known bugs', 'them']
+    const list = same.map((bug) => (bug.name === undefined ? bug.what : `${bug.what} (${bug.name})`)).join('; ')
+    const remedy =
+      newer === undefined ? `No version is known to fix ${them}.` : `Version ${newer} does not have ${them}.`
+    return `${name} ${version} has ${some} that this run may meet: ${list}. ${remedy}`
+  })
+  for (const warning of warnings) sayOnce(observer, `warning: ${warning}`)
+  return warnings
+}
+
+/** A directed scenario does not declare all its faults, so it counts as having those that the bug needs. */
+function mayMeet(run: Exposure, { scenario, needs }: KnownBug): boolean {
+  if ('scenario' in run && run.scenario === scenario) return true
+  if (needs === undefined || needs.setup?.(run) === false) return false
+  const hasFault = 'scenario' in run || (needs.faults?.some((fault) => run.faults.includes(fault)) ?? true)
+  return hasFault && needs.functions.some((f) => run.functions.includes(f))
+}

@@ -1,0 +1,53 @@
+/**
+ * Starts a simulated run of `--nemesis all` again if it is unknown and a family never took effect. Only the finished run shows whether
+ * that is needed. A retry inside the run would also change the histories of seeds that find a violation without that family.
+ */
+import { rmSync } from 'node:fs'
+import { withMissedFirst } from '../../nemesis/missed-first.ts'
+import { systemNamed } from '../../systems/index.ts'
+import type { RunRecord, Schedule } from '../core/results/record.ts'
+import { drawSchedule } from '../scenario/check-scenario.ts'
+import { possibleFamilies } from '../scenario/possible-families.ts'
+import type { RunPlan } from '../scenario/run-plan.ts'
+import type { FinishedRun } from './finished-run.ts'
+import type { Observer } from './observer.ts'
+import { sayOnce } from './say-once.ts'
+
+/**
+ * Each further start moves at least one more family to the front, so the starts come to an end. The last run is judged like any
+ * other, and stays unknown if it still lacks a family.
+ */
+export async function retryingMissed(
+  plan: RunPlan,
+  observer: Observer,
+  execute: (plan: RunPlan) => Promise<FinishedRun>,
+): Promise<FinishedRun> {
+  let finished = await execute(plan)
+  if (!mayRetry(plan)) return finished
+  const { scenario, own } = plan
+  const first: string[] = []
+  while (finished.record.verdict === 'unknown') {
+    const drawn = drawSchedule(scenario, possibleFamilies(scenario, systemNamed(scenario.system), own).families)
+    const missed = missedIn(drawn, finished.record).filter((type) => !first.includes(type))
+    first.push(...missed)
+    const schedule = missed.length === 0 ? undefined : withMissedFirst(drawn, first, scenario.timeMs * 1e6)
+    if (schedule === undefined) break
+    const which = missed.length === 1 ? 'that fault' : 'those faults'
+    sayOnce(observer, `note: ${missed.join(', ')} never took effect, so the run starts again with ${which} first`)
+    rmSync(finished.directory, { recursive: true, force: true })
+    finished = await execute({ ...plan, scenario: { ...scenario, storedSchedule: true }, schedule })
+  }
+  return finished
+}
+
+/** Times that the user or the system chose are never shortened. A second real run would double the time that the user allowed. */
+function mayRetry({ scenario, retriesMissed }: RunPlan): boolean {
+  const { system, pace, faultTime, quietTime, election } = scenario
+  const hasOwnTimes = pace !== 'adaptive' || (faultTime ?? quietTime ?? election?.faultMs) !== undefined
+  return retriesMissed === true && !hasOwnTimes && systemNamed(system).runtime === 'sim'
+}
+
+function missedIn(drawn: Schedule, { faults }: RunRecord): readonly string[] {
+  const inForce = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
+  return [...new Set(drawn.map(({ fault }) => fault.type))].filter((type) => !inForce.has(type))
+}

@@ -1,0 +1,78 @@
+/** The evidence is in docs/findings/etcd-bugs.md. Unless the whole range is known, it begins at the oldest release that showed the bug. */
+import type { KnownBug } from '../../harness/contracts/known-bug.ts'
+import { TRANSACTION } from '../../harness/core/isolation.ts'
+import { WATCH_STREAM } from '../../harness/core/watch.ts'
+import { KILLS } from '../fault-groups.ts'
+import { isBetween } from '../version-order.ts'
+
+/** A row gives the issue, the first release with the bug, the first without it, the directed scenario, and what goes wrong. */
+type Row = readonly [issue: number, from: string, fixedIn: string, scenario: string, what: string, KnownBug['needs']?]
+
+const WRITES = ['write', 'append', TRANSACTION]
+const WATCHES = { functions: [WATCH_STREAM] }
+/** The workload `watch` also compacts and defragments. */
+const KILLED_WATCHES = { ...WATCHES, faults: KILLS }
+
+const STALE_READ = [
+  'stale-read-after-retry',
+  'a linearizable read can be stale',
+  {
+    functions: ['read', 'read-list'],
+    faults: ['pause'],
+    setup: ({ settings, nodes }) => nodes >= 3 && settings['reads'] !== 'serializable',
+  },
+] as const satisfies readonly [string, string, KnownBug['needs']]
+
+const FIXED: readonly Row[] = [
+  [13766, '3.5.2', '3.5.3', 'crash-during-apply', 'a member skips a write', { functions: WRITES, faults: KILLS }],
+  [14685, '3.5.5', '3.5.6', 'crash-after-defragmentation', 'a member applies a write twice', KILLED_WATCHES],
+  [15220, '3.5.7', '3.5.8', 'watch-progress-request', 'a progress notification comes before its events'],
+  [15271, '3.5.7', '3.5.8', 'watch-across-snapshot', 'a watch gets old events again', WATCHES],
+  [17529, '3.5.12', '3.5.13', 'watch-on-blocked-stream', 'a watch skips compacted events'],
+  [17780, '3.5.12', '3.5.14', 'crash-during-compaction', 'the revision decreases', KILLED_WATCHES],
+  [18089, '3.5.12', '3.5.16', 'watch-compacted-delete', 'a watch misses a delete', WATCHES],
+  [
+    19179,
+    '3.5.16',
+    '3.5.18',
+    'watch-after-compaction-crash',
+    'a watch misses a delete after a restart',
+    KILLED_WATCHES,
+  ],
+  [20221, '3.5.16', '3.5.22', 'watch-from-future-revision', 'a watch gets events from before its start'],
+  [20418, '3.5.0', '3.5.28', ...STALE_READ],
+  [20418, '3.6.0', '3.6.9', ...STALE_READ],
+  [22652, '3.5.35', '3.5.36', 'stale-read-at-removed-leader', 'a leader that removed itself answers stale reads'],
+]
+
+export const knownBugs: readonly KnownBug[] = [
+  ...FIXED.map(([issue, from, fixedIn, scenario, what, needs]) => ({
+    name: `etcd-io/etcd#${issue}`,
+    what,
+    isIn: isBetween(from, fixedIn),
+    // These are the newest releases of their series that ordeal can build.
+    newer: from.startsWith('3.5.') ? '3.5.36' : '3.6.17',
+    scenario,
+    ...(needs && { needs }),
+  })),
+  {
+    name: 'etcd-io/etcd#14370',
+    what: 'a single member acknowledges a write before it has logged it',
+    isIn: isBetween('3.5.2', '3.5.5'),
+    newer: '3.5.36',
+    needs: { functions: WRITES, faults: KILLS, setup: ({ nodes }) => nodes === 1 },
+  },
+  {
+    name: 'etcd-io/etcd#18667',
+    what: 'only some members apply a transaction',
+    isIn: (version) => version === '3.5.36',
+    newer: '3.7.3',
+    scenario: 'txn-compacted-range-diverges',
+  },
+  {
+    name: 'the symptom of etcd-io/etcd#15247',
+    what: 'a leader that resumes after a pause can revoke live leases',
+    isIn: (version) => version === '3.7.3',
+    needs: { functions: ['keep-alive', 'leads'], faults: ['pause'], setup: ({ nodes }) => nodes >= 3 },
+  },
+]

@@ -1,0 +1,26 @@
+/** The evidence is in docs/findings/postgres.md. The write skew after many commits is not listed, since no version has a fix. */
+import type { KnownBug } from '../../harness/contracts/known-bug.ts'
+import { TRANSACTION } from '../../harness/core/isolation.ts'
+import { isBetween } from '../version-order.ts'
+
+function needsAccess(access: string): NonNullable<KnownBug['needs']> {
+  return {
+    functions: [TRANSACTION],
+    setup: ({ settings }) => settings['isolation'] === 'serializable' && settings['access'] === access,
+  }
+}
+
+export const knownBugs: readonly KnownBug[] = [
+  {
+    what: 'SERIALIZABLE commits write skew after an upsert that changes nothing',
+    isIn: isBetween('18.6', '18.7'),
+    newer: '18.7',
+    needs: needsAccess('upsert'),
+  },
+  {
+    what: 'SERIALIZABLE commits write skew after a scan of an empty index',
+    isIn: isBetween('18.4', '18.5'),
+    newer: '18.7',
+    needs: needsAccess('whole-table'),
+  },
+]

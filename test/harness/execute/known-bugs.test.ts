@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest'
+import { workloadFor } from '../../../harness/contracts/workload.ts'
+import { SCENARIOS } from '../../../harness/directed/index.ts'
+import { warnOfKnownBugs } from '../../../harness/execute/known-bugs.ts'
+import { testedVersion } from '../../../harness/execute/with-images.ts'
+import { circumstancesOf, judge } from '../../../harness/run/judge.ts'
+import { run } from '../../../harness/run.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
+import { workloadNamed } from '../../../harness/workloads/index.ts'
+import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { htmlReport } from '../../../reports/html/page.ts'
+import { SHIPPED_SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+function warningsOf(options, observer = {}) {
+  const scenario = scenarioFromOptions(options, 1)
+  const system = systemNamed(scenario.system)
+  const functions = Object.keys(workloadFor(workloadNamed(scenario.workload), system).schema)
+  const faults = scenario.nemeses.map(({ family }) => family)
+  return warnOfKnownBugs(system, { ...scenario, version: scenario.version, functions, faults }, observer)
+}
+
+describe('the warning of known bugs', () => {
+  it.each([
+    [{ system: 'rabbitmq' }, /^rabbitmq 4\.0\.5 has a known bug .*ra#508\)\. Version 4\.2\.5 does not have it\.$/],
+    [{ system: 'zookeeper', version: '3.9.3', workload: 'register' }, /ZOOKEEPER-4925.* Version 3\.9\.4 /],
+    [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],
+    [{ system: 'etcd', version: '3.5.12', workload: 'watch' }, /#18089/],
+    [{ system: 'etcd', workload: 'lease', nemesis: 'pause' }, /live leases.* No version is known to fix it\.$/],
+    [{ system: 'postgres', version: '18.6', set: ['access=upsert'] }, /changes nothing\. Version 18\.7 /],
+  ])('is one line for %j', (options, line) => {
+    expect(warningsOf(options)).toEqual([expect.stringMatching(line)])
+  })
+
+  it.each([
+    { system: 'rabbitmq', version: '4.2.5' },
+    { system: 'rabbitmq', nemesis: 'partition' },
+    { system: 'rabbitmq', set: ['queue-type=classic'] },
+    { system: 'etcd' },
+    { system: 'etcd', version: '3.5.36', nemesis: 'kill,pause' },
+    { system: 'etcd', version: '3.5.16', nemesis: 'pause', set: ['reads=serializable'] },
+    { system: 'postgres', version: '18.6' },
+  ])('is absent for %j', (options) => {
+    expect(warningsOf(options)).toEqual([])
+  })
+
+  it('is given for the directed scenario that forces a bug', () => {
+    const run = { version: '3.5.12', settings: {}, nodes: 3, functions: [], scenario: 'crash-during-compaction' }
+    expect(warnOfKnownBugs(systemNamed('etcd'), run, {})).toEqual([expect.stringContaining('#17780')])
+  })
+
+  it('reaches an observer once, and the record of every run', () => {
+    const lines = []
+    const observer = { onMessage: (line) => lines.push(line) }
+    const [first, second] = [1, 2].map(() => warningsOf({ system: 'rabbitmq' }, observer))
+    expect([lines, second]).toEqual([[`warning: ${first[0]}`], first])
+  })
+
+  it('is shown on the page, also after the run is judged again', async () => {
+    const { record, history } = await run({ nemesis: 'none', time: '1s', rate: 10, seed: 1, out: temporaryFolder() })
+    const warned = { ...record, warnings: warningsOf({ system: 'rabbitmq' }) }
+    const again = judge(record.scenario, history, record.results, circumstancesOf(warned))
+    expect(htmlReport(again, history)).toContain('Warning: rabbitmq 4.0.5 has a known bug')
+  })
+
+  it('goes by the version in the image, and knows none for an attached cluster', () => {
+    expect(testedVersion({}, { version: '4.0.5' })).toBe('4.0.5')
+    expect(testedVersion({ version: '4.0.5', attached: {} }, undefined)).toBeUndefined()
+  })
+
+  it('names only scenarios, functions, faults and newer versions that exist', () => {
+    for (const { knownBugs = [], functions, versions } of SHIPPED_SYSTEMS) {
+      for (const { scenario, needs, newer, isIn } of knownBugs) {
+        expect(SCENARIOS.map(({ name }) => name)).toEqual(expect.arrayContaining([scenario ?? []].flat()))
+        expect(functions).toEqual(expect.arrayContaining([...(needs?.functions ?? [])]))
+        expect(FAULT_FAMILIES.map(({ type }) => type)).toEqual(expect.arrayContaining([...(needs?.faults ?? [])]))
+        if (newer !== undefined) expect([versions.includes(newer), isIn(newer)]).toEqual([true, false])
+      }
+    }
+  })
+})
