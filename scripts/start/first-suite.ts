@@ -5,7 +5,10 @@ import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { table } from '../../reports/text/table.ts'
 
 /** The reasons why this machine cannot run everything. */
-export type Missing = { readonly engine?: string; readonly clockSkew?: string }
+export type Missing = { readonly engine?: string; readonly clockSkew?: string; readonly fixedRabbitmq?: string }
+
+/** This release lacks rabbitmq/ra#508, by which the default version sometimes loses messages after a kill of the leader. */
+export const FIXED_RABBITMQ = '4.2.5'
 
 /** `passed` is what the table says if the cell passes. */
 type Step = { readonly cell: CellDefinition; readonly passed: string }
@@ -23,10 +26,17 @@ const PLANTED_DEFECT: Step = {
   passed: 'a committed write was lost',
 }
 
-function underFaults(system: string, label: string, workload: string, hasClockSkew: boolean): Step {
-  const name = `${label}: kills, partitions${hasClockSkew ? ', clock skew' : ''}`
-  const nemesis = `kill:leader,partition${hasClockSkew ? ',wall-jump:all' : ''}`
-  return { cell: { name, system, workload, nemesis, time: '20s', rate: 200 }, passed: 'valid' }
+function underFaults(system: string, label: string, hasClockSkew: boolean, fault: 'kill' | 'pause' = 'kill'): Step {
+  const name = `${label}: ${fault}s, partitions${hasClockSkew ? ', clock skew' : ''}`
+  const nemesis = `${fault}:leader,partition${hasClockSkew ? ',wall-jump:all' : ''}`
+  return { cell: { name, system, nemesis, time: '20s', rate: 200 }, passed: 'valid' }
+}
+
+/** The bug of the default version needs a kill, so a machine that has only that version pauses the leader instead. */
+function rabbitmq({ clockSkew, fixedRabbitmq }: Missing): Step {
+  const isFixed = fixedRabbitmq === undefined
+  const { cell, passed } = underFaults('rabbitmq', 'RabbitMQ', clockSkew === undefined, isFixed ? 'kill' : 'pause')
+  return { cell: { ...cell, ...(isFixed && { version: FIXED_RABBITMQ }) }, passed }
 }
 
 function guarantees(system: string, label: string): readonly Step[] {
@@ -37,21 +47,18 @@ function guarantees(system: string, label: string): readonly Step[] {
   ].map(([claim, scenario = '']) => ({ cell: { name: `${label}: ${claim}`, system, scenario }, passed: 'held' }))
 }
 
-function stepsFor({ engine, clockSkew }: Missing): readonly Step[] {
+function stepsFor(missing: Missing): readonly Step[] {
+  const { engine, clockSkew } = missing
   if (engine !== undefined)
-    return [
-      PLANTED_DEFECT,
-      underFaults('raft-kv', 'simulator', 'register', true),
-      ...guarantees('raft-kv', 'simulator'),
-    ]
+    return [PLANTED_DEFECT, underFaults('raft-kv', 'simulator', true), ...guarantees('raft-kv', 'simulator')]
   const hasClockSkew = clockSkew === undefined
   // The quickest come first, so that there are verdicts to look at while the images of the brokers are fetched.
   return [
     PLANTED_DEFECT,
-    underFaults('etcd', 'etcd', 'register', hasClockSkew),
+    underFaults('etcd', 'etcd', hasClockSkew),
     ...guarantees('etcd', 'etcd'),
-    underFaults('rabbitmq', 'RabbitMQ', 'queue', hasClockSkew),
-    underFaults('kafka', 'Kafka', 'log', hasClockSkew),
+    rabbitmq(missing),
+    underFaults('kafka', 'Kafka', hasClockSkew),
   ]
 }
 
@@ -73,6 +80,8 @@ export function closingText({ cells }: SuiteResult, missing: Missing, page: stri
     ...cells.flatMap(troubleOf),
     missing.engine && `etcd, RabbitMQ and Kafka were left out: ${missing.engine}`,
     missing.clockSkew && `Clock skew was left out: ${missing.clockSkew}`,
+    missing.fixedRabbitmq &&
+      `Kills of RabbitMQ were left out, because its default version has a known bug and ${FIXED_RABBITMQ} is not available: ${missing.fixedRabbitmq}`,
     table(rows).trimEnd(),
     `report  ${page}`,
   ]

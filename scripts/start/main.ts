@@ -12,6 +12,7 @@ import { lacking, tryWhatIsNeeded } from '../../harness/scenario/possible-famili
 import { faultFamily } from '../../nemesis/index.ts'
 import { INDEX_FILE } from '../../reports/write-index.ts'
 import { systemNamed } from '../../systems/index.ts'
+import { whyNoFixedRabbitmq } from './choose-rabbitmq.ts'
 import { closingText, firstSuite, type Missing } from './first-suite.ts'
 
 const OUT = join('runs', 'start')
@@ -28,7 +29,8 @@ async function whatIsMissing(): Promise<Missing> {
   const [etcd, skew] = [systemNamed('etcd'), faultFamily('wall-jump')]
   await tryWhatIsNeeded(etcd, [skew])
   const [clockSkew] = lacking(skew, etcd, resolveSettings(etcd.options, {}))
-  return clockSkew === undefined ? {} : { clockSkew }
+  const fixedRabbitmq = await whyNoFixedRabbitmq((line) => process.stderr.write(`${line}\n`))
+  return { ...(clockSkew && { clockSkew }), ...(fixedRabbitmq && { fixedRabbitmq }) }
 }
 
 const missing = await whatIsMissing()

@@ -40,6 +40,19 @@ it.each([
   expect(names.filter((name) => /^etcd: .* entry/.test(name))).toHaveLength(3)
 })
 
+it('npm start kills the leader of RabbitMQ only in a version without rabbitmq/ra#508', () => {
+  const rabbitmq = (missing) => firstSuite(missing).include.find(({ system }) => system === 'rabbitmq')
+  expect(rabbitmq({})).toMatchObject({ version: '4.2.5', nemesis: 'kill:leader,partition,wall-jump:all' })
+  const missing = { fixedRabbitmq: 'micromamba is missing' }
+  expect([rabbitmq(missing).version, rabbitmq(missing).nemesis]).toEqual([
+    undefined,
+    'pause:leader,partition,wall-jump:all',
+  ])
+  expect(closingText({ cells: [] }, missing, 'index.html')).toMatch(
+    /Kills of RabbitMQ were left out.*micromamba is missing/,
+  )
+})
+
 it('npm start shows the reason for each step that did not pass, and never its claim', () => {
   const [planted, etcd] = firstSuite({}).include ?? []
   const cells = [
