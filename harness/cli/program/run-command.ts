@@ -96,7 +96,7 @@ export function addFaults(command: Command): void {
 export function addLoad(command: Command, seedHelp: string): void {
   command
     .optionsGroup('Clients:')
-    .option('--workload <name>', `what clients do; see \`ordeal list workloads\` (default: ${DEFAULTS.workload})`)
+    .option('--workload <name>', "what clients do; see `ordeal list workloads` (default: the system's own)")
     .option('--time <duration>', `such as 500ms or 2m (default: ${DEFAULTS.time}, or as a plan needs)`)
     .option('--rate <operations>', `operations per second of all clients together (default: ${DEFAULTS.rate})`)
     .option('--concurrency <clients>', `in total, or per node as in 2n (default: ${DEFAULTS.workersPerNode}n)`)
