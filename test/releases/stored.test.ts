@@ -1,0 +1,119 @@
+/** What a release stored opens whole today, and today's files still have every field that it wrote. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
+import { ROOT } from '../support/source-files.ts'
+import {
+  fieldsOf,
+  historyDigests,
+  missing,
+  pinned,
+  readJson,
+  releases,
+  storedFiles,
+  writeFiles,
+} from './support/pins.ts'
+import { outcomeOf, outcomeOfPinned } from './support/today.ts'
+
+const EXAMPLES = releases().flatMap((release) =>
+  pinned(release, 'stored').map((example) => ({
+    ...example,
+    release,
+    files: storedFiles(release, example.name),
+  })),
+)
+const ofKinds = (...kinds) => EXAMPLES.filter(({ kind }) => kinds.includes(kind))
+
+/** Commands may write into the folder that they open, so they get a copy. */
+function copyOf(files): string {
+  const folder = temporaryFolder()
+  writeFiles(folder, files)
+  return folder
+}
+
+const findings = ({ results }) =>
+  results.map(({ checker, verdict, anomalies }) => ({ checker, verdict, anomalies: anomalies.map(({ name }) => name) }))
+
+describe('the command that made a stored example', () => {
+  it.each(EXAMPLES)('writes and prints every field of the $name of $release', async (example) => {
+    const { exitCode, stdout, files } = await outcomeOfPinned(example.release, example.command)
+    expect(exitCode).toBe(example.exitCode)
+    expect(missing(fieldsOf(example.files), fieldsOf(files))).toEqual([])
+    expect(missing(example.printed, fieldsOf({ 'stdout.json': stdout }))).toEqual([])
+  })
+
+  it.each(ofKinds('attempt', 'case'))('gives the history of the $name of $release', async (example) => {
+    const { files } = await outcomeOfPinned(example.release, example.command)
+    expect(historyDigests(files)).toEqual(historyDigests(example.files))
+  })
+
+  it.each(ofKinds('elections'))('gives the figures of the election table of $release', async (example) => {
+    const { files } = await outcomeOfPinned(example.release, example.command)
+    const rows = (table) =>
+      JSON.parse(table['elections.json']).rows.map(({ system, runs, figures }) => ({ system, runs, figures }))
+    expect(rows(files)).toMatchObject(rows(example.files))
+  })
+})
+
+describe('a stored folder', () => {
+  it.each(ofKinds('run', 'attempt', 'case'))(
+    'is checked with the same findings: $name of $release',
+    async (example) => {
+      const { exitCode, stdout, stderr } = await ordealHere(['check', copyOf(example.files), '--json'])
+      expect(exitCode, stderr).toBe(example.exitCode)
+      const stored = findings(JSON.parse(example.files['record.json']))
+      expect(findings(JSON.parse(stdout))).toEqual(expect.arrayContaining(stored))
+    },
+  )
+
+  it.each(ofKinds('run', 'attempt', 'case'))(
+    'gets its report, and keeps its record: $name of $release',
+    async ({ files }) => {
+      const folder = copyOf(files)
+      const { exitCode, stderr } = await ordealHere(['report', folder])
+      expect(exitCode, stderr).toBe(0)
+      const record = JSON.parse(files['record.json'])
+      expect(readJson(folder, 'record.json')).toEqual(record)
+      const page = readFileSync(join(folder, 'report.html'), 'utf8')
+      for (const { checker, anomalies } of findings(record))
+        for (const name of [checker, ...anomalies]) expect(page).toContain(name)
+    },
+  )
+
+  it.each(ofKinds('run'))('repeats with the same history: $name of $release', async (example) => {
+    const { exitCode, files } = await outcomeOf(['run', copyOf(example.files)])
+    expect([exitCode, historyDigests(files)]).toEqual([example.exitCode, historyDigests(example.files)])
+  })
+
+  it.each(ofKinds('run'))('has a replay command that gives the same history: $name of $release', async (example) => {
+    const command = JSON.parse(example.files['record.json']).replay.replace(/^ordeal /, '')
+    const { exitCode, files } = await outcomeOfPinned(example.release, command)
+    expect([exitCode, historyDigests(files)]).toEqual([example.exitCode, historyDigests(example.files)])
+  })
+
+  it.each(ofKinds('case'))('replays with the same result: $name of $release', async (example) => {
+    const { exitCode, stdout, stderr } = await ordealHere(['replay', copyOf(example.files), '--json'])
+    expect(exitCode, stdout + stderr).toBe(example.exitCode)
+  })
+})
+
+describe('a stored suite result', () => {
+  it.each(ofKinds('suite'))('of $release merges into the same result, and serves as a baseline', async ({ files }) => {
+    const merged = await outcomeOf(['merge', copyOf(files), '--baseline', copyOf(files)])
+    const outline = ({ status, cells }) => [
+      status,
+      cells.map(({ name, runs }) => [name, runs.map(({ seed, verdict }) => [seed, verdict])]),
+    ]
+    expect(merged.exitCode).toBe(0)
+    expect(outline(JSON.parse(merged.stdout))).toEqual(outline(JSON.parse(files['result.json'])))
+  })
+})
+
+describe('the page on stored formats', () => {
+  it('names every pinned release', () => {
+    const page = readFileSync(join(ROOT, 'docs/reference/stored-formats.md'), 'utf8')
+    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661']))
+    for (const release of releases()) expect(page).toContain(release)
+  })
+})

@@ -1,0 +1,81 @@
+/** The commands and inputs that pin.ts gives to a release. The pins keep a copy, so a change here concerns only new pins. */
+
+const SMALL = '--system raft-kv --nodes 3 --rate 5'
+
+/** The folders that these commands write are stored. A release that lacks a command's `needs` leaves it out. */
+export const STORED = [
+  { name: 'valid-run', kind: 'run', command: `run ${SMALL} --nemesis kill --time 8s --seed 1` },
+  {
+    name: 'invalid-run',
+    kind: 'run',
+    command:
+      'run --system raft-kv --nodes 3 --rate 15 --set reads=serializable --nemesis partition --time 10s --seed 1',
+  },
+  { name: 'planned-run', kind: 'run', needs: 'plan', command: `run ${SMALL} --nemesis ./my-plan.yaml --seed 1` },
+  {
+    name: 'attempt',
+    kind: 'attempt',
+    command: 'guarantees leader-crash-after-commit:small --system raft-kv --repeat 1 --seed 1',
+  },
+  {
+    name: 'case',
+    kind: 'case',
+    command: 'explore --bug vote-without-log-check --nodes 3 --seeds 50 --until-failure --workers 1',
+  },
+  { name: 'suite', kind: 'suite', needs: 'suite', command: 'suite suite.yaml' },
+  {
+    name: 'elections',
+    kind: 'elections',
+    needs: 'elections',
+    command: 'elections bully --faults kill --time 10s --seed 1 --no-defects',
+  },
+]
+
+export const SUITE = `name: pinned
+time: 6s
+rate: 2
+nodes: 3
+seeds: [1]
+matrix:
+  system: [raft-kv]
+  nemesis: [kill, pause]
+exclude:
+  - { nemesis: pause }
+`
+
+const seeded = (options: string, seed: number) => `run --system raft-kv ${options} --seed ${seed}`
+
+/** Only the digests of these commands' histories are stored. */
+export const SEEDS = [
+  seeded('--time 5s', 1),
+  ...['kill', 'pause', 'power', 'partition', 'one-way', 'packet', 'clock', 'disk', 'members'].map((family, i) =>
+    seeded(`--nemesis ${family} --time 12s --rate 10`, i + 2),
+  ),
+  seeded('--nemesis kill,partition --pace fixed --time 20s --rate 10', 12),
+  seeded('--nemesis failover --rate 10', 13),
+  seeded('--nemesis all --rate 10', 4),
+  seeded('--nemesis all --rate 10', 5),
+  seeded('--nemesis all --rate 10', 6),
+  'run --system txn-kv --workload append --nemesis kill --time 8s --rate 10 --seed 14',
+  'explore --system raft-kv --seeds 3 --keep --workers 1',
+]
+
+/** Each of these commands ends with another exit code. */
+export const ENDINGS = [
+  `run ${SMALL} --time 1s --seed 1`,
+  `run ${SMALL} --time 1s --seed 1 --expect invalid`,
+  `run ${SMALL} --time 1ms --seed 1`,
+  'run --system no-such-system',
+  'run --no-such-option',
+]
+
+/** The command that tries the file which `ordeal new KIND my-KIND` writes. */
+export const TEMPLATES = {
+  workload: `run ${SMALL} --workload ./my-workload.ts --time 2s --seed 1`,
+  checker: `run ${SMALL} --workload ./my-checker.ts --time 2s --seed 1`,
+  model: `run ${SMALL} --workload ./my-model.ts --time 2s --seed 1`,
+  nemesis: `run ${SMALL} --nemesis ./my-nemesis.ts --time 8s --seed 1`,
+  scenario: 'guarantees ./my-scenario.ts --system raft-kv --repeat 1 --seed 1',
+  system: 'run --system ./my-system.ts --nemesis none --time 1s --deadline 20s --concurrency 1 --seed 1',
+  plan: `run ${SMALL} --nemesis ./my-plan.yaml --seed 1`,
+}
