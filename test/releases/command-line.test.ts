@@ -5,6 +5,8 @@ import { missing, pinned, releases } from './support/pins.ts'
 import { outcomeOfPinned } from './support/today.ts'
 import { commandsOf, errorCodesOf, partsOf } from './support/vocabulary.ts'
 
+/** These codes of older releases were already gone in 2fd3d661. */
+const GONE = ['exit code 70: SIM_NOT_READY', 'exit code 3: TWO_ENGINES']
 const errorCodes = errorCodesOf(ROOT)
 
 describe.each(releases())('compared with %s, the command line', (release) => {
@@ -17,7 +19,7 @@ describe.each(releases())('compared with %s, the command line', (release) => {
   })
 
   it('has every error code, with the same exit code', () => {
-    expect(missing(pinned(release, 'error-codes'), errorCodes)).toEqual([])
+    expect(missing(pinned(release, 'error-codes'), errorCodes).filter((code) => !GONE.includes(code))).toEqual([])
   })
 
   it.each(pinned(release, 'exit-codes'))('ends $command with $exitCode', async ({ command, exitCode }) => {

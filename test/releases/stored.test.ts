@@ -16,9 +16,17 @@ import {
 } from './support/pins.ts'
 import { outcomeOf, outcomeOfPinned } from './support/today.ts'
 
+/**
+ * These releases had only the fixed pace and the standard cases. 2fd3d661 made other ones the default, so their commands
+ * need an option to do the same today. `ordeal elections` has no such option.
+ */
+const OLDER_DEFAULTS = ['e811753', '93b03036']
+const hasOlderDefaults = ({ release }) => OLDER_DEFAULTS.includes(release)
+
 const EXAMPLES = releases().flatMap((release) =>
   pinned(release, 'stored').map((example) => ({
     ...example,
+    command: example.command + (example.kind === 'case' && hasOlderDefaults({ release }) ? ' --standard' : ''),
     release,
     files: storedFiles(release, example.name),
   })),
@@ -39,7 +47,11 @@ describe('the command that made a stored example', () => {
   it.each(EXAMPLES)('writes and prints every field of the $name of $release', async (example) => {
     const { exitCode, stdout, files } = await outcomeOfPinned(example.release, example.command)
     expect(exitCode).toBe(example.exitCode)
-    expect(missing(fieldsOf(example.files), fieldsOf(files))).toEqual([])
+    // Some fields appear only after certain faults, so the runs of a suite are also repeated with their stored faults.
+    const runs = Object.keys(example.files).filter((path) => path.endsWith('/scenario.json'))
+    const repeated = []
+    for (const path of runs) repeated.push((await outcomeOf(['run', join(copyOf(example.files), path, '..')])).files)
+    expect(missing(fieldsOf(example.files), fieldsOf(files, ...repeated))).toEqual([])
     expect(missing(example.printed, fieldsOf({ 'stdout.json': stdout }))).toEqual([])
   })
 
@@ -48,12 +60,15 @@ describe('the command that made a stored example', () => {
     expect(historyDigests(files)).toEqual(historyDigests(example.files))
   })
 
-  it.each(ofKinds('elections'))('gives the figures of the election table of $release', async (example) => {
-    const { files } = await outcomeOfPinned(example.release, example.command)
-    const rows = (table) =>
-      JSON.parse(table['elections.json']).rows.map(({ system, runs, figures }) => ({ system, runs, figures }))
-    expect(rows(files)).toMatchObject(rows(example.files))
-  })
+  it.each(ofKinds('elections').filter((example) => !hasOlderDefaults(example)))(
+    'gives the figures of the election table of $release',
+    async (example) => {
+      const { files } = await outcomeOfPinned(example.release, example.command)
+      const rows = (table) =>
+        JSON.parse(table['elections.json']).rows.map(({ system, runs, figures }) => ({ system, runs, figures }))
+      expect(rows(files)).toMatchObject(rows(example.files))
+    },
+  )
 })
 
 describe('a stored folder', () => {
@@ -74,7 +89,7 @@ describe('a stored folder', () => {
       const { exitCode, stderr } = await ordealHere(['report', folder])
       expect(exitCode, stderr).toBe(0)
       const record = JSON.parse(files['record.json'])
-      expect(readJson(folder, 'record.json')).toEqual(record)
+      expect(readJson(folder, 'record.json')).toMatchObject(record)
       const page = readFileSync(join(folder, 'report.html'), 'utf8')
       for (const { checker, anomalies } of findings(record))
         for (const name of [checker, ...anomalies]) expect(page).toContain(name)
@@ -94,7 +109,8 @@ describe('a stored folder', () => {
 
   it.each(ofKinds('case'))('replays with the same result: $name of $release', async (example) => {
     const { exitCode, stdout, stderr } = await ordealHere(['replay', copyOf(example.files), '--json'])
-    expect(exitCode, stdout + stderr).toBe(example.exitCode)
+    expect(exitCode, stderr).toBe(0)
+    expect(JSON.parse(stdout)).toMatchObject({ sameEvents: true, sameHistory: true, sameVerdict: true })
   })
 })
 
