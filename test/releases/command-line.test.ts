@@ -5,7 +5,7 @@ import { missing, pinned, releases } from './support/pins.ts'
 import { outcomeOfPinned } from './support/today.ts'
 import { commandsOf, errorCodesOf, partsOf } from './support/vocabulary.ts'
 
-/** These codes of older releases were already gone in 2fd3d661. */
+/** Both changed before 2fd3d661: SIM_NOT_READY now has exit code 4, and the cause of TWO_ENGINES no longer exists. */
 const GONE = ['exit code 70: SIM_NOT_READY', 'exit code 3: TWO_ENGINES']
 const errorCodes = errorCodesOf(ROOT)
 
