@@ -83,13 +83,15 @@ describe('a stored folder', () => {
   )
 
   it.each(ofKinds('run', 'attempt', 'case'))(
-    'gets its report, and keeps its record: $name of $release',
+    'gets its report, and keeps its verdict: $name of $release',
     async ({ files }) => {
       const folder = copyOf(files)
       const { exitCode, stderr } = await ordealHere(['report', folder])
       expect(exitCode, stderr).toBe(0)
       const record = JSON.parse(files['record.json'])
-      expect(readJson(folder, 'record.json')).toMatchObject(record)
+      // An attempt is judged again, and its sentences may be worded differently today.
+      const after = readJson(folder, 'record.json')
+      expect([after.verdict, after.counts, findings(after)]).toEqual([record.verdict, record.counts, findings(record)])
       const page = readFileSync(join(folder, 'report.html'), 'utf8')
       for (const { checker, anomalies } of findings(record))
         for (const name of [checker, ...anomalies]) expect(page).toContain(name)
