@@ -43,7 +43,7 @@ export async function consume(
   const end = await within(leftMs(), Promise.race([receiver.end, lost.then((): End => 'lost')]), 'deadline' as const)
   receiver.stop()
   if (end === 'crashed') connection.drop()
-  else if (end !== 'lost') await giveBack(connection, channel, start.tag, endMs)
+  else if (end !== 'lost') await giveBack(connection, channel, mustCancel(end, settings) ? start.tag : undefined, endMs)
   receiver.close()
   return { deliveries: receiver.deliveries, ended: end }
 }
@@ -65,11 +65,26 @@ async function begin(
 }
 
 /**
- * Cancels the consumer and closes its channel, which requeues unacknowledged messages. Deliveries are still recorded
- * until the server has processed the cancellation.
+ * A consumer may have fallen idle because the queue's leader is cut off. basic.cancel would then block the broker's
+ * channel for net_ticktime + 5 s (rabbit_fifo_client, `cancel_checkout`), and the channel would hold its messages for
+ * that long, even after its connection has closed. So an idle consumer only closes its channel, unless a delivery that
+ * crosses the close could be lost: with automatic acknowledgements, or with a delivery limit.
  */
-async function giveBack(connection: Connection, channel: Channel, tag: string, endMs: number): Promise<void> {
-  const closed = channel.cancel(tag).then(() => channel.close())
+function mustCancel(end: End, settings: Settings): boolean {
+  return end !== 'idle' || setting(settings, 'ack') === 'auto' || setting(settings, 'delivery-limit') !== 'none'
+}
+
+/**
+ * Closes the channel, which requeues unacknowledged messages. With a tag it first cancels that consumer, and deliveries
+ * are still recorded until the server has processed the cancellation.
+ */
+async function giveBack(
+  connection: Connection,
+  channel: Channel,
+  tag: string | undefined,
+  endMs: number,
+): Promise<void> {
+  const closed = Promise.resolve(tag === undefined ? undefined : channel.cancel(tag)).then(() => channel.close())
   const isClosed = await within(
     endMs - LEAD_MS / 4 - performance.now(),
     closed.then(

@@ -151,6 +151,23 @@ describe('a RabbitMQ consume', () => {
     expect(acknowledged().map(([, tag]) => tag)).toEqual([1, 2])
   })
 
+  it.each([
+    [{}, 0],
+    [{ ack: 'auto' }, 1],
+    [{ 'delivery-limit': '2' }, 1],
+  ])(
+    'that falls idle with the settings %j sends basic.cancel %i times before it closes its channel',
+    async (given, cancels) => {
+      const { consume, close } = await client(
+        consuming(() => {}),
+        given,
+      )
+      expect(await consume({ idleMs: 10 })).toMatchObject({ type: 'ok', ended: 'idle' })
+      expect([server.received('BasicCancel').length, server.received('ChannelClose').length]).toEqual([cancels, 1])
+      await close()
+    },
+  )
+
   it('that simulates a crash acknowledges neither its last delivery nor any later one', async () => {
     const { consume, close } = await client((received, peer) => {
       if (received.method === 'BasicAck') for (const tag of [2, 3]) deliver(peer, received.channel, tag, tag + 4)
