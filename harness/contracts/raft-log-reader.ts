@@ -17,6 +17,8 @@ export type RaftLogReader = {
    * the folder are copied, and no subfolders.
    */
   copies?(file: string): boolean
+  /** If set, the server preallocates large files, so ordeal first measures how much of them it has to copy. */
+  readonly preallocates?: true
   /**
    * Lists the logs in a copy that hold what clients sent. Only a system with a log for each topic or queue has this. The
    * key of each of its logged writes must be the name of the log.

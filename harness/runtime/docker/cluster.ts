@@ -8,7 +8,6 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ClusterPlan, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import type { PortName } from '../../contracts/ports.ts'
-import type { RaftLogReader } from '../../contracts/raft-log-reader.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
@@ -20,7 +19,6 @@ import { type ClusterNetwork, makeNetwork } from './cluster-network.ts'
 import { clusterPorts } from './cluster-ports.ts'
 import { saveContainerLog } from './container-logs.ts'
 import { containerWatch } from './container-watch.ts'
-import { copyFolder } from './copy-folder.ts'
 import { type ClusterDisks, disksFor, requireDataPaths } from './disk/cluster-disks.ts'
 import { DiskPort } from './disk/disk-port.ts'
 import { connectEngine, type Engine } from './engine/engine.ts'
@@ -33,7 +31,8 @@ import { clusterLabels, type Labels } from './labels.ts'
 import { createLease, type Lease } from './lease.ts'
 import { LimitWatch } from './limit-watch.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
-import { type ProcessPort, processPort } from './ports/process-port.ts'
+import { processPort } from './ports/process-port.ts'
+import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
 import { removeCluster } from './reaper.ts'
 import { requireRunName } from './run-name.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
@@ -301,7 +300,7 @@ async function clusterOf(
     watch: disk?.watching(watch) ?? watch,
     ...(proxy && { messages: proxy }),
     ...(raftLog && {
-      saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog, directory),
+      saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog, directory, disks === undefined),
       copyRaftLog: (name: string, directory: string) => copyRaftLog(nodeNamed(nodes, name), raftLog, directory),
     }),
     packages: () => packageLists(nodes, (node) => serverImage({ ...options, image }, node)),
@@ -340,33 +339,4 @@ function nodeNamed<Node extends Pick<NodeAddress, 'name'>>(nodes: readonly Node[
   const node = nodes.find((each) => each.name === name)
   if (node === undefined) throw new UsageError('UNKNOWN_NODE', `the cluster has no node '${name}'`)
   return node
-}
-
-function copyRaftLog({ name, server }: DockerNode, { path, copies }: RaftLogReader, directory: string): Promise<void> {
-  return copyFolder(server, typeof path === 'string' ? path : path(name), directory, copies)
-}
-
-/**
- * Kills all servers at once and copies each one's Raft log to `directory`/NODE. Resolves with the copy
- * errors by node. It rejects only if the servers cannot be killed, because the logs of running servers prove nothing.
- */
-async function saveRaftLogs(
-  nodes: readonly DockerNode[],
-  processes: ProcessPort,
-  reader: RaftLogReader,
-  directory: string,
-): Promise<{ readonly [node: string]: string }> {
-  const names = nodes.map(({ name }) => name)
-  await processes.perform({ port: 'process', do: 'kill', nodes: names })
-  const dead = await processes.measure({ port: 'process', nodes: names, state: 'dead' })
-  if (!dead.holds) throw new Error(`servers still run: ${JSON.stringify(dead.detail)}`)
-  const problems = await Promise.all(
-    nodes.map((node) =>
-      copyRaftLog(node, reader, join(directory, node.name)).then(
-        () => [],
-        (error: unknown) => [[node.name, messageOf(error)] as const],
-      ),
-    ),
-  )
-  return Object.fromEntries(problems.flat())
 }

@@ -6,39 +6,67 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:f
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
-import { extract } from 'tar-stream'
+import { type Entry, extract } from 'tar-stream'
+import type { Extent } from './written-extents.ts'
 
 const BLOCK = 4096
 
+type Archives = Pick<Docker.Container, 'getArchive'>
+
 /**
  * Copies the files that `copies` accepts, one chunk at a time. By default those are the files directly in the folder.
- * Rejects on an engine or disk error.
+ * With the `extents` of the folder's files, it reads only their written parts. Rejects on an engine or disk error.
  */
 export async function copyFolder(
-  container: Pick<Docker.Container, 'getArchive'>,
+  container: Archives,
   path: string,
   directory: string,
   copies = (file: string) => !file.includes('/'),
+  extents?: readonly Extent[],
 ): Promise<void> {
   mkdirSync(directory, { recursive: true })
+  const isCopied = (name: string) => name !== '' && !name.split('/').includes('..') && copies(name)
+  if (extents !== undefined) {
+    for (const extent of extents.filter(({ name }) => isCopied(name)))
+      await writeWithoutTail(join(directory, extent.name), writtenPart(container, path, extent), extent.bytes)
+    return
+  }
+  for await (const entry of entriesOf(container, path)) {
+    const name = entry.header.name.split('/').slice(1).join('/')
+    if (entry.header.type === 'file' && isCopied(name))
+      await writeWithoutTail(join(directory, name), entry as unknown as AsyncIterable<Buffer>, entry.header.size ?? 0)
+    else entry.resume()
+  }
+}
+
+/** Yields the entries of the engine's archive. If the caller stops early, the engine stops sending. */
+async function* entriesOf(container: Archives, path: string): AsyncGenerator<Entry> {
   const archive = (await container.getArchive({ path })) as unknown as Readable
   const entries = extract()
   archive.on('error', (error) => entries.destroy(error))
   archive.pipe(entries)
-  for await (const entry of entries) {
-    const parts = entry.header.name.split('/').slice(1)
-    const name = parts.join('/')
-    if (entry.header.type !== 'file' || name === '' || parts.includes('..') || !copies(name)) {
-      entry.resume()
-      continue
-    }
-    mkdirSync(dirname(join(directory, name)), { recursive: true })
-    await writeWithoutTail(join(directory, name), entry as unknown as AsyncIterable<Buffer>)
+  try {
+    yield* entries
+  } finally {
+    archive.destroy()
   }
 }
 
-/** Writes a sparse file that skips runs of zeros and ends after the last block that has any data. */
-async function writeWithoutTail(path: string, content: AsyncIterable<Buffer>): Promise<void> {
+async function* writtenPart(container: Archives, path: string, { name, writtenBytes }: Extent): AsyncGenerator<Buffer> {
+  if (writtenBytes === 0) return
+  let left = writtenBytes
+  for await (const entry of entriesOf(container, `${path}/${name}`))
+    for await (const chunk of entry as unknown as AsyncIterable<Buffer>) {
+      yield chunk
+      left -= chunk.length
+      if (left <= 0) return
+    }
+  throw new Error(`the engine sent only ${writtenBytes - left} of the ${writtenBytes} bytes of ${name}`)
+}
+
+/** Writes a sparse file that skips runs of zeros and ends after the last block that has any data. The original has `bytes`. */
+async function writeWithoutTail(path: string, content: AsyncIterable<Buffer>, bytes: number): Promise<void> {
+  mkdirSync(dirname(path), { recursive: true })
   const file = openSync(path, 'w')
   try {
     let at = 0
@@ -52,7 +80,7 @@ async function writeWithoutTail(path: string, content: AsyncIterable<Buffer>): P
       at += chunk.length
     }
     // A few zeros at the end are no unwritten space. They belong to the last record, which in Kafka always ends with one.
-    ftruncateSync(file, at - end < BLOCK ? at : Math.ceil(end / BLOCK) * BLOCK)
+    ftruncateSync(file, bytes - end < BLOCK ? bytes : Math.ceil(end / BLOCK) * BLOCK)
   } finally {
     closeSync(file)
   }

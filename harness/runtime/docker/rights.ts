@@ -121,6 +121,13 @@ export const CONTAINER_KINDS = {
     writableFolders: [],
     shares: 'processes of the node; it has no network',
   },
+  extents: {
+    name: 'measure of a log',
+    does: 'finds out how much of the preallocated log of a stopped server was written; lives for a moment',
+    capabilities: { DAC_OVERRIDE: 'reads the files of the server, whoever owns them' },
+    writableFolders: [],
+    shares: 'network of the node, and the volumes of its server, read-only',
+  },
   trial: {
     name: 'trial of links',
     does: 'finds out before a run whether the kernel can make links slow and lossy; lives for a second',

@@ -15,7 +15,7 @@ export type OneOffCommand = {
    * The container's network (`NetworkMode`) and, optionally, another container whose process namespace it joins
    * (`PidMode`) and its mounts.
    */
-  readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'Mounts'>
+  readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'Mounts' | 'VolumesFrom'>
   /** The time after which the command is killed. */
   readonly deadlineMs: number
 }

@@ -17,6 +17,7 @@ import { RECORD, readRecords, type WalItem } from './records.ts'
 
 export const etcdRaftLog: RaftLogReader = {
   path: '/var/lib/etcd/data/member/wal',
+  preallocates: true, // The current segment and the next one take 64 MB each.
   read,
   logged: ({ f, key = '', value }: ClientRequest) => {
     if (f === TRANSACTION) return loggedWrite(value as readonly Statement[])

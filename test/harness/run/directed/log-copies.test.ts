@@ -35,6 +35,43 @@ describe('a folder that is copied out of a container', () => {
     const directory = await copied({ record: Buffer.concat([block], 4097), space: Buffer.concat([block], 100_000) })
     expect(['record', 'space'].map((name) => readFileSync(join(directory, name)).length)).toEqual([4097, 4096])
   })
+
+  describe('with the written extents of its files', () => {
+    const written = Buffer.alloc(5000, 1)
+    /** The engine sends `sent` as the start of each file, and then nothing more unless `ends`. */
+    async function copiedParts(extents, sent, ends = false) {
+      const [directory, archives] = [temporaryFolder(), new Map()]
+      async function getArchive({ path }) {
+        const archive = pack()
+        archives.set(path, archive)
+        const entry = archive.entry({ name: 'file', size: ends ? sent.length : 64e6 }, () => archive.finalize())
+        entry.on('error', () => {})
+        if (ends) entry.end(sent)
+        else entry.write(sent)
+        return archive
+      }
+      await copyFolder({ getArchive }, '/data', directory, undefined, extents)
+      return { directory, archives }
+    }
+
+    it('is the same, although the preallocated space is never read', async () => {
+      const extents = [
+        { name: '0.wal', bytes: 64e6, writtenBytes: 8192 },
+        { name: '0.tmp', bytes: 64e6, writtenBytes: 0 },
+        { name: 'sub/other', bytes: 1, writtenBytes: 1 },
+      ]
+      const { directory, archives } = await copiedParts(extents, Buffer.concat([written], 8192))
+      const whole = await copied({ '0.wal': Buffer.concat([written], 100_000), '0.tmp': Buffer.alloc(100_000) })
+      const contents = (folder) => listed(folder).map((name) => [name, readFileSync(join(folder, name), 'hex')])
+      expect(contents(directory)).toEqual(contents(whole))
+      expect([...archives].map(([path, { destroyed }]) => [path, destroyed])).toEqual([['/data/0.wal', true]])
+    })
+
+    it('fails if the engine sends less than was written', async () => {
+      const copying = copiedParts([{ name: '0.wal', bytes: 64e6, writtenBytes: 8192 }], written, true)
+      await expect(copying).rejects.toThrow('the engine sent only 5000 of the 8192 bytes of 0.wal')
+    })
+  })
 })
 
 describe("a script's copy", () => {
