@@ -5,6 +5,7 @@
 
 import type { ElectionFacts } from '../core/election.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
+import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
 import { optionsOfSystem, type Placed } from './file-system.ts'
 import type { Generator } from './generator.ts'
@@ -66,6 +67,11 @@ export type Workload = {
    * since the run's start, so it can know which keys were used. It must end by itself.
    */
   finalGenerator(context: WorkloadContext): Generator
+  /**
+   * Says what the final phase still waits for, given the value of one of its successful operations, such as '3 messages
+   * that the broker still holds'. The progress line shows the newest answer.
+   */
+  awaited?(value: Json): string | undefined
   /** The names of all queues or streams that the workload may use. A system may need them declared before the run. */
   readonly queues?: readonly string[]
   /** If set, the workload has no read operation, so a run needs no final reads to count as complete. */

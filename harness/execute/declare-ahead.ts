@@ -9,14 +9,21 @@ import type { Workload } from '../contracts/workload.ts'
 
 const DEADLINE_MS = 10_000
 
+type Listener = {
+  readonly signal: AbortSignal
+  readonly onMessage: (line: string) => void
+  readonly onWait?: (what: string) => void
+}
+
 /** A queue that cannot be declared does not stop the run, whose history then shows what the broker answers. */
 export async function declareAhead(
   cluster: Pick<AsyncCluster, 'nodes' | 'open' | 'leader'>,
   { storesQueuesWithinMs }: Pick<ContainerSystem, 'storesQueuesWithinMs'>,
   { queues = [] }: Pick<Workload, 'queues'>,
-  { signal, onMessage }: { readonly signal: AbortSignal; readonly onMessage: (line: string) => void },
+  { signal, onMessage, onWait }: Listener,
 ): Promise<void> {
   if (storesQueuesWithinMs === undefined || queues.length === 0) return
+  onWait?.('waiting for the broker to store its new queues')
   // A system may follow the elections from its first question on, and must not miss a queue's first one.
   await cluster.leader?.().catch(() => undefined)
   for (const [i, key] of queues.entries()) {

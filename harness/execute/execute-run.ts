@@ -11,6 +11,7 @@ import { isLocal, type System } from '../contracts/system.ts'
 import { type Workload, workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import { repeatCommand } from '../core/replay-command.ts'
+import { RUN_STAGES, type RunStage } from '../core/results/timings.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { registerAttached } from '../plugins/attached-system.ts'
@@ -19,6 +20,7 @@ import { keepSigned } from '../plugins/trust.ts'
 import { statusText } from '../run/progress.ts'
 import { runFacts } from '../run/run-facts.ts'
 import { portsNeeded, type RunParts, type RunRuntime } from '../run/run-scenario.ts'
+import { Stopwatch } from '../run/stopwatch.ts'
 import { RunStore } from '../run/store.ts'
 import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
@@ -37,6 +39,7 @@ import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 import { runTraced } from './trace-run.ts'
 import { ownVersions } from './version.ts'
+import { Waits } from './waits.ts'
 import { withImages } from './with-images.ts'
 
 /**
@@ -44,24 +47,66 @@ import { withImages } from './with-images.ts'
  * suite discards most runs. Rejects as `runScenario` does.
  */
 export async function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
-  const { signal = new AbortController().signal, onBegun, onProgress } = observer
-  const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
-  signal.throwIfAborted()
+  observer.signal?.throwIfAborted()
   // Another run of this process may have registered its own client since this one was planned.
   if (plan.scenario.attached !== undefined) registerAttached(plan.scenario.attached, plan.scenario.workload)
   const system = systemNamed(plan.scenario.system)
+  if (system.runtime !== 'containers')
+    return runOn(system, plan, out, observer, { onStatus: (status) => observer.onProgress?.(() => statusText(status)) })
+  const stopwatch = new Stopwatch(RUN_STAGES, () => performance.now())
+  const waits = new Waits(observer)
+  const onStage = (stage: RunStage): void => {
+    stopwatch.begin(stage)
+    const doing = DOING[stage]
+    if (doing !== undefined) waits.begin(doing)
+  }
+  try {
+    onStage('images')
+    const finished = await runOn(system, plan, out, waits.observer, {
+      onStage,
+      onStatus: (status) => waits.show(status),
+      onWait: (what) => waits.begin(what),
+    })
+    return { ...finished, record: { ...finished.record, timings: stopwatch.stop() } }
+  } finally {
+    waits.stop()
+  }
+}
+
+/** The progress line shows these texts if a stage is slow. The other stages have a status of their own. */
+const DOING: { readonly [stage in RunStage]?: string } = {
+  images: 'looking for the images',
+  start: 'starting the cluster',
+  evidence: 'collecting the logs and states of the nodes',
+  removal: 'removing the cluster',
+}
+
+/** `onWait` receives what the run does next, which is worth showing only if it takes long. */
+type Follower = Pick<RunParts, 'onStage' | 'onStatus'> & { readonly onWait?: (what: string) => void }
+
+async function runOn(
+  system: System,
+  plan: RunPlan,
+  out: string,
+  observer: Observer,
+  { onWait = () => {}, ...follower }: Follower,
+): Promise<FinishedRun> {
+  const { signal = new AbortController().signal, onBegun } = observer
+  const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
   const workload = workloadFor(workloadNamed(plan.scenario.workload), system)
   if (system.runtime === 'containers' && !isLocal(system) && plan.scenario.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
   const functions = Object.keys(workload.schema)
   const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
+  follower.onStage?.('start')
   const faults = await faultsOf({ ...plan, scenario }, system, { ...observer, onMessage })
   const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
   const store = RunStore.create(out, scenario, new Date())
   const { directory } = store
   const familyFiles = keepFiles(store, plan)
   onBegun?.(directory)
-  const runtime = runtimeOf(system, scenario, workload, { directory, signal, onProgress: onStep, onMessage, images })
+  const options = { directory, signal, onProgress: onStep, onMessage, images }
+  const runtime = runtimeOf(system, scenario, workload, options, onWait)
   const { record, history } = await runTraced(system, {
     scenario,
     workload,
@@ -85,7 +130,7 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     versions: ownVersions(),
     replay: repeatCommand(scenario, displayPath(directory)),
     ...monotonicClock(),
-    onStatus: (status) => onProgress?.(() => statusText(status)),
+    ...follower,
     signal,
   }).finally(() => keepPlanDigest(store))
   return { record: withRecheck(withBlame(record, history), history), history, directory }
@@ -131,6 +176,7 @@ function runtimeOf(
   scenario: Scenario,
   workload: Workload,
   options: RuntimeOptions & { readonly onMessage: (line: string) => void },
+  onWait: (what: string) => void,
 ): RunRuntime {
   const { hasLeader, hasHolders } = leaderFactsIn(scenario)
   if (system.runtime === 'containers') {
@@ -140,7 +186,8 @@ function runtimeOf(
       async start(ports) {
         const cluster = await startContainers(system, scenario, options, ports)
         try {
-          await declareAhead(cluster, system, workload, options)
+          await declareAhead(cluster, system, workload, { ...options, onWait })
+          onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
           await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
         } catch (error) {
           await cluster.stop()

@@ -14,9 +14,9 @@ export type Observer = {
   readonly onStep?: (text: string) => void
   /**
    * This callback receives progress updates, up to thousands a second. Each is a function that builds the text, so that
-   * updates that are not shown cost little.
+   * updates that are not shown cost little. An urgent update says what a long wait is for, and must not be skipped.
    */
-  readonly onProgress?: (text: () => string) => void
+  readonly onProgress?: (text: () => string, isUrgent?: boolean) => void
   /** This callback receives the lines that must stay on the screen, such as warnings. */
   readonly onMessage?: (line: string) => void
   /** This function wraps long synchronous work, so that the command line can let Ctrl-C end the process during it. */
@@ -25,6 +25,7 @@ export type Observer = {
 
 /** Returns an observer for one of many runs. It reports the run's steps as progress, with a prefix that names the run. */
 export function prefixed(observer: Observer, prefix: () => string): Observer {
-  const onProgress = (text: () => string) => observer.onProgress?.(() => `${prefix()}${text()}`)
+  const onProgress = (text: () => string, isUrgent?: boolean) =>
+    observer.onProgress?.(() => `${prefix()}${text()}`, isUrgent)
   return { ...observer, onProgress, onStep: (text) => onProgress(() => text) }
 }

@@ -71,6 +71,7 @@ export function createActors(
     () => plans?.endNs ?? scenario.timeMs * 1e6,
     nemesis,
     () => plans?.search?.doing,
+    (value) => workload.awaited?.(value),
   )
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)

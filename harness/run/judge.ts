@@ -30,6 +30,7 @@ export type RunCircumstances = Pick<
   | 'liveness'
   | 'disks'
   | 'zeroAt'
+  | 'timings'
   | 'inside'
   | 'nodeRoles'
   | 'finalLogs'
@@ -61,6 +62,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     liveness,
     disks,
     zeroAt,
+    timings,
     inside,
     nodeRoles,
     finalLogs,
@@ -84,6 +86,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     ...(liveness === undefined ? {} : { liveness }),
     ...(disks === undefined ? {} : { disks }),
     ...(zeroAt === undefined ? {} : { zeroAt }),
+    ...(timings === undefined ? {} : { timings }),
     ...(inside === undefined ? {} : { inside }),
     ...(nodeRoles === undefined ? {} : { nodeRoles }),
     ...(finalLogs === undefined ? {} : { finalLogs }),
@@ -148,6 +151,7 @@ const CIRCUMSTANCES: { readonly [name in keyof RunCircumstances]-?: 1 } = {
   liveness: 1,
   disks: 1,
   zeroAt: 1,
+  timings: 1,
   inside: 1,
   nodeRoles: 1,
   finalLogs: 1,

@@ -17,7 +17,7 @@ import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import type { DiskUse } from '../core/faults/disk-faults.ts'
-import { type History, NEMESIS } from '../core/history/history.ts'
+import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { refuseUnknown } from '../core/nearest.ts'
@@ -26,7 +26,7 @@ import { type ServiceLink, servicesOf, withDamage } from '../core/results/crash-
 import type { DiskRecord } from '../core/results/disk-record.ts'
 import { LEADERS_KEPT, type RunRecord, type Schedule } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
-import type { Scenario } from '../core/scenario.ts'
+import type { RunStage } from '../core/results/timings.ts'
 import { linksOf } from '../core/traffic.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { type ActorParts, type Actors, createActors } from './actors.ts'
@@ -41,6 +41,7 @@ import { collectEvidence, type EvidenceReader } from './evidence.ts'
 import { insideFacts } from './inside.ts'
 import { judge, type RunCircumstances } from './judge.ts'
 import { lostDiskResult } from './lost-disk.ts'
+import { missedRate } from './missed-rate.ts'
 import type { RunStatus } from './progress.ts'
 import { rememberedSteps } from './remembered-faults.ts'
 import { runFacts } from './run-facts.ts'
@@ -86,6 +87,8 @@ export type RunParts = ActorParts & {
   /** This function converts a time of `monotonicNs` to the machine's monotonic clock, which other processes share. */
   readonly machineNs: (timeNs: number) => number
   readonly onStatus?: (status: RunStatus) => void
+  /** In containers, this callback receives each stage after the start, as it begins. */
+  readonly onStage?: (stage: RunStage) => void
   readonly signal?: AbortSignal
 }
 
@@ -108,6 +111,7 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   monotonicNs: 1,
   machineNs: 1,
   onStatus: 1,
+  onStage: 1,
   signal: 1,
 }
 
@@ -289,6 +293,7 @@ async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule:
     await cluster.standIn?.begin()
     const startNs = parts.monotonicNs()
     const driven = await driveContainers(parts, cluster, schedule, startNs)
+    parts.onStage?.('evidence')
     leftOut.push(...(await collectEvidence(cluster, parts.store, true, parts.machineNs(startNs))))
     return { ...driven, zeroNs: startNs, leftOut }
   } finally {
@@ -297,7 +302,9 @@ async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule:
     } catch (error) {
       leftOut.push(`logs of nodes: ${error instanceof Error ? error.message : String(error)}`)
     }
+    parts.onStage?.('removal')
     await cluster.stop()
+    parts.onStage?.('checks')
   }
 }
 
@@ -312,6 +319,7 @@ async function driveContainers(
   const actors = createActors(parts, cluster.nodes, schedule, (op) => {
     store.append(op)
     standIn.see(op)
+    if (isPhaseOp(op) && op.value.phase !== 'liveness') parts.onStage?.(op.value.phase)
   })
   const supervisor = new DiskSupervisor(cluster, monotonicNs)
   // The user's containers are observed in every run, so that each report can show which of them calls which.
@@ -322,7 +330,7 @@ async function driveContainers(
     try {
       store.flush()
       // Report progress only after writing the buffered ops, so that every op that it counts is in the history file.
-      onStatus?.(actors.progress.status)
+      onStatus?.(actors.progress.statusAt(monotonicNs() - startNs))
     } catch (error) {
       failing.abort(error)
     }
@@ -349,37 +357,4 @@ async function driveContainers(
     clearInterval(flushing)
     supervisor.stop()
   }
-}
-
-/** A run that reaches this share of the requested rate gets no warning, since faults always cost some of the rate. */
-const ENOUGH = 0.8
-/** With fewer operations than this, the measured rate is mostly chance. */
-const OPERATIONS_MIN = 100
-
-/**
- * Returns a warning if the clients started clearly fewer operations per second than requested. That happens with a slow
- * system or few clients, because each client waits for its answer.
- */
-function missedRate({ rate, concurrency }: Scenario, history: History): readonly string[] {
-  const { process, type, time } = history.columns
-  let begun = 0
-  let index = 0
-  for (; index < history.length; index++) {
-    if (process[index] !== NEMESIS) begun += type[index] === 0 ? 1 : 0
-    else if (isEndOfMain(history, index)) break
-  }
-  const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9
-  const wanted = rate * seconds
-  if (wanted < OPERATIONS_MIN || begun >= ENOUGH * wanted) return []
-  const reached = Number((begun / seconds).toPrecision(3))
-  const share = Math.floor(100 * (1 - begun / wanted))
-  const clients = concurrency === 1 ? 'the client' : `${concurrency} clients`
-  return [
-    `${share}% of the requested load: ${clients} waited for answers, and sent ${reached} operations per second instead of ${rate}`,
-  ]
-}
-
-function isEndOfMain(history: History, index: number): boolean {
-  const op = history.op(index)
-  return isPhaseOp(op) && op.value.phase !== 'main'
 }

@@ -23,7 +23,7 @@ export type ReadinessOptions = {
   readonly signal?: AbortSignal | undefined
   readonly intervalMs?: number
   readonly nowMs?: () => number
-  /** Receives, every few seconds, the last error of each node that is not ready. */
+  /** Receives, every few seconds, the last error of each node that is not ready, or the names of those that do not listen yet. */
   readonly onProgress?: ((text: string) => void) | undefined
 }
 
@@ -34,6 +34,8 @@ const INTERVAL_MS = 100
  */
 const QUESTION_MS = { first: 2_000, longest: 10_000 }
 const REPORT_EVERY_MS = 5_000
+/** Every server refuses connections while it starts, so progress does not present this answer as an error. */
+const REFUSED = /ECONNREFUSED|connection (refused|to \S+ failed)/i
 const DEFAULT_LIMIT_MS = 600_000
 
 /** Returns the longest wait for nodes that show progress. `--ready-limit` sets the variable. */
@@ -77,6 +79,7 @@ export async function awaitReady(
   const giveUp = new AbortController()
   const signal = options.signal === undefined ? giveUp.signal : AbortSignal.any([giveUp.signal, options.signal])
   const patience = patienceWith(nodes, questions, options)
+  const answers = new Map<string, string>()
   const awaitNode = async (node: NodeAddress): Promise<void> => {
     let answer = 'nothing was asked'
     let reportedMs = 0
@@ -88,14 +91,16 @@ export async function awaitReady(
       const questionMs = Math.ceil(Math.min(grownMs, QUESTION_MS.longest, leftMs))
       try {
         await within(questionMs, questions.answers(node, questionMs))
+        answers.delete(node.name)
         return
       } catch (error) {
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         answer = messageOf(error)
+        answers.set(node.name, answer)
       }
       if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {
         reportedMs = patience.waitedMs
-        options.onProgress?.(`${node.name} is not ready: ${answer}`)
+        options.onProgress?.(progressText(node.name, answers))
       }
       await questions.checkAlive?.(node)
       await pause(options.intervalMs ?? INTERVAL_MS)
@@ -106,6 +111,14 @@ export async function awaitReady(
   } finally {
     giveUp.abort()
   }
+}
+
+/** `answers` has the last error of each node that is not ready. */
+function progressText(node: string, answers: ReadonlyMap<string, string>): string {
+  const refusing = [...answers].flatMap(([name, answer]) => (REFUSED.test(answer) ? name : [])).sort()
+  return refusing.includes(node)
+    ? `waiting for ${refusing.join(', ')} to accept connections`
+    : `${node} is not ready: ${answers.get(node)}`
 }
 
 /**

@@ -29,6 +29,7 @@ import { PLAN_STYLE, planSection } from './plan.ts'
 import { RAFT_STYLE } from './raft/raft-style.ts'
 import { STYLE } from './style.ts'
 import { outcomes, results, tested } from './tables.ts'
+import { wallTime } from './timings.ts'
 import { allowedAnomalies, TRANSACTION_STYLE } from './transactions.ts'
 import { inViews, type View } from './views.ts'
 
@@ -69,7 +70,11 @@ export function htmlReport(
       sections: [planSection(record), faultTable(record, faults), diskSection(record)],
     },
     { id: 'results', title: 'Checks', sections: [results(record), outcomes(record)] },
-    { id: 'setup', title: 'Setup', sections: [tested(record), leftOut(record), files(record, history, hasPlanFile)] },
+    {
+      id: 'setup',
+      title: 'Setup',
+      sections: [tested(record), wallTime(record), leftOut(record), files(record, history, hasPlanFile)],
+    },
   ]
   return htmlDocument({
     title,

@@ -42,6 +42,7 @@ import {
   stoppedLines,
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
+import { stageTimes, totalTime } from '../timings.ts'
 import { clipped, visibleLine } from '../visible.ts'
 import { pointLines } from './crash-points.ts'
 import { hints } from './hints.ts'
@@ -124,8 +125,15 @@ function verboseLines(
     ...diskRows(record).flatMap(({ label, text }) => rows(label, text, paint, 600)),
     ...livenessLines(record, paint),
     ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),
+    ...wallTimeLines(record, paint),
     ...planLines(record, STEPS_HEIGHT, paint),
   ]
+}
+
+function wallTimeLines({ timings }: RunRecord, paint: Paint): readonly string[] {
+  if (timings === undefined) return []
+  const stages = stageTimes(timings).map(([name, time]) => `${name.toLowerCase().padEnd(22)}${time.padStart(8)}`)
+  return [row('wall time', totalTime(timings), paint), ...stages.map((stage) => row('', stage, paint))]
 }
 
 /** The table of steps starts below the labels, because it needs the whole width. */

@@ -50,7 +50,7 @@ export async function interruptible<Result>(
       status,
       signal: interrupted.signal,
       onStep: (text) => status.step(text),
-      onProgress: (text) => status.progress(text),
+      onProgress: (text, isUrgent) => status.progress(text, isUrgent === true ? 0 : undefined),
       onMessage: (line) => {
         status.clear()
         printMessage(line)

@@ -12,9 +12,20 @@ const LIVE_INTERVAL_MS = 100
 const COLUMNS_DEFAULT = 80
 const CLEAR_LINE = '\r\u001b[K'
 
-/** Cuts the text to the terminal's width, because a line that wraps cannot be rewritten in place. */
+const SEPARATOR = ' · '
+/** Matches the part of a line that says what a run waits for, or for how long a step has lasted. */
+const WAIT = /^waiting for |, \d+ s$/
+
+/**
+ * Cuts the text to the terminal's width, because a line that wraps cannot be rewritten in place. The parts before a wait,
+ * such as the name of a suite's run, are dropped if they would push it out of sight.
+ */
 export function fitted(text: string, columns: number): string {
-  return clipped(text, columns - 1)
+  const parts = text.split(SEPARATOR)
+  const wait = parts.findLastIndex((part) => WAIT.test(part))
+  let first = 0
+  while (first < wait && parts.slice(first, wait + 1).join(SEPARATOR).length >= columns - 1) first++
+  return clipped(parts.slice(first).join(SEPARATOR), columns - 1)
 }
 
 export type StatusStream = Pick<NodeJS.WriteStream, 'write' | 'isTTY'> & { readonly columns?: number }
@@ -34,10 +45,13 @@ export class StatusLine {
     this.#live = live
   }
 
-  /** Shows the text unless the last one is too recent. Without a terminal, it prints one line per `plainIntervalMs`. */
+  /**
+   * Shows the text unless the last one is too recent. Without a terminal, it prints one line per `plainIntervalMs`. With
+   * an interval of 0, the text is shown in any case.
+   */
   progress(text: () => string, plainIntervalMs = PLAIN_INTERVAL_MS): void {
     const nowMs = this.#nowMs()
-    if (nowMs - this.#shownAtMs < (this.#live ? LIVE_INTERVAL_MS : plainIntervalMs)) return
+    if (nowMs - this.#shownAtMs < (this.#live ? Math.min(LIVE_INTERVAL_MS, plainIntervalMs) : plainIntervalMs)) return
     this.#shownAtMs = nowMs
     this.#show(text())
   }

@@ -17,6 +17,7 @@ import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
 import type { StepRecord } from './step-record.ts'
+import type { RunTimings } from './timings.ts'
 
 export const RECORD_FORMAT = 1
 
@@ -104,6 +105,8 @@ export type RunRecord = {
    * in containers have it.
    */
   readonly zeroAt?: string
+  /** Where the wall time went. It is absent in simulated runs, which repeat exactly, and in the records of earlier releases. */
+  readonly timings?: RunTimings
   /**
    * The nodes' internal events around the violation. Only an invalid simulated run that was repeated to record them has
    * this field.

@@ -13,10 +13,13 @@ import type { ScriptPlan } from '../../core/results/script-record.ts'
 import { diskDoubts } from '../disk-doubts.ts'
 import { DiskSupervisor } from '../disk-supervisor.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../evidence.ts'
+import { Stopwatch } from '../stopwatch.ts'
 import type { RunStore } from '../store.ts'
 import { type StoredAttempt, writeAttempt } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
+
+const STAGES = ['start', 'script', 'evidence'] as const
 
 export type ContainerAttemptParts = {
   readonly scenario: DirectedScenario
@@ -40,12 +43,12 @@ export type ContainerAttemptParts = {
  */
 export async function runContainerAttempt(parts: ContainerAttemptParts): Promise<void> {
   const { store, monotonicNs } = parts
-  const began = monotonicNs()
+  const stopwatch = new Stopwatch(STAGES, () => Number(monotonicNs()) / 1e6)
   let cluster: AsyncCluster | undefined
   try {
     cluster = await parts.start()
-    const startMs = elapsedMs(began, monotonicNs())
-    const { story: notes, ...facts } = await runOnCluster(cluster, parts, startMs)
+    stopwatch.begin('script')
+    const { story: notes, ...facts } = await runOnCluster(cluster, parts, stopwatch)
     writeAttempt(store, facts, notes)
   } finally {
     // The nodes' logs only help a person to debug a broken attempt. No verdict depends on them, so errors are ignored.
@@ -58,7 +61,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts): Promise
 async function runOnCluster(
   cluster: AsyncCluster,
   parts: ContainerAttemptParts,
-  startMs: number,
+  stopwatch: Stopwatch<(typeof STAGES)[number]>,
 ): Promise<StoredAttempt['details']> {
   const { scenario, plan, store, monotonicNs } = parts
   const signal = cluster.lost === undefined ? parts.signal : AbortSignal.any([parts.signal, cluster.lost])
@@ -83,7 +86,7 @@ async function runOnCluster(
   const limits = cluster.limitsReached?.() ?? []
   const doubts = supervisor.isUsed ? diskDoubts(await cluster.diskUse?.(), []) : []
   const stopped = [...reasons, ...limits, ...doubts].join('; ')
-  const scriptMs = nowNs() / 1e6
+  stopwatch.begin('evidence')
   onStep('collecting evidence')
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
   conductor.assertNoBreach()
@@ -91,14 +94,10 @@ async function runOnCluster(
     startedAt: parts.startedAt.toISOString(),
     versions: { ...parts.versions, ...cluster.versions },
     replay: parts.replay,
-    timings: { startMs, scriptMs, evidenceMs: nowNs() / 1e6 - scriptMs },
+    timings: stopwatch.stop(),
     leftOut,
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     ...(warnings.length === 0 ? {} : { warnings }),
     story: notes,
   }
-}
-
-function elapsedMs(from: bigint, to: bigint): number {
-  return Number(to - from) / 1e6
 }

@@ -82,6 +82,7 @@ export const eventually: Workload = {
     })
   },
   judgesEachNode: true,
+  awaited: () => 'the effects to arrive and stop changing',
   checkers: [EVENTUALLY, 'stats'],
 }
 

@@ -13,7 +13,7 @@ import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
-import { drainUntilEmpty } from '../queue/drain-until-empty.ts'
+import { drainUntilEmpty, heldMessages } from '../queue/drain-until-empty.ts'
 import { drawConsumption } from '../queue/queue.ts'
 import { PUBSUB_SCHEMA } from './schema.ts'
 
@@ -66,6 +66,7 @@ export const pubsub: Workload = {
         sequence(...queues(SUBSCRIPTIONS).map((queue) => onceBound(queue, FIRST, false, drainUntilEmpty(queue)))),
       ),
     ),
+  awaited: heldMessages,
   checkers: ['pubsub', 'stats'],
 }
 

@@ -63,6 +63,13 @@ type Drained = {
   readonly held?: Json
 }
 
+/** Says what a drain has left behind. A broker requeues a held message by itself, at the latest when a timer of its own expires. */
+export function heldMessages(value: Json): string | undefined {
+  const { held } = (value ?? {}) as Drained
+  if (typeof held !== 'number' || held <= 0) return undefined
+  return `${held} ${held === 1 ? 'message' : 'messages'} that the broker still holds for a consumer`
+}
+
 function report(value: Json): { readonly deliveries: number; readonly isEmpty: boolean } {
   const { deliveries = [], deadLetters = [], ready, held } = (value ?? {}) as Drained
   const count = deliveries.length + deadLetters.length

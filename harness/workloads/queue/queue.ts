@@ -16,7 +16,7 @@ import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
 import { keyName } from '../numbered-keys.ts'
-import { drainUntilEmpty } from './drain-until-empty.ts'
+import { drainUntilEmpty, heldMessages } from './drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './schema.ts'
 
 const QUEUE = keyName(0)
@@ -43,6 +43,7 @@ export const queue: Workload = {
       source({ random, state: 1, draw }),
     ),
   finalGenerator: () => clients(eachWorker(drainUntilEmpty(QUEUE))),
+  awaited: heldMessages,
   checkers: ['total-queue', 'queue-order', 'stats'],
 }
 

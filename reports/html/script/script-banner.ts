@@ -10,6 +10,7 @@ import { clipped } from '../../visible.ts'
 import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
+import { stageFigures } from '../timings.ts'
 import { watchTable } from '../watch-table.ts'
 import { withNodeNames } from './roles.ts'
 import { stepper, stepperKey } from './stepper.ts'
@@ -117,10 +118,7 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
   const all = [keyFigure('Facts proved', `${proved} of ${facts.length}`), keyFigure('Attempt', plan.attempt)]
   if (plan.load !== undefined) all.push(keyFigure('Workload', plan.load.workload))
   if (plan.seed !== undefined) all.push(keyFigure('Seed', plan.seed), time('Simulated time', timings.scriptMs))
-  else {
-    const { startMs, scriptMs, evidenceMs } = timings
-    all.push(time('Start of the cluster', startMs), time('Script', scriptMs), time('Evidence', evidenceMs))
-  }
+  else all.push(...stageFigures(timings))
   return html`<dl class="figures">${ownLines(...all)}</dl>`
 }
 

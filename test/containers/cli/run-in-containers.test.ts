@@ -3,6 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { RUN_STAGES } from '../../../harness/core/results/timings.ts'
 import { readHistoryFile } from '../../../harness/run/store-reader.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { RUN_LABEL } from '../../../harness/runtime/docker/labels.ts'
@@ -63,7 +64,11 @@ describeWithEngine('ordeal run in containers', () => {
       expect(readFileSync(join(folder, 'nodes', node, 'server.log'), 'utf8')).toContain('etcd')
     const again = await ordeal(['check', folder, '--json'], { env: { DOCKER_HOST: 'unix:///nonexistent' } })
     expect([again.exitCode, again.stdout]).toEqual([0, readFileSync(join(folder, 'record.json'), 'utf8')])
-    const { scenario, versions, replay } = JSON.parse(again.stdout) as RunRecord
+    const { scenario, versions, replay, timings } = JSON.parse(again.stdout) as RunRecord
+    expect(RUN_STAGES.filter((stage) => timings?.[`${stage}Ms`] === undefined)).toEqual([])
+    expect(timings?.mainMs).toBeGreaterThan(19_000)
+    for (const stage of ['start', 'evidence', 'removal', 'checks'] as const)
+      expect(timings?.[`${stage}Ms`], stage).toBeGreaterThan(0)
     expect(scenario.sameImages).toEqual([expect.stringContaining(`${versions['image']?.split(' ')[0]}@sha256:`)])
     expect(replay).toContain(`--same-image ${scenario.sameImages?.[0]}`)
   })

@@ -108,10 +108,10 @@ const STATUS: RunStatus = {
 
 describe('the status line', () => {
   it.each<readonly [status: Partial<RunStatus>, text: string]>([
-    [{}, 'main 12 s, 47 s left · 5210 ok, 3 fail, 12 info · in force: kill n1, partition n2,n3'],
-    [{ inForce: [] }, 'main 12 s, 47 s left · 5210 ok, 3 fail, 12 info'],
-    [{ phase: 'recovery', timeNs: 61e9, inForce: [] }, 'recovery 61 s · 5210 ok, 3 fail, 12 info'],
-    [{ timeNs: 61e9, inForce: [] }, 'main 61 s, 0 s left · 5210 ok, 3 fail, 12 info'],
+    [{}, 'main 12 s, 47 s left · 5210 ok, 3 fail, 12 unknown · in force: kill n1, partition n2,n3'],
+    [{ inForce: [] }, 'main 12 s, 47 s left · 5210 ok, 3 fail, 12 unknown'],
+    [{ phase: 'recovery', timeNs: 61e9, inForce: [] }, 'recovery 61 s · 5210 ok, 3 fail, 12 unknown'],
+    [{ timeNs: 61e9, inForce: [] }, 'main 61 s, 0 s left · 5210 ok, 3 fail, 12 unknown'],
     [{ phase: 'checking' }, 'checking'],
     [{ phase: 'starting' }, 'starting'],
   ])('of %j is %j', (part, text) => expect(statusText({ ...STATUS, ...part })).toBe(text))
@@ -119,6 +119,23 @@ describe('the status line', () => {
   it('is cut to fit the terminal', () => {
     expect(fitted('12345', 6)).toBe('12345')
     expect(fitted('123456', 6)).toBe('1234…')
+  })
+
+  it.each([
+    [
+      '2 runs done · a long name of a cell · final 31 s · waiting for 10 messages · 5210 ok',
+      'final 31 s · waiting for 10 messages ·…',
+    ],
+    ['2 runs done · a long name of a cell · removing the cluster, 3 s', 'removing the cluster, 3 s'],
+    ['2 runs done · waiting for n1', '2 runs done · waiting for n1'],
+  ])('keeps the wait of %j in sight', (text, shown) => expect(fitted(text, 44)).toBe(shown))
+
+  it.each([true, false])('shows an urgent text however recent the last one is (terminal: %s)', (live) => {
+    const screen = written(live)
+    screen.line.progress(() => 'first')
+    screen.line.progress(() => 'skipped')
+    screen.line.progress(() => 'urgent', 0)
+    expect(screen.texts).toEqual([expect.stringContaining('first'), expect.stringContaining('urgent')])
   })
 
   function written(live: boolean): { readonly line: StatusLine; readonly texts: string[]; at: number } {
@@ -157,8 +174,8 @@ describe('the status line', () => {
     screen.line.clear()
     expect(screen.texts).toEqual([
       'starting 3 nodes\n',
-      'main 12 s, 47 s left · 5210 ok, 3 fail, 12 info\n',
-      'main 12 s, 47 s left · 7000 ok, 3 fail, 12 info\n',
+      'main 12 s, 47 s left · 5210 ok, 3 fail, 12 unknown\n',
+      'main 12 s, 47 s left · 7000 ok, 3 fail, 12 unknown\n',
     ])
   })
 })

@@ -27,6 +27,7 @@ describe('judging again from a record', () => {
     ['recovered', CALM],
     ['had leaders', { ...CALM, leaderChanges: 3, leaders: [{ timeNs: 5, leader: 'n1' }] }],
     ['has a wall-clock start time', { ...CALM, zeroAt: '2026-08-05T14:13:12.000Z' }],
+    ['has timings', { ...CALM, timings: { imagesMs: 1, mainMs: 2 } as never }],
     ['has events from inside the nodes', { ...CALM, inside: INSIDE }],
     ['had a node run out of memory', { ...CALM, limitsReached: ['n1 had no memory'] }],
     ['did not recover', { ...CALM, notRecovered: 'n2 does not answer' }],

@@ -60,13 +60,17 @@ describe('waiting for readiness', () => {
     await expect(awaitReady(NODES, { answers, lastLines }, options)).rejects.toThrow('enough')
   })
 
-  it('logs the last error every few seconds, and fails at once on a plugin error', async () => {
+  it.each([
+    ['no leader', 'n1 is not ready: no leader'],
+    ['connect ECONNREFUSED 198.18.0.11:5672', 'waiting for n1 to accept connections'],
+    ['Connection to 198.18.0.11:9092 failed.', 'waiting for n1 to accept connections'],
+  ])('reports the answer %j every few seconds as %j, and fails at once on a plugin error', async (error, text) => {
     const printed: string[] = []
     let now = 0
     let asked = 0
     const answer = async () => {
       now += 1_000
-      if (++asked < 12) throw new Error('connection refused')
+      if (++asked < 12) throw new Error(error)
       throw new PluginError('CLIENT_NOT_STARTED', 'no such command')
     }
     const waiting = awaitReady(
@@ -75,7 +79,7 @@ describe('waiting for readiness', () => {
       { deadlineMs: 60_000, intervalMs: 0, nowMs: () => now, onProgress: (text) => printed.push(text) },
     )
     await expect(waiting).rejects.toThrow('no such command')
-    expect(printed).toEqual(Array(2).fill('n1 is not ready: connection refused'))
+    expect(printed).toEqual(Array(2).fill(text))
   })
 })
 
