@@ -1,6 +1,6 @@
 /**
- * Keeps the progress line of a run on real servers informative. Once a wait has lasted two seconds, the line says what
- * the run waits for, however seldom the observer otherwise shows progress.
+ * Keeps the progress line of a run or an attempt on real servers informative. Once a wait has lasted two seconds, the line
+ * says what it is for, however seldom the observer otherwise shows progress.
  */
 import { type RunStatus, statusText } from '../run/progress.ts'
 import type { Observer } from './observer.ts'
@@ -21,7 +21,8 @@ export class Waits {
     this.#outer = outer
     this.observer = {
       ...outer,
-      ...(outer.onStep && { onMessage: outer.onMessage ?? outer.onStep }),
+      // A message is no wait, so it must not fall back to the `onStep` below.
+      onMessage: outer.onMessage ?? outer.onStep ?? (() => {}),
       onStep: (text) => {
         if (text === this.#wait?.what) return
         this.begin(text)

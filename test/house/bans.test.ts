@@ -33,6 +33,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/run/run-scenario.ts',
       'harness/run/evidence.ts',
       'harness/run/directed/container-runtime.ts',
+      'harness/execute/waits.ts',
       'harness/execute/directed/simulated-attempts.ts',
       'harness/execute/campaign/shrink-stored-case.ts',
       'harness/runtime/docker/',

@@ -1,6 +1,7 @@
 /** The command line, suites, vitest and bisect all run directed scenarios through this file. */
 import { countsOf, type FormAttempts, formOf, type Tries } from '../../../reports/form-attempts.ts'
 import type { Observer } from '../observer.ts'
+import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
 import type { AttemptPlan } from './plan-attempts.ts'
 import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
@@ -29,8 +30,11 @@ export async function* runForms(
     const attempts: Tries[] = []
     for (let i = 1; i <= repeat; i++) {
       const label = `${scenario.name}:${plan.form}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
-      const onStep = (text: string) => observer.onStep?.(`${label}${text}`)
-      attempts.push(await attemptInContainers(each, system, out, { ...observer, onStep }))
+      const waits = new Waits(observer)
+      const onStep = (text: string) => waits.observer.onStep?.(`${label}${text}`)
+      attempts.push(
+        await attemptInContainers(each, system, out, { ...waits.observer, onStep }).finally(() => waits.stop()),
+      )
     }
     yield { attempts: formOf(plan, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
   }

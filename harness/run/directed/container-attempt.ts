@@ -53,6 +53,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts): Promise
   } finally {
     // The nodes' logs only help a person to debug a broken attempt. No verdict depends on them, so errors are ignored.
     await cluster?.saveLogs(store.path('nodes')).catch(() => {})
+    if (cluster !== undefined) parts.onStep?.('removing the cluster')
     await cluster?.stop()
     store.close()
   }

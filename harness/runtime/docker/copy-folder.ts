@@ -6,11 +6,12 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:f
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
-import { type Entry, extract } from 'tar-stream'
+import { extract } from 'tar-stream'
 import type { Extent } from './written-extents.ts'
 
 const BLOCK = 4096
 
+type Entry = ReturnType<typeof extract> extends AsyncIterable<infer Each> ? Each : never
 type Archives = Pick<Docker.Container, 'getArchive'>
 
 /**

@@ -6,11 +6,11 @@ import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/
 import { chosenSettings } from '../../chosen-settings.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
+import { stageTimes } from '../../timings.ts'
 import { clipped } from '../../visible.ts'
 import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
-import { stageFigures } from '../timings.ts'
 import { watchTable } from '../watch-table.ts'
 import { withNodeNames } from './roles.ts'
 import { stepper, stepperKey } from './stepper.ts'
@@ -118,7 +118,7 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
   const all = [keyFigure('Facts proved', `${proved} of ${facts.length}`), keyFigure('Attempt', plan.attempt)]
   if (plan.load !== undefined) all.push(keyFigure('Workload', plan.load.workload))
   if (plan.seed !== undefined) all.push(keyFigure('Seed', plan.seed), time('Simulated time', timings.scriptMs))
-  else all.push(...stageFigures(timings))
+  else all.push(...stageTimes(timings).map(([name, spent]) => keyFigure(name, spent)))
   return html`<dl class="figures">${ownLines(...all)}</dl>`
 }
 
