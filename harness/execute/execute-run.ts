@@ -76,9 +76,9 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
 /** The progress line shows these texts if a stage is slow. The other stages have a status of their own. */
 const DOING: { readonly [stage in RunStage]?: string } = {
   images: 'looking for the images',
-  start: 'starting the cluster',
+  start: 'preparing the cluster',
   evidence: 'collecting the logs and states of the nodes',
-  removal: 'removing the cluster',
+  removal: 'removing what the run created',
 }
 
 /** `onWait` receives what the run does next, which is worth showing only if it takes long. */
