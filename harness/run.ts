@@ -4,6 +4,7 @@ import { refuseUnknown } from './core/nearest.ts'
 import { executeRun } from './execute/execute-run.ts'
 import type { FinishedRun } from './execute/finished-run.ts'
 import type { Observer } from './execute/observer.ts'
+import { withPagesInHint } from './execute/package-paths.ts'
 import { removingOnSignals } from './execute/removing-on-signals.ts'
 import { writeRunReports } from './execute/write-reports.ts'
 import { randomSeed } from './scenario/random-seed.ts'
@@ -40,6 +41,14 @@ const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onM
  * if (record.verdict !== 'valid') throw new Error(`${record.verdict}: see ${directory}/report.html`)
  */
 export async function run(options: RunOptions = {}): Promise<FinishedRun> {
+  try {
+    return await planAndExecute(options)
+  } catch (error) {
+    throw withPagesInHint(error)
+  }
+}
+
+async function planAndExecute(options: RunOptions): Promise<FinishedRun> {
   refuseUnknown('run()', options, OPTIONS)
   const { seed = randomSeed(), out = 'runs', signal, onProgress, onMessage, ...definition } = options
   const planner = await runPlanner({ ...asTyped(checked(definition)), seed: String(seed) })

@@ -6,6 +6,7 @@ import { styleText } from 'node:util'
 import { HarnessError, InternalError } from '../core/errors.ts'
 import type { Json } from '../core/json.ts'
 import { visible } from '../core/visible.ts'
+import { withPagesInHint } from './package-paths.ts'
 
 const BREACHES_MAX = 10
 
@@ -31,7 +32,7 @@ function expected(error: HarnessError, colours: boolean): string {
   if (reason !== '' && !error.message.includes(reason)) lines.push(`  why: ${reason}`)
   const breaches = error.facts['breaches']
   if (Array.isArray(breaches)) lines.push(...breachLines(breaches as readonly Json[]))
-  const hint = error.hint ?? (error.cause instanceof HarnessError ? error.cause.hint : undefined)
+  const { hint } = withPagesInHint(error.hint === undefined && error.cause instanceof HarnessError ? error.cause : error)
   if (hint !== undefined) lines.push(...hint.split('\n').map((line) => `  ${line}`))
   return `${label('error:', colours)} ${visible(`${lines.join('\n')}\n`)}`
 }

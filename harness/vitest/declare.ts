@@ -1,6 +1,7 @@
 /** Declares tests whose errors point to the user's call. vitest takes its code frame and its GitHub annotation from the stack. */
 import { type TestContext, type TestOptions, test } from 'vitest'
 import { HarnessError, InternalError } from '../core/errors.ts'
+import { withPagesInHint } from '../execute/package-paths.ts'
 import { FAILURE_NAME } from './test-run.ts'
 
 type Declare = (name: string, options: TestOptions, run: (context: TestContext) => Promise<void>) => void
@@ -12,6 +13,7 @@ export function declareAtCaller(helper: (...given: never[]) => void, declare: (t
   const frames = (caller.stack ?? '').replace(/^.*/, '')
   const rethrow = (error: unknown): never => {
     const isExpected = error instanceof HarnessError && !(error instanceof InternalError)
+    withPagesInHint(error)
     // The hint is appended to the message, because it lists the valid names and vitest prints only the message.
     if (isExpected && error.hint !== undefined && !error.message.endsWith(error.hint))
       error.message += `\n${error.hint}`

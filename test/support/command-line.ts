@@ -12,7 +12,7 @@ import { type ScenarioOptions, scenarioFromOptions } from '../../harness/scenari
 /** Returns the `ordeal ...` commands in a text, one per line, without the prompt, `npx`, `npm run` and comments. */
 export function commandLines(code: string): readonly string[] {
   return code.split('\n').flatMap((line) => {
-    const match = /^(?:\$ )?(?:npx |npm run ordeal -- )?(?=ordeal\b)([^#]*)/.exec(line.trim())
+    const match = /^(?:\$ )?(?:npx (?:--no-install )?|npm run ordeal -- )?(?=ordeal\b)([^#]*)/.exec(line.trim())
     return match?.[1] === undefined ? [] : [match[1].trim()]
   })
 }

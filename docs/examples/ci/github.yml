@@ -1,7 +1,10 @@
-# Copy to .github/workflows/ of a project that has ordeal in its package.json, and a suite.yaml.
+# This workflow runs suite.yaml in shards, and merges their results. `ordeal init` writes it to .github/workflows/ordeal.yml.
+# The job `merge` has the verdict, and its artifact has index.html and junit.xml.
 name: ordeal
 on:
+  pull_request:
   workflow_dispatch:
+  # A pull request is compared with the last of these nightly results.
   schedule:
     - cron: "17 2 * * *"
 permissions:
@@ -13,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4]
+        shard: [1, 2]
     env:
       ORDEAL_JOB_INDEX: ${{ strategy.job-index }}
       ORDEAL_SHARDS: ${{ strategy.job-total }}
@@ -22,7 +25,7 @@ jobs:
       - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - run: npm ci
-      - run: npx ordeal suite suite.yaml --out shards --exit-zero
+      - run: npx --no-install ordeal suite suite.yaml --out shards --exit-zero
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -44,7 +47,7 @@ jobs:
           path: result/result.json
           key: ordeal-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ordeal-
-      - run: npx ordeal merge shards --out result --baseline result
+      - run: npx --no-install ordeal merge shards --out result --baseline result
       - uses: actions/cache/save@v5
         if: always()
         with:

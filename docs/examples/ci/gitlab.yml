@@ -1,8 +1,8 @@
-# Copy into .gitlab-ci.yml of a project that has ordeal in its package.json, and a suite.yaml.
-# For a simulated suite, remove `services` and `variables`.
+# These jobs run suite.yaml in shards, and merge their results. `ordeal init` writes them to .gitlab/ordeal.yml, for .gitlab-ci.yml to include.
+# They run in the stage `test` of every pipeline. Only systems in containers need the service docker:28-dind and its variables.
 ordeal-shard:
   image: node:24-trixie
-  parallel: 4
+  parallel: 2
   timeout: 40m
   services: [docker:28-dind]
   variables:
@@ -10,9 +10,10 @@ ordeal-shard:
     DOCKER_TLS_CERTDIR: /certs
     DOCKER_CERT_PATH: /certs/client
     DOCKER_TLS_VERIFY: "1"
-  script:
+  before_script:
     - npm ci
-    - npx ordeal suite suite.yaml --out shards --exit-zero
+  script:
+    - npx --no-install ordeal suite suite.yaml --out shards --exit-zero
   artifacts:
     when: always
     paths: [shards]
@@ -25,12 +26,14 @@ ordeal-merge:
     key: ordeal-$CI_COMMIT_REF_SLUG
     when: always
     paths: [result/result.json]
-  script:
+  before_script:
     - npm ci
-    - npx ordeal merge shards --out result --baseline result
+  script:
+    - npx --no-install ordeal merge shards --out result --baseline result
   artifacts:
     when: always
-    paths: [result]
+    expose_as: ordeal
+    paths: [result/]
     reports:
       junit: result/junit.xml
       codequality: result/code-quality.json

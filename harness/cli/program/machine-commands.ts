@@ -1,5 +1,6 @@
-/** Declares the options and help of the commands list, new, images, doctor and clean. */
+/** Declares the options and help of the commands list, init, new, images, doctor and clean. */
 import { type Command, Option } from 'commander'
+import { DEFAULTS } from '../../scenario/defaults.ts'
 import type { Ended } from './ended.ts'
 import { addImageOptions } from './machine-options.ts'
 
@@ -17,6 +18,21 @@ export function addList(program: Command, ended: Ended): void {
 }
 
 export function addNew(program: Command, ended: Ended): void {
+  program
+    .command('init')
+    .helpGroup('Test a system:')
+    .summary('write a suite, a plan and a CI file for pull requests')
+    .description(
+      'Writes suite.yaml, plan.yaml and a CI file that runs them for pull requests. It overwrites nothing, and prints the next command.',
+    )
+    .option('--system <name>', 'system to test: a name or the file of your own', DEFAULTS.system)
+    .addOption(
+      new Option('--ci <service>', 'by default the one that the repository uses, or else github').choices([
+        'github',
+        'gitlab',
+      ]),
+    )
+    .action(async (options) => ended((await import('../commands/init.ts')).init(options)))
   program
     .command('new')
     .summary('write a working example of a plan or a plugin to start from')

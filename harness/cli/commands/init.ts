@@ -1,0 +1,60 @@
+/** `ordeal init` writes a small suite, a plan and a CI file that runs them for pull requests. It overwrites nothing. */
+import { existsSync, readFileSync } from 'node:fs'
+import { systemNamed } from '../../../systems/index.ts'
+import { UsageError } from '../../core/errors.ts'
+import { quoted } from '../../core/replay-command.ts'
+import { isPluginPath } from '../../plugins/import-plugin.ts'
+import { EXIT } from '../exit-codes.ts'
+import { print, printMessage } from '../terminal/output.ts'
+import { ciFiles, GITLAB_JOBS, GITLAB_PIPELINE } from './init/ci-files.ts'
+import { findRepository, installProblem, type Service, serviceOf } from './init/repository.ts'
+import { templateAt, writeIfNew } from './templates.ts'
+
+export type InitOptions = { readonly system: string; readonly ci?: Service }
+
+const SUITE = 'suite.yaml'
+
+export function init({ system, ci }: InitOptions): number {
+  const { hasLeader, needsEngine } = factsOf(system)
+  const repository = findRepository()
+  const service = ci ?? serviceOf(repository)
+  const fill = (text: string): string =>
+    text
+      .replaceAll('TARGET', hasLeader ? 'leader' : 'one')
+      .replace('SYSTEM', () => quoted(system))
+      .replace('    - partition\n', (line) => (hasLeader ? line : '    - pause\n'))
+  const files = {
+    [SUITE]: templateAt('harness/templates/init.suite.yaml.txt', fill),
+    'plan.yaml': templateAt('harness/templates/init.plan.yaml.txt', fill),
+    ...ciFiles(service ?? 'github', repository, needsEngine),
+  }
+  for (const [file, text] of Object.entries(files))
+    print(writeIfNew(file, text) ? `wrote ${file}\n` : `kept  ${file}, which was there already\n`)
+  if (service === undefined) print('\nThe CI file is for GitHub. For GitLab, add --ci gitlab.\n')
+  if (service === 'gitlab') adviseInclude(`${repository.top}${GITLAB_PIPELINE}`)
+  const problem = installProblem(repository)
+  if (problem !== undefined) printMessage(`\nwarning: ${problem}`)
+  print(`\nNext, run the suite. Its results go to runs/, which belongs in .gitignore.\n  npx ordeal suite ${SUITE}\n`)
+  return EXIT.valid
+}
+
+/**
+ * A user's own system is not loaded, because it may not work yet. It gets the faults that every system can take, and an
+ * engine in CI. So does a system without a leader, which may be a single node that no partition can cut off.
+ */
+function factsOf(name: string): { readonly hasLeader: boolean; readonly needsEngine: boolean } {
+  if (!isPluginPath(name)) {
+    const system = systemNamed(name)
+    return { hasLeader: 'leader' in system, needsEngine: system.runtime !== 'sim' }
+  }
+  if (existsSync(name)) return { hasLeader: false, needsEngine: true }
+  throw new UsageError('BAD_OPTION', `--system: there is no file ${name}`, {
+    hint: '`ordeal new system NAME` writes one to start from.',
+  })
+}
+
+function adviseInclude(pipeline: string): void {
+  if (existsSync(pipeline) && readFileSync(pipeline, 'utf8').includes(GITLAB_JOBS)) return
+  print(`\nTo run the jobs, add this to ${pipeline}. If that file lists \`stages\`, one of them must be \`test\`.\n`)
+  print(`  include:\n    - local: ${GITLAB_JOBS}\n`)
+}

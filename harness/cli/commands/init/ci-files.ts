@@ -1,0 +1,44 @@
+/** Fits the example CI files of the manual to the user's repository. */
+import { quoted } from '../../../core/replay-command.ts'
+import { templateAt } from '../templates.ts'
+import type { Repository, Service } from './repository.ts'
+
+export const GITLAB_PIPELINE = '.gitlab-ci.yml'
+/** The jobs have a file of their own, so that an existing pipeline needs only one more line. */
+export const GITLAB_JOBS = '.gitlab/ordeal.yml'
+
+/** Returns the text of each CI file by its path. A service reads these files only at the top of the repository. */
+export function ciFiles(service: Service, { top, folder }: Repository, needsEngine: boolean): Record<string, string> {
+  if (service === 'github')
+    return {
+      [`${top}.github/workflows/ordeal.yml`]: templateAt('docs/examples/ci/github.yml', (text) =>
+        githubIn(folder, text),
+      ),
+    }
+  // GitHub's runners have an engine, whereas GitLab starts one as a service, which needs a privileged runner.
+  const engine = /^ {2}services:.*\n {2}variables:\n(?: {4}.*\n)+/m
+  return {
+    [`${top}${GITLAB_JOBS}`]: templateAt('docs/examples/ci/gitlab.yml', (text) =>
+      gitlabIn(folder, needsEngine ? text : text.replace(engine, '')),
+    ),
+    [`${top}${GITLAB_PIPELINE}`]: templateAt('harness/templates/init.gitlab-ci.yml.txt', (text) => text),
+  }
+}
+
+function githubIn(folder: string, text: string): string {
+  if (folder === '') return text
+  const defaults = `defaults:\n  run:\n    working-directory: ${JSON.stringify(folder)}\n`
+  return withResultsIn(folder, text).replace(/^jobs:/m, (jobs) => `${defaults}${jobs}`)
+}
+
+function gitlabIn(folder: string, text: string): string {
+  if (folder === '') return text
+  const change = `    - ${JSON.stringify(`cd ${quoted(`./${folder}`)}`)}\n`
+  return withResultsIn(folder, text).replace(/^ {4}- npm ci$/gm, (install) => `${change}${install}`)
+}
+
+/** The paths of artifacts and caches start at the top of the repository, whichever folder the commands run in. */
+function withResultsIn(folder: string, text: string): string {
+  const paths = /(?<=\b(?:path: |paths: \[|junit: |codequality: ))[\w./-]+/g
+  return text.replace(paths, (path) => JSON.stringify(`${folder}${path}`))
+}

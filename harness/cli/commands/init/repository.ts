@@ -1,0 +1,66 @@
+/** Reads from the user's project what its CI needs: where the repository is, which service it uses, and how ordeal is installed. */
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { isAbsolute, join, relative, resolve } from 'node:path'
+import { pathInPackage } from '../../../execute/package-paths.ts'
+
+export type Service = 'github' | 'gitlab'
+
+export type Repository = {
+  /** The path from the working folder to the top of the repository. It is empty or ends with a slash. */
+  readonly top: string
+  /** The path from the top to the working folder, in the same form. */
+  readonly folder: string
+}
+
+/** Returns what git prints. That is nothing outside a repository, and on a machine without git. */
+function git(...args: readonly string[]): string {
+  const { status, stdout } = spawnSync('git', args, { encoding: 'utf8' })
+  return status === 0 ? stdout.trim() : ''
+}
+
+/** Outside a repository, the working folder counts as the top of a future one. */
+export function findRepository(): Repository {
+  return { top: git('rev-parse', '--show-cdup'), folder: git('rev-parse', '--show-prefix') }
+}
+
+/** Returns the service that the repository has CI files for. If it has none or both, the host of its remote decides. */
+export function serviceOf({ top }: Repository): Service | undefined {
+  const hasGitlab = existsSync(`${top}.gitlab-ci.yml`)
+  if (hasGitlab !== existsSync(`${top}.github/workflows`)) return hasGitlab ? 'gitlab' : 'github'
+  const remote = git('remote', 'get-url', 'origin') || git('remote', 'get-url', git('remote').split('\n')[0] ?? '')
+  const [, host = ''] = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^:/]*)/.exec(remote) ?? []
+  return (['gitlab', 'github'] as const).find((service) => host.includes(service))
+}
+
+/** Returns why `npm ci` would not install ordeal on a hosted runner, and what to do, or undefined if nothing speaks against it. */
+export function installProblem({ top }: Repository): string | undefined {
+  // In a workspace, the dependency and the lock file may be at the top.
+  const folders = ['.', top || '.']
+  const [found] = folders.flatMap((folder) => dependencyIn(folder).map((source) => ({ folder, source })))
+  const remedy = `Install it from a tarball that you commit, or from a git URL: see ${pathInPackage('README.md')}.`
+  if (found === undefined) return `no package.json here depends on ordeal, so CI cannot install it.\n  ${remedy}`
+  const { folder, source } = found
+  const [, path] = /^(?:file:|link:|(?=[./]|~\/))(.*)/.exec(source) ?? []
+  const local = path === undefined ? undefined : relative('.', resolve(folder, path))
+  const isOutside = local !== undefined && relative(top, local).startsWith('..')
+  if (source.startsWith('git+file:') || isOutside || isAbsolute(path ?? '') || path?.startsWith('~/'))
+    return `package.json takes ordeal from ${source}, which a hosted runner cannot reach.\n  ${remedy}`
+  if (local && statSync(local, { throwIfNoEntry: false })?.isFile() !== true)
+    return `package.json takes ordeal from ${source}, which is no tarball, so a hosted runner may lack it or its build.\n  ${remedy}`
+  if (local && git('check-ignore', '--', local) !== '')
+    return `git ignores ${local}, so CI cannot install ordeal.\n  Add it with: git add --force ${local}`
+  if (!folders.some((each) => existsSync(join(each, 'package-lock.json'))))
+    return 'there is no package-lock.json, which `npm ci` in the CI file needs.\n  Run `npm install`, or put your own package manager into that file.'
+  return undefined
+}
+
+function dependencyIn(folder: string): readonly string[] {
+  try {
+    const { dependencies, devDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+    const source: unknown = devDependencies?.ordeal ?? dependencies?.ordeal
+    return typeof source === 'string' ? [source] : []
+  } catch {
+    return [] // npm cannot install anything from a missing or malformed package.json either.
+  }
+}

@@ -1,0 +1,36 @@
+/** Names the files of ordeal's package, such as the pages of its manual, by paths that exist from the working folder. */
+import { existsSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join, relative, resolve, sep } from 'node:path'
+import { HarnessError } from '../core/errors.ts'
+import { visible } from '../core/visible.ts'
+import { packageRoot } from '../runtime/docker/package-root.ts'
+
+/** This matches a page as the source names it. It does not match the end of a longer path or of a URL. */
+const PAGE = /(?<![^\s(])docs\/[a-z]+\/[\w-]+\.md(?![\w/-])/g
+
+/**
+ * Returns the path from the working folder to a file of the package. It prefers a path through `node_modules/ordeal`,
+ * which may be a link, because that path also works for everybody else who checks out the user's project.
+ */
+export function pathInPackage(file: string): string {
+  const folders = createRequire(resolve('package.json')).resolve.paths('ordeal') ?? []
+  const installed = folders.map((folder) => join(folder, 'ordeal', file)).find(existsSync)
+  return relative('.', installed ?? join(packageRoot(), file)).replaceAll(sep, '/')
+}
+
+/** Gives each page that a text of ordeal names its path. It leaves alone what the package lacks, and what `quoted` has too. */
+export function withPagePaths(text: string, quoted = ''): string {
+  return text.replace(PAGE, (page) =>
+    existsSync(join(packageRoot(), page)) && !quoted.includes(page) ? pathInPackage(page) : page,
+  )
+}
+
+/**
+ * Gives the pages in an error's hint their paths, and returns the same error. The message stays as it is, because it
+ * quotes the user's input. A path that the message has is therefore the user's own, also where the hint repeats it.
+ */
+export function withPagesInHint<Thrown>(error: Thrown): Thrown {
+  if (!(error instanceof HarnessError) || error.hint === undefined) return error
+  return Object.assign(error, { hint: visible(withPagePaths(error.hint, error.message)) })
+}
