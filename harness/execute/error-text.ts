@@ -32,7 +32,9 @@ function expected(error: HarnessError, colours: boolean): string {
   if (reason !== '' && !error.message.includes(reason)) lines.push(`  why: ${reason}`)
   const breaches = error.facts['breaches']
   if (Array.isArray(breaches)) lines.push(...breachLines(breaches as readonly Json[]))
-  const { hint } = withPagesInHint(error.hint === undefined && error.cause instanceof HarnessError ? error.cause : error)
+  const { hint } = withPagesInHint(
+    error.hint === undefined && error.cause instanceof HarnessError ? error.cause : error,
+  )
   if (hint !== undefined) lines.push(...hint.split('\n').map((line) => `  ${line}`))
   return `${label('error:', colours)} ${visible(`${lines.join('\n')}\n`)}`
 }

@@ -28,6 +28,7 @@ import { CASES as porcupine } from './porcupine/cases.ts'
 import { CASES as powerLoss } from './power-loss/cases.ts'
 import { CASES as rabbitmq } from './rabbitmq/cases.ts'
 import { CASES as raftGuarantees } from './raft-guarantees/cases.ts'
+import { CASES as readme } from './readme.ts'
 import { CASES as registerRuns } from './register-runs.ts'
 import { CASES as reportPages } from './report-pages/cases.ts'
 import { CASES as sharedHost } from './shared-host/cases.ts'
@@ -67,6 +68,7 @@ export const SUITES = {
   'power-loss': powerLoss,
   rabbitmq,
   'raft-guarantees': raftGuarantees,
+  readme,
   'register-runs': registerRuns,
   reports: reportPages,
   'shared-host': sharedHost,

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { hasImages } from '../../harness/contracts/system.ts'
 import { LINKS_IMAGE } from '../../harness/runtime/docker/images/links-image.ts'
 import { DEBIAN_BASE } from '../../systems/debian-base.ts'
 import { SYSTEMS } from '../../systems/index.ts'
-import { ROOT } from '../support/source-files.ts'
+import { ROOT, sourceFiles } from '../support/source-files.ts'
 
 /** Returns the paths that `npm pack` would put into the package, without building it. */
 function packed(): readonly string[] {
@@ -16,9 +16,10 @@ function packed(): readonly string[] {
   return entry?.files.map(({ path }) => path) ?? []
 }
 
+const PACKED = packed()
+
 describe('the npm package', () => {
   it('contains the files that are read at run time: the launcher, every image’s build folder and etcd.proto', () => {
-    const paths = packed()
     const recipes = SYSTEMS.flatMap((system) =>
       hasImages(system) ? system.versions.map((version) => system.image(version)) : [],
     )
@@ -27,11 +28,11 @@ describe('the npm package', () => {
       'systems/etcd/etcd.proto',
       ...[...recipes, DEBIAN_BASE, LINKS_IMAGE].map(({ directory }) => `${directory}/`),
     ]
-    expect(needed.filter((path) => !paths.some((each) => each.startsWith(path)))).toEqual([])
+    expect(needed.filter((path) => !PACKED.some((each) => each.startsWith(path)))).toEqual([])
   })
 
   it('bundles porcupine-ts and isolation-ts, so that it installs from one tarball or a git URL', () => {
-    expect(packed()).toEqual(
+    expect(PACKED).toEqual(
       expect.arrayContaining([
         'node_modules/porcupine-ts/bin/porcupine-ts.js',
         'node_modules/isolation-ts/package.json',
@@ -44,9 +45,26 @@ describe('the npm package', () => {
     expect(devDependencies).toMatchObject(optionalDependencies)
   })
 
-  it('contains no tests, stored runs, docs, scripts or TypeScript sources of the harness', () => {
-    expect(
-      packed().filter((path) => /^(test|runs|docs|scripts)\//.test(path) || /^harness\/.*\.ts$/.test(path)),
-    ).toEqual([])
+  it('contains every page and example that the source or a template names', () => {
+    const texts = [
+      ...sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
+        .filter(({ path }) => !path.startsWith('checkers/isolation-ts/'))
+        .map(({ text }) => text),
+      ...globSync(join(ROOT, 'harness/templates/*')).map((path) => readFileSync(path, 'utf8')),
+    ]
+    const named = texts.flatMap((text) => text.match(/(?<![\w./])docs\/[\w/-]+\.\w+/g) ?? [])
+    expect(named).toEqual(expect.arrayContaining(['docs/guide/suites.md', 'docs/examples/ci/github.yml']))
+    expect(named.filter((path) => !PACKED.includes(path))).toEqual([])
+  })
+
+  it('contains the whole text of the manual, and every file of the examples', () => {
+    const tracked = execFileSync('git', ['ls-files', 'docs/*.md', 'docs/examples'], { cwd: ROOT, encoding: 'utf8' })
+    const paths = tracked.trim().split('\n')
+    expect(paths.filter((path) => !PACKED.includes(path))).toEqual([])
+  })
+
+  it('contains no tests, stored runs, pictures, stored measurements, scripts or TypeScript sources of the harness', () => {
+    const unwanted = /^(test|runs|scripts)\/|^docs\/.*\.(png|jsonl)$|^harness\/.*\.ts$/
+    expect(PACKED.filter((path) => unwanted.test(path))).toEqual([])
   })
 })

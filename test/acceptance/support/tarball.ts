@@ -5,7 +5,6 @@ import { ROOT } from './ordeal.ts'
 
 /** Builds and packs the project into the folder `out`, and returns the path of the tarball. */
 export function tarball(out) {
-  execFileSync('npm', ['run', '--silent', 'build'], { cwd: ROOT, stdio: 'ignore' })
-  execFileSync('npm', ['pack', '--ignore-scripts', '--pack-destination', out], { cwd: ROOT, stdio: 'ignore' })
+  execFileSync('npm', ['pack', '--pack-destination', out], { cwd: ROOT, stdio: 'ignore' })
   return join(out, globSync('*.tgz', { cwd: out })[0])
 }

@@ -1,13 +1,25 @@
 /**
- * Follows docs/guide/using-vitest.md with the packed tarballs, in an empty folder outside the project. Dependencies are
- * linked instead of installed, so the test needs no registry.
+ * Follows the README and docs/guide/using-vitest.md with the packed tarballs, in an empty folder outside the project.
+ * Dependencies are linked instead of installed, so the test needs no registry.
  */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { README, readmeSteps, saveReadmeFiles } from '../../support/readme.ts'
 import { ROOT } from '../../support/source-files.ts'
+import { typeLine } from '../../support/typed-lines.ts'
 
 const MINUTE_MS = 60_000
 const APP = mkdtempSync(join(tmpdir(), 'ordeal-packed-'))
@@ -22,8 +34,8 @@ function run(command: string, args: readonly string[], cwd: string, env = proces
   return execFileSync(command, args, { cwd, encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
-function unpack(workspace: readonly string[], name: string): void {
-  const packed = run('npm', ['pack', '--ignore-scripts', '--pack-destination', APP, ...workspace], ROOT)
+function unpack(options: readonly string[], name: string): void {
+  const packed = run('npm', ['pack', '--pack-destination', APP, ...options], ROOT)
   const folder = join(MODULES, name)
   mkdirSync(folder, { recursive: true })
   run('tar', ['-xzf', join(APP, packed.trim().split('\n').at(-1) ?? ''), '-C', folder, '--strip-components=1'], APP)
@@ -54,8 +66,9 @@ function runVitest(file: string, variables = {}): { readonly text: string; reado
 }
 
 beforeAll(() => {
-  run('npm', ['run', 'build'], ROOT)
   unpack([], 'ordeal')
+  mkdirSync(join(MODULES, '.bin'))
+  symlinkSync('../ordeal/harness/cli/ordeal.js', join(MODULES, '.bin/ordeal'))
   unpack(['-w', 'checkers/isolation-ts'], 'isolation-ts')
   unpack(['-w', 'checkers/porcupine-ts'], 'porcupine-ts')
   const { dependencies } = JSON.parse(readFileSync(join(MODULES, 'ordeal/package.json'), 'utf8')) as {
@@ -140,4 +153,32 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
     },
     3 * MINUTE_MS,
   )
+})
+
+describe('the command, installed from the packed tarball', () => {
+  it('was built by `npm pack` itself, into the file that the README names', () => {
+    expect(statSync(join(ROOT, 'dist/harness/index.js')).mtimeMs).toBeGreaterThan(statSync(APP).birthtimeMs)
+    expect(readdirSync(APP)).toContain(/ordeal-\S+\.tgz/.exec(README.text)?.[0])
+  })
+
+  it(
+    'runs every short command of the README that needs neither containers nor a registry',
+    () => {
+      saveReadmeFiles(APP)
+      const steps = readmeSteps().filter(({ needs }) => needs === 'nothing')
+      expect(steps.length).toBeGreaterThan(8)
+      for (const { line, exit } of steps) typeLine(`${line} # exit ${exit}`, APP)
+      const named = README.text.match(/\b(kv|shop)\/\w+\.\w+/g)
+      expect(named.filter((file) => !existsSync(join(APP, file)))).toEqual([])
+      expect(readFileSync(join(APP, 'suite.yaml'), 'utf8')).toContain('See node_modules/ordeal/docs/guide/suites.md.')
+    },
+    10 * MINUTE_MS,
+  )
+
+  it('names a page of the manual by a path that exists', () => {
+    writeFileSync(join(APP, 'wrong.yaml'), '- { at: 1s }')
+    const printed = typeLine('npx ordeal run --nemesis ./wrong.yaml 2>&1 # exit 2', APP)
+    const [page] = /\S*docs\/\S+\.md/.exec(printed) ?? []
+    expect([page, existsSync(join(APP, page))]).toEqual(['node_modules/ordeal/docs/reference/plans.md', true])
+  })
 })

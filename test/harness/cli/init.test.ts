@@ -1,0 +1,140 @@
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+
+const WORKFLOW = '.github/workflows/ordeal.yml'
+const JOBS = '.gitlab/ordeal.yml'
+
+const init = (...args) => ordealHere(['init', ...args])
+const git = (...args) => execFileSync('git', args, { stdio: 'ignore' })
+const yamlIn = (file) => parse(readFileSync(file, 'utf8'))
+
+function write(file, text = '') {
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, text)
+}
+
+function dependOn(source) {
+  write('package.json', JSON.stringify({ devDependencies: { ordeal: source } }))
+  write('package-lock.json')
+}
+
+describe('ordeal init', () => {
+  beforeEach(() => {
+    const before = process.cwd()
+    process.chdir(temporaryFolder())
+    onTestFinished(() => process.chdir(before))
+  })
+
+  it('writes a suite that uses the plan, and a workflow for pull requests, and prints the next command', async () => {
+    const { exitCode, stdout } = await init()
+    expect([exitCode, stdout.match(/(?<=^wrote ).*/gm)]).toEqual([0, ['suite.yaml', 'plan.yaml', WORKFLOW]])
+    expect(stdout).toMatch(/--ci gitlab.*\n {2}npx ordeal suite suite\.yaml\n$/s)
+    expect((await ordealHere(['suite', 'suite.yaml', '--list'])).stdout).toContain('raft-kv ./plan.yaml')
+    expect(yamlIn(WORKFLOW).on).toHaveProperty('pull_request')
+  })
+
+  it.each([
+    ['etcd', 'leader', 'partition'],
+    ['mariadb', 'one', 'pause'],
+  ])('chooses faults that %s can take', async (system, target, family) => {
+    await init('--system', system)
+    expect(yamlIn('suite.yaml')).toMatchObject({ system, matrix: { nemesis: ['./plan.yaml', 'kill', family] } })
+    expect(yamlIn('plan.yaml').steps[0].kill).toBe(target)
+  })
+
+  it.each([
+    ['raft-kv', undefined],
+    ['etcd', ['docker:28-dind']],
+    ['./mine.ts', ['docker:28-dind']],
+  ])('gives the jobs on GitLab an engine only if %s may need one', async (system, services) => {
+    write('mine.ts')
+    expect((await init('--ci', 'gitlab', '--system', system)).stdout).not.toContain('add this')
+    expect(yamlIn('.gitlab-ci.yml').include).toEqual([{ local: JOBS }])
+    const { 'ordeal-shard': shard, 'ordeal-merge': merge } = yamlIn(JOBS)
+    expect([shard.services, 'variables' in shard]).toEqual([services, services !== undefined])
+    expect(merge.artifacts.reports.junit).toBe('result/junit.xml')
+  })
+
+  it.each([
+    ['git@gitlab.example:a/github.git', [], JOBS],
+    ['https://github.example/a/gitlab.git', [], WORKFLOW],
+    ['https://git.example/a/b.git', ['.gitlab-ci.yml'], JOBS],
+    ['https://gitlab.example/a/b.git', ['.github/workflows/test.yml'], WORKFLOW],
+    ['https://gitlab.example/a/b.git', ['.github/workflows/test.yml', '.gitlab-ci.yml'], JOBS],
+  ])('finds the service from the remote %s and the files %j', async (remote, files, written) => {
+    git('init')
+    git('remote', 'add', 'upstream', remote)
+    for (const file of files) write(file)
+    expect((await init()).stdout).not.toContain('--ci')
+    expect([WORKFLOW, JOBS].filter((file) => existsSync(file))).toEqual([written])
+  })
+
+  it('keeps every file and link that exists, and says how to include its jobs in a pipeline', async () => {
+    for (const file of ['suite.yaml', '.gitlab-ci.yml']) write(file, 'precious')
+    symlinkSync('elsewhere', 'plan.yaml')
+    const { exitCode, stdout } = await init()
+    expect([exitCode, stdout.match(/(?<=^kept +)[\w.-]+/gm)]).toEqual([
+      0,
+      ['suite.yaml', 'plan.yaml', '.gitlab-ci.yml'],
+    ])
+    expect([yamlIn('suite.yaml'), yamlIn('.gitlab-ci.yml')]).toEqual(['precious', 'precious'])
+    expect(existsSync('elsewhere')).toBe(false)
+    expect(stdout).toContain(`include:\n    - local: ${JOBS}`)
+  })
+
+  it('puts the CI files at the top of the repository, and lets them work in its subfolder', async () => {
+    git('init')
+    mkdirSync('a/b', { recursive: true })
+    process.chdir('a/b')
+    for (const service of ['github', 'gitlab']) await init('--ci', service)
+    const { defaults, jobs } = yamlIn(`../../${WORKFLOW}`)
+    expect(defaults.run['working-directory']).toBe('a/b/')
+    const paths = Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.with?.path ?? []))
+    expect(new Set(paths)).toEqual(new Set(['a/b/shards', 'a/b/result/result.json', 'a/b/result']))
+    expect(yamlIn(`../../${JOBS}`)['ordeal-merge']).toMatchObject({
+      before_script: ['cd ./a/b/', 'npm ci'],
+      artifacts: { paths: ['a/b/result/'], reports: { junit: 'a/b/result/junit.xml' } },
+    })
+  })
+
+  it.each([
+    ['git+file:///src/ordeal', 'cannot reach'],
+    ['file:../ordeal-0.1.0.tgz', 'cannot reach'],
+    ['/src/ordeal', 'cannot reach'],
+    ['file:vendor', 'is no tarball'],
+    ['file:vendor/ignored.tgz', 'git add --force vendor/ignored.tgz'],
+    [undefined, 'no package.json here depends on ordeal'],
+  ])('warns that CI cannot install ordeal from %s', async (source, warning) => {
+    git('init')
+    write('.gitignore', '*.tgz')
+    write('vendor/ignored.tgz')
+    dependOn(source)
+    expect(await init()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(warning) })
+  })
+
+  it.each(['file:ordeal-0.1.0.tgz', 'git+https://git.example/a/ordeal.git'])('accepts %s', async (source) => {
+    write('ordeal-0.1.0.tgz')
+    write('package.json', JSON.stringify({ dependencies: { ordeal: source } }))
+    expect((await init()).stderr).toContain('no package-lock.json')
+    dependOn(source)
+    expect((await init()).stderr).toBe('')
+  })
+
+  it.each([
+    ['--system', 'etdc', 'etcd'],
+    ['--system', './none.ts', 'no file ./none.ts'],
+    ['--ci', 'jenkins', 'github, gitlab'],
+  ])('refuses %s %s, and writes nothing', async (option, value, advice) => {
+    expect(await init(option, value)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(advice) })
+    expect(readdirSync('.')).toEqual([])
+  })
+
+  it('names a file that it cannot write', async () => {
+    write('.github')
+    expect(await init()).toMatchObject({ exitCode: 3, stderr: expect.stringContaining(`cannot write ${WORKFLOW}`) })
+  })
+})

@@ -1,0 +1,26 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { codeBlocks, pages } from '../support/markdown.ts'
+import { README, readmeSteps } from '../support/readme.ts'
+import { ROOT } from '../support/source-files.ts'
+
+describe('the commands of the README', () => {
+  it('each have a rule by which a test or an acceptance case runs them', () => {
+    const kinds = new Set(readmeSteps().map(({ needs }) => needs))
+    expect([...kinds]).toEqual(['clone', 'project', 'tarball', 'nothing', 'git', 'guarantees', 'kv', 'shop', 'time'])
+  })
+
+  it.each(['Run `npx ordeal doctor`.', '    make all', '```sh\nnpm install ordeal\n```'])(
+    'are refused if no rule knows one: %j',
+    (more) => {
+      expect(() => readmeSteps({ ...README, text: `${README.text}\n${more}\n` })).toThrow('has no rule')
+    },
+  )
+
+  it('use the client that the guide prints', () => {
+    const guide = pages().find(({ path }) => path === 'docs/guide/test-your-own-system.md')
+    const { code } = codeBlocks(guide).find(({ language }) => language === 'py')
+    expect(readFileSync(join(ROOT, 'docs/examples/kv/client.py'), 'utf8')).toBe(code)
+  })
+})
