@@ -47,12 +47,10 @@ describe('the npm package', () => {
 
   it('contains every page and example that the source or a template names', () => {
     const texts = [
-      ...sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
-        .filter(({ path }) => !path.startsWith('checkers/isolation-ts/'))
-        .map(({ text }) => text),
+      ...sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports']).map(({ text }) => text),
       ...globSync(join(ROOT, 'harness/templates/*')).map((path) => readFileSync(path, 'utf8')),
     ]
-    const named = texts.flatMap((text) => text.match(/(?<![\w./])docs\/[\w/-]+\.\w+/g) ?? [])
+    const named = texts.flatMap((text) => text.match(/(?<![\w./])docs\/\w+\/[\w/-]+\.\w+/g) ?? [])
     expect(named).toEqual(expect.arrayContaining(['docs/guide/suites.md', 'docs/examples/ci/github.yml']))
     expect(named.filter((path) => !PACKED.includes(path))).toEqual([])
   })

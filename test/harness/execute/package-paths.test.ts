@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { UsageError } from '../../../harness/core/errors.ts'
 import { errorForReport } from '../../../harness/execute/error-text.ts'
@@ -43,8 +44,9 @@ describe('a page of the manual in a message', () => {
   })
 
   it('gets its path in an error of run()', async () => {
-    await expect(run({ nemesis: [{ at: '1s' }] })).rejects.toMatchObject({
-      hint: expect.stringMatching(/^node_modules\/ordeal\/docs\/reference\/plans\.md /),
+    writeFileSync('empty.mjs', 'export default {}')
+    await expect(run({ nemesis: './empty.mjs' }).then(() => 'no error')).rejects.toMatchObject({
+      hint: expect.stringContaining(' node_modules/ordeal/docs/extend/adding-a-nemesis.md'),
     })
   })
 })

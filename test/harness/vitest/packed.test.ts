@@ -176,9 +176,8 @@ describe('the command, installed from the packed tarball', () => {
   )
 
   it('names a page of the manual by a path that exists', () => {
-    writeFileSync(join(APP, 'wrong.yaml'), '- { at: 1s }')
-    const printed = typeLine('npx ordeal run --nemesis ./wrong.yaml 2>&1 # exit 2', APP)
+    const printed = typeLine('npx ordeal suite none.yaml 2>&1 # exit 2', APP)
     const [page] = /\S*docs\/\S+\.md/.exec(printed) ?? []
-    expect([page, existsSync(join(APP, page))]).toEqual(['node_modules/ordeal/docs/reference/plans.md', true])
+    expect([page, existsSync(join(APP, page))]).toEqual(['node_modules/ordeal/docs/guide/suites.md', true])
   })
 })
