@@ -12,15 +12,21 @@ import { templateAt, writeIfNew } from './templates.ts'
 
 export type InitOptions = { readonly system: string; readonly ci?: Service }
 
+type Facts = { readonly hasLeader: boolean; readonly needsEngine: boolean; readonly seconds: number }
+
 const SUITE = 'suite.yaml'
+const RUN_S = 20
+/** A run must have room for a fault that outlasts the system's lease, and for this much time around it. */
+const AROUND_FAULT_S = 8
 
 export function init({ system, ci }: InitOptions): number {
-  const { hasLeader, needsEngine } = factsOf(system)
+  const { hasLeader, needsEngine, seconds } = factsOf(system)
   const repository = findRepository()
   const service = ci ?? serviceOf(repository)
   const fill = (text: string): string =>
     text
       .replaceAll('TARGET', hasLeader ? 'leader' : 'one')
+      .replace('TIME', `${seconds}s`)
       .replace('SYSTEM', () => quoted(system))
       .replace('    - partition\n', (line) => (hasLeader ? line : '    - pause\n'))
   const files = {
@@ -42,12 +48,13 @@ export function init({ system, ci }: InitOptions): number {
  * A user's own system is not loaded, because it may not work yet. It gets the faults that every system can take, and an
  * engine in CI. So does a system without a leader, which may be a single node that no partition can cut off.
  */
-function factsOf(name: string): { readonly hasLeader: boolean; readonly needsEngine: boolean } {
+function factsOf(name: string): Facts {
   if (!isPluginPath(name)) {
     const system = systemNamed(name)
-    return { hasLeader: 'leader' in system, needsEngine: system.runtime !== 'sim' }
+    const seconds = Math.max(RUN_S, Math.ceil((system.election?.({}).faultMs ?? 0) / 1_000) + AROUND_FAULT_S)
+    return { hasLeader: 'leader' in system, needsEngine: system.runtime !== 'sim', seconds }
   }
-  if (existsSync(name)) return { hasLeader: false, needsEngine: true }
+  if (existsSync(name)) return { hasLeader: false, needsEngine: true, seconds: RUN_S }
   throw new UsageError('BAD_OPTION', `--system: there is no file ${name}`, {
     hint: '`ordeal new system NAME` writes one to start from.',
   })

@@ -38,11 +38,12 @@ describe('ordeal init', () => {
   })
 
   it.each([
-    ['etcd', 'leader', 'partition'],
-    ['mariadb', 'one', 'pause'],
-  ])('chooses faults that %s can take', async (system, target, family) => {
+    ['etcd', 'leader', 'partition', '20s'],
+    ['mariadb', 'one', 'pause', '20s'],
+    ['patroni', 'leader', 'partition', '40s'],
+  ])('chooses faults and a time that fit %s', async (system, target, family, time) => {
     await init('--system', system)
-    expect(yamlIn('suite.yaml')).toMatchObject({ system, matrix: { nemesis: ['./plan.yaml', 'kill', family] } })
+    expect(yamlIn('suite.yaml')).toMatchObject({ system, time, matrix: { nemesis: ['./plan.yaml', 'kill', family] } })
     expect(yamlIn('plan.yaml').steps[0].kill).toBe(target)
   })
 
