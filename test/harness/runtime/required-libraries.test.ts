@@ -9,7 +9,7 @@ it('the error for a missing client library names the command that installs it', 
   await expect(requireLibraries({ name: 'kafka', libraries: ['kafkajs', 'no-such-package'] })).rejects.toMatchObject({
     exitCode: 3,
     message: 'clients of kafka need the npm package no-such-package',
-    hint: 'npm install --include=optional ordeal',
+    hint: expect.stringMatching(/npx -c 'npm install --include=optional'$/),
   })
 })
 
