@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { displayPath } from '../../execute/display-path.ts'
-import { COMMAND_VARIABLE, ordealCommand, pasteable } from '../../execute/pasteable.ts'
+import { COMMAND_VARIABLE, ordealCommand } from '../../execute/pasteable.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
 import { configFile } from '../../plugins/config-file.ts'
 import { fileWithWord } from '../../plugins/import-plugin.ts'
@@ -88,9 +88,7 @@ export async function beside(
   // Rewrite the index page of all runs, because the one from the container lists only the container's own runs.
   if (out !== undefined && name !== 'suite') indexRuns(out, MESSAGES)
   if (exitCode === EXIT.usage)
-    printMessage(
-      pasteable('The container has only the files that the command names. To send others: ordeal beside --with PATH'),
-    )
+    printMessage('The container has only the files that the command names. To send others: ordeal beside --with PATH')
   return exitCode
 }
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
+import { ordealCommand } from '../../execute/pasteable.ts'
 import { isPluginPath } from '../../plugins/import-plugin.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print, printMessage } from '../terminal/output.ts'
@@ -40,7 +41,9 @@ export function init({ system, ci }: InitOptions): number {
   if (service === 'gitlab') adviseInclude(`${repository.top}${GITLAB_PIPELINE}`)
   const problem = installProblem(repository)
   if (problem !== undefined) printMessage(`\nwarning: ${problem}`)
-  print(`\nNext, run the suite. Its results go to runs/, which belongs in .gitignore.\n  npx ordeal suite ${SUITE}\n`)
+  print(
+    `\nNext, run the suite. Its results go to runs/, which belongs in .gitignore.\n  ${ordealCommand()} suite ${SUITE}\n`,
+  )
   return EXIT.valid
 }
 

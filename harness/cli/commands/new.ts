@@ -32,7 +32,7 @@ export function makeNew(kind: string, name: string): number {
   for (const [file, text] of files) writeIfNew(file, text)
   // Programs read the names of the files from stdout, so the advice goes to stderr.
   print(`${[...files.keys()].join('\n')}\n`)
-  const [command] = /npx ordeal .*/.exec([...files.values()].join('\n')) ?? []
+  const [command] = /(?<=npx )ordeal .*/.exec([...files.values()].join('\n')) ?? []
   printMessage(`\nNext, try it:\n  ${command}\nIts test needs vitest:\n  npx vitest run ${name}.test.ts`)
   return EXIT.valid
 }

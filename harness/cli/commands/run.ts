@@ -65,7 +65,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   }
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
-  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, (line) => printMessage(pasteable(line))))
+  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, printMessage))
   if (dryRun) {
     for (const plan of plans) printDryRun(plan, json)
     return EXIT.valid

@@ -4,7 +4,7 @@
  */
 
 import { Command, Help } from 'commander'
-import { ordealCommand, pasteable } from '../../execute/pasteable.ts'
+import { ordealCommand } from '../../execute/pasteable.ts'
 import { ordealVersion } from '../../execute/version.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { addCampaigns } from './campaign-commands.ts'
@@ -26,7 +26,7 @@ export function createProgram(ended: Ended): Command {
     .version(ordealVersion(), '-V, --version', 'print the version of ordeal')
     .configureOutput({
       writeOut: print,
-      writeErr: (text) => printMessage(pasteable(text.trimEnd())),
+      writeErr: (text) => printMessage(text.trimEnd()),
     })
     .enablePositionalOptions()
     .exitOverride()

@@ -9,6 +9,7 @@ import { EnvironmentError } from '../../core/errors.ts'
 import { visible } from '../../core/visible.ts'
 import { errorText } from '../../execute/error-text.ts'
 import type { Observer } from '../../execute/observer.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 
 /**
  * This matches the colour and style codes (ECMA-48, SGR) of ordeal's reports, which escape such codes in third-party
@@ -46,7 +47,7 @@ function writeResult(text: string): void {
 
 /** Prints a message for the user on stderr. */
 export function printMessage(text: string): void {
-  writeIfPossible(process.stderr, `${visible(text)}\n`)
+  writeIfPossible(process.stderr, `${visible(pasteable(text))}\n`)
 }
 
 /** This observer prints the messages of short work, which needs no status line. */

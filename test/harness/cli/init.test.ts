@@ -32,7 +32,7 @@ describe('ordeal init', () => {
   it('writes a suite that uses the plan, and a workflow for pull requests, and prints the next command', async () => {
     const { exitCode, stdout } = await init()
     expect([exitCode, stdout.match(/(?<=^wrote ).*/gm)]).toEqual([0, ['suite.yaml', 'plan.yaml', WORKFLOW]])
-    expect(stdout).toMatch(/--ci gitlab.*\n {2}npx ordeal suite suite\.yaml\n$/s)
+    expect(stdout).toMatch(/--ci gitlab.*\n {2}ordeal suite suite\.yaml\n$/s)
     expect((await ordealHere(['suite', 'suite.yaml', '--list'])).stdout).toContain('raft-kv ./plan.yaml')
     expect(yamlIn(WORKFLOW).on).toHaveProperty('pull_request')
   })

@@ -41,7 +41,7 @@ describe('ordeal new', () => {
       const made = await newIn(folder, kind, name)
       const more = kind === 'system' ? `${name}.server.mjs\n${name}.client.mjs\n` : ''
       expect([made.exitCode, made.stdout], made.stderr).toEqual([0, `${name}.ts\n${name}.test.ts\n${more}`])
-      const [, next] = /Next, try it:\n {2}(npx ordeal .*)/.exec(made.stderr) ?? []
+      const [, next] = /Next, try it:\n {2}(ordeal .*)/.exec(made.stderr) ?? []
       expect(next).toContain(`./${name}.ts`)
       for (const file of [`${name}.ts`, `${name}.test.ts`])
         written.push({ page: '', file, code: readFileSync(join(folder, file), 'utf8') })
