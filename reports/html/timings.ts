@@ -7,5 +7,5 @@ import { type Content, ownLines } from './markup.ts'
 export function wallTime({ timings }: RunRecord): Content {
   if (timings === undefined) return undefined
   const total = note(`The run took ${totalTime(timings)}, not counting the writing of its reports.`)
-  return card('wall-time', 'Where the time went', ownLines(factList(stageTimes(timings)), total))
+  return card('wall-time', 'Where the time went', ownLines(total, factList(stageTimes(timings))))
 }
