@@ -3,7 +3,6 @@ import type { KnownBug } from '../contracts/known-bug.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
 import type { Observer } from './observer.ts'
-import { sayOnce } from './say-once.ts'
 
 export type Exposure = {
   /** It is absent if ordeal does not know the version, as for a cluster that it did not start. */
@@ -38,4 +37,14 @@ function mayMeet(run: Exposure, { scenario, needs }: KnownBug): boolean {
   if (needs === undefined || needs.setup?.(run) === false) return false
   const hasFault = 'scenario' in run || (needs.faults?.some((fault) => run.faults.includes(fault)) ?? true)
   return hasFault && needs.functions.some((f) => run.functions.includes(f))
+}
+
+const SAID = new WeakMap<object, Set<string>>()
+
+/** Passes a line to the observer unless it has had that line before, as it would with each seed of a suite. */
+function sayOnce({ onMessage }: Observer, line: string): void {
+  if (onMessage === undefined) return
+  const said = SAID.get(onMessage) ?? new Set()
+  if (!said.has(line)) onMessage(line)
+  SAID.set(onMessage, said.add(line))
 }

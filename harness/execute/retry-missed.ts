@@ -1,8 +1,9 @@
 /**
- * Starts a simulated run of `--nemesis all` again if it is unknown and a family never took effect. Only the finished run shows whether
+ * Starts a simulated run of `--nemesis all` again if it is unknown only because a family never took effect. Only the finished run shows whether
  * that is needed. A retry inside the run would also change the histories of seeds that find a violation without that family.
  */
 import { rmSync } from 'node:fs'
+import { doubtsOnlyFaults } from '../../checkers/stats.ts'
 import { withMissedFirst } from '../../nemesis/missed-first.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
@@ -11,7 +12,6 @@ import { possibleFamilies } from '../scenario/possible-families.ts'
 import type { RunPlan } from '../scenario/run-plan.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
-import { sayOnce } from './say-once.ts'
 
 /**
  * Each further start moves at least one more family to the front, so the starts come to an end. The last run is judged like any
@@ -26,14 +26,15 @@ export async function retryingMissed(
   if (!mayRetry(plan)) return finished
   const { scenario, own } = plan
   const first: string[] = []
-  while (finished.record.verdict === 'unknown') {
+  while (lacksOnlyFaults(finished.record)) {
     const drawn = drawSchedule(scenario, possibleFamilies(scenario, systemNamed(scenario.system), own).families)
     const missed = missedIn(drawn, finished.record).filter((type) => !first.includes(type))
     first.push(...missed)
     const schedule = missed.length === 0 ? undefined : withMissedFirst(drawn, first, scenario.timeMs * 1e6)
     if (schedule === undefined) break
     const which = missed.length === 1 ? 'that fault' : 'those faults'
-    sayOnce(observer, `note: ${missed.join(', ')} never took effect, so the run starts again with ${which} first`)
+    const what = `with seed ${scenario.seed}, ${missed.join(', ')} never took effect`
+    observer.onMessage?.(`note: ${what}, so the run starts again with ${which} first`)
     rmSync(finished.directory, { recursive: true, force: true })
     finished = await execute({ ...plan, scenario: { ...scenario, storedSchedule: true }, schedule })
   }
@@ -45,6 +46,12 @@ function mayRetry({ scenario, retriesMissed }: RunPlan): boolean {
   const { system, pace, faultTime, quietTime, election } = scenario
   const hasOwnTimes = pace !== 'adaptive' || (faultTime ?? quietTime ?? election?.faultMs) !== undefined
   return retriesMissed === true && !hasOwnTimes && systemNamed(system).runtime === 'sim'
+}
+
+/** Any other doubt, such as a system that did not recover, is a finding that a second start must not erase. */
+function lacksOnlyFaults({ verdict, results, expectationMet }: RunRecord): boolean {
+  const doubts = results.filter((result) => result.verdict === 'unknown')
+  return verdict === 'unknown' && expectationMet !== true && doubts.every(doubtsOnlyFaults)
 }
 
 function missedIn(drawn: Schedule, { faults }: RunRecord): readonly string[] {

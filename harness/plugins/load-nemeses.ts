@@ -156,7 +156,7 @@ const func = v.function()
 function noPort(name: string): string {
   const nearest = nearestName(name, PORT_NAMES)
   const meant = nearest === undefined ? '' : ` (did you mean '${nearest}'?)`
-  return `'${name}' is no way to inject faults${meant}; there are ${PORT_NAMES.join(', ')}`
+  return `unknown fault mechanism '${name}'${meant}; there are ${PORT_NAMES.join(', ')}`
 }
 
 const familySchema = v.looseObject({

@@ -39,7 +39,9 @@ export function substitutesOf(scenario: Scenario, system: System): readonly stri
   return asked.flatMap((family) => {
     if (whyNotInjected(family, system, scenario).length === 0) return []
     const others = possibleFor(family.type, system, scenario)
-    return others.length === 0 ? [] : `${system.name} cannot have '${family.type}' here; use --nemesis ${others.join()}`
+    return others.length === 0
+      ? []
+      : `${system.name} does not support '${family.type}' here; use --nemesis ${others.join()}`
   })
 }
 

@@ -79,7 +79,8 @@ export function failureOfRun(record: RunRecord, history: History): Failure {
     return { kind: record.verdict, cause: storedReasonsOf(record).join('; '), witness: '', repeat }
   const { headline, what, why = '', lead } = diagnosis
   const witness = [lead.anomaly.sentence, ...witnessLines(record, history, lead.anomaly)].join('\n')
-  return { kind: lead.anomaly.name, cause: `${headline}. ${what} ${why}`, witness, repeat }
+  const cause = [`${headline}.`, ...(record.warnings ?? []).map((text) => `Note: ${text}`), what, why].join(' ')
+  return { kind: lead.anomaly.name, cause, witness, repeat }
 }
 
 export function failureOfScript(record: ScriptRecord, attempts: FormAttempts): Failure {

@@ -141,6 +141,7 @@ async function runTurn(
   const seconds = () => Math.round(performance.now() - startMs) / 1000
   const repeat = `${command} --only ${quoted(name)} --seeds ${seed} --out ${REPEAT_OUT}`
   let begun: string | undefined
+  let starts = 0
   try {
     await images
     const {
@@ -153,10 +154,13 @@ async function runTurn(
       out: directory,
       onBegun: (path) => {
         begun = path
+        starts += 1
       },
       keeps: (result) => seen[result] < KEPT[result] || (result !== 'passed' && system.runtime !== 'sim'),
     })
-    const needsSuite = needsSuiteToRepeat === true || isInlineSystem(system.name)
+    // The own command of a simulated run that started again names its folder, which a reader of the result may not have.
+    const hasRestarted = system.runtime === 'sim' && starts > 1
+    const needsSuite = needsSuiteToRepeat === true || isInlineSystem(system.name) || hasRestarted
     const attempt = {
       cell,
       ...judged,

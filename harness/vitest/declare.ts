@@ -2,6 +2,7 @@
 import { type TestContext, type TestOptions, test } from 'vitest'
 import { HarnessError, InternalError } from '../core/errors.ts'
 import { withPagesInHint } from '../execute/package-paths.ts'
+import { pasteable } from '../execute/pasteable.ts'
 import { FAILURE_NAME } from './test-run.ts'
 
 type Declare = (name: string, options: TestOptions, run: (context: TestContext) => Promise<void>) => void
@@ -15,8 +16,8 @@ export function declareAtCaller(helper: (...given: never[]) => void, declare: (t
     const isExpected = error instanceof HarnessError && !(error instanceof InternalError)
     withPagesInHint(error)
     // The hint is appended to the message, because it lists the valid names and vitest prints only the message.
-    if (isExpected && error.hint !== undefined && !error.message.endsWith(error.hint))
-      error.message += `\n${error.hint}`
+    const hint = isExpected && error.hint !== undefined && pasteable(error.hint, 'npx ordeal')
+    if (isExpected && hint && !error.message.endsWith(hint)) error.message += `\n${hint}`
     if (isExpected || (error instanceof Error && error.name === FAILURE_NAME))
       error.stack = `${error.name}: ${error.message.split('\n')[0]}${frames}`
     throw error

@@ -18,6 +18,7 @@ export function scenarioText(record: RunRecord, history: History, folder: string
   return [
     visibleLine(`${headline(record)}${wanted}  ${runFacts(record).join(' · ')}`),
     ...whatBroke(record, history),
+    ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
     visibleLine(`report  ${folder}/report.html`),
     clipped(visibleLine(`replay  npx ${againCommand(record, folder)}`), REPLAY_LENGTH),
   ].join('\n')

@@ -129,7 +129,7 @@ function recordOf(folder) {
 
 /**
  * The guide's examples must pass. A scenario on a broken system must fail with its witness, in at
- * most 15 lines.
+ * most 16 lines.
  */
 function useVitest(reader) {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', 'vitest', 'package.json'), 'utf8'))
@@ -142,7 +142,7 @@ function useVitest(reader) {
   const node = recordOf(reader.folder)?.versions.node
   const [broken] = testsOf('broken', 1, reader)
   const message = broken?.message?.split('\n') ?? []
-  const isShort = message.length > 3 && message.length <= 15 && message.at(-1).startsWith('replay')
+  const isShort = message.length > 3 && message.length <= 16 && message.at(-1).startsWith('replay')
   const passed = good.filter(({ status }) => status === 'passed').length
   return {
     node,

@@ -24,11 +24,6 @@ export function withSystemArguments<Options extends { readonly system?: string }
   return [args.filter((arg) => !systems.includes(arg)), { ...options, system }]
 }
 
-/** Returns true if `ordeal run` can take the path for a stored run. A folder of sources may have a system's name. */
-export function isStoredRun(path: string): boolean {
-  return existsSync(`${path}/scenario.json`)
-}
-
 /** Throws UsageError NOT_FOUND if an argument of `ordeal run` is no file, but a name that belongs elsewhere. */
 export function refuseMisplacedName(arg: string): void {
   const remedy = existsSync(arg) ? undefined : remedyFor(arg)

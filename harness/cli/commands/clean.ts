@@ -4,6 +4,7 @@ import { table } from '../../../reports/text/table.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { type Choice, chooseNamed, chooseOlder, chooseOwn } from '../../execute/machine/choose-clusters.ts'
 import { imageRows } from '../../execute/machine/image-recipes.ts'
+import { pasteable } from '../../execute/pasteable.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
 import { findSettledClusters, thisPlace } from '../../runtime/docker/found-clusters.ts'
 import { findUnusedImages } from '../../runtime/docker/images/unused-images.ts'
@@ -37,7 +38,7 @@ export async function clean(runs: readonly string[], options: CleanOptions): Pro
   const removed = await removeClusters(choice.chosen, all || runs.length > 0 ? 'always' : 'if left behind')
   const { containers, networks, volumes } = removed
   for (const name of [...containers, ...networks, ...volumes]) print(`removed ${name}\n`)
-  for (const line of choice.skipped) print(`skipped ${line}\n`)
+  for (const line of choice.skipped) print(`skipped ${pasteable(line)}\n`)
   const removedFromEngine = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`
   print(`${removedFromEngine} and ${folders.length} temporary folders removed\n`)
   const imageFailures = images ? await removeUnusedImages(docker) : []

@@ -1,6 +1,7 @@
 /** `ordeal init` writes a small suite, a plan and a CI file that runs them for pull requests. It overwrites nothing. */
 import { existsSync, readFileSync } from 'node:fs'
 import { systemNamed } from '../../../systems/index.ts'
+import type { System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { ordealCommand } from '../../execute/pasteable.ts'
@@ -13,21 +14,28 @@ import { templateAt, writeIfNew } from './templates.ts'
 
 export type InitOptions = { readonly system: string; readonly ci?: Service }
 
-type Facts = { readonly hasLeader: boolean; readonly needsEngine: boolean; readonly seconds: number }
+type Facts = {
+  readonly hasLeader: boolean
+  readonly needsEngine: boolean
+  readonly seconds: number
+  readonly version?: string | undefined
+}
 
 const SUITE = 'suite.yaml'
+const NEWER = '# The default version has a known bug, which would make this suite fail by chance.'
 const RUN_S = 20
 /** A run must have room for a fault that outlasts the system's lease, and for this much time around it. */
 const AROUND_FAULT_S = 8
 
 export function init({ system, ci }: InitOptions): number {
-  const { hasLeader, needsEngine, seconds } = factsOf(system)
+  const { hasLeader, needsEngine, seconds, version } = factsOf(system)
   const repository = findRepository()
   const service = ci ?? serviceOf(repository)
   const fill = (text: string): string =>
     text
       .replaceAll('TARGET', hasLeader ? 'leader' : 'one')
       .replace('TIME', `${seconds}s`)
+      .replace('time: ', (line) => (version === undefined ? line : `${NEWER}\nversion: ${version}\n${line}`))
       .replace('SYSTEM', () => quoted(system))
       .replace('    - partition\n', (line) => (hasLeader ? line : '    - pause\n'))
   const files = {
@@ -55,12 +63,23 @@ function factsOf(name: string): Facts {
   if (!isPluginPath(name)) {
     const system = systemNamed(name)
     const seconds = Math.max(RUN_S, Math.ceil((system.election?.({}).faultMs ?? 0) / 1_000) + AROUND_FAULT_S)
-    return { hasLeader: 'leader' in system, needsEngine: system.runtime !== 'sim', seconds }
+    return {
+      hasLeader: 'leader' in system,
+      needsEngine: system.runtime !== 'sim',
+      seconds,
+      version: fixedVersion(system),
+    }
   }
   if (existsSync(name)) return { hasLeader: false, needsEngine: true, seconds: RUN_S }
   throw new UsageError('BAD_OPTION', `--system: there is no file ${name}`, {
     hint: '`ordeal new system NAME` writes one to start from.',
   })
+}
+
+/** Returns a newer version if random faults can meet a known bug of the default one. */
+function fixedVersion(system: System): string | undefined {
+  const [usual] = system.runtime === 'containers' ? system.versions : []
+  return system.knownBugs?.find(({ isIn, needs, newer }) => usual && isIn(usual) && needs && newer)?.newer
 }
 
 function adviseInclude(pipeline: string): void {

@@ -9,6 +9,7 @@ import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
+import { isRun } from '../../run/store.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
 import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
@@ -22,7 +23,7 @@ import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
-import { isStoredRun, refuseMisplacedName, withSystemArguments } from './bare-names.ts'
+import { refuseMisplacedName, withSystemArguments } from './bare-names.ts'
 import { printDryRun } from './dry-run.ts'
 
 export type RunCommandOptions = ScenarioOptions &
@@ -42,7 +43,7 @@ const CONFIRM_MAX = 1000
 
 /** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
-  const [paths, options] = withSystemArguments(args, typed, isStoredRun)
+  const [paths, options] = withSystemArguments(args, typed, isRun)
   paths.forEach(refuseMisplacedName)
   const {
     out,

@@ -122,7 +122,7 @@ export const CONTAINER_KINDS = {
     shares: 'processes of the node; it has no network',
   },
   extents: {
-    name: 'measure of a log',
+    name: 'log size probe',
     does: 'finds out how much of the preallocated log of a stopped server was written; lives for a moment',
     capabilities: { DAC_OVERRIDE: 'reads the files of the server, whoever owns them' },
     writableFolders: [],

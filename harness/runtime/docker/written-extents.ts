@@ -30,16 +30,20 @@ export async function writtenExtents(
   path: string,
 ): Promise<readonly Extent[] | undefined> {
   // With the labels of the node's helper, the container is removed with the cluster even if this process is killed.
-  const { Image, Config } = await helper.inspect()
-  const result = await runOnce(engineOf(server), {
-    image: Image,
-    labels: Config.Labels,
-    command: ['sh', '-c', LIST, 'sh', path, MEASURE],
-    rights: CONTAINER_KINDS.extents,
-    // A container starts faster in an existing network namespace than in an empty one of its own.
-    place: { NetworkMode: `container:${helper.id}`, VolumesFrom: [`${server.id}:ro`] },
-    deadlineMs: DEADLINE_MS,
-  }).catch(() => undefined)
+  const result = await helper
+    .inspect()
+    .then(({ Image, Config }) =>
+      runOnce(engineOf(server), {
+        image: Image,
+        labels: Config.Labels,
+        command: ['sh', '-c', LIST, 'sh', path, MEASURE],
+        rights: CONTAINER_KINDS.extents,
+        // A container starts faster in an existing network namespace than in an empty one of its own.
+        place: { NetworkMode: `container:${helper.id}`, VolumesFrom: [`${server.id}:ro`] },
+        deadlineMs: DEADLINE_MS,
+      }),
+    )
+    .catch(() => undefined)
   const rows = result?.stdout.split('\0')
   if (rows?.pop() !== 'end' || rows.length === 0) return undefined
   return rows.map((row) => {

@@ -48,6 +48,17 @@ describe('ordeal init', () => {
   })
 
   it.each([
+    ['rabbitmq', '4.2.5'],
+    ['etcd', undefined],
+  ])(
+    'names a version of %s only if the default one has a known bug that a newer one lacks',
+    async (system, version) => {
+      await init('--system', system)
+      expect(yamlIn('suite.yaml').version).toBe(version)
+    },
+  )
+
+  it.each([
     ['raft-kv', undefined],
     ['etcd', ['docker:28-dind']],
     ['./mine.ts', ['docker:28-dind']],

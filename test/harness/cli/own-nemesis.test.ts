@@ -53,7 +53,7 @@ describe('a nemesis from a user’s file', () => {
     [
       `${SOUND} export default { ...family, needs: ['proces'] }`,
       'NEMESIS_SHAPE',
-      "needs.0: 'proces' is no way to inject faults (did you mean 'process'?); there are process, links,",
+      "needs.0: unknown fault mechanism 'proces' (did you mean 'process'?); there are process, links,",
     ],
     [`${SOUND} export default [family, family]`, 'NEMESIS_TWICE', "'mine'"],
     [`${SOUND} export default { ...family, type: 'kill' }`, 'NEMESIS_TWICE', "'kill'"],
@@ -77,7 +77,7 @@ describe('a nemesis from a user’s file', () => {
     const { exitCode, stderr } = await ordealHere(['run', '--system', 'etcd', '--nemesis', file, '--out', out])
     expect([exitCode, stderr]).toEqual([
       4,
-      expect.stringContaining("'proces' is no way to inject faults (did you mean 'process'?)"),
+      expect.stringContaining("unknown fault mechanism 'proces' (did you mean 'process'?)"),
     ])
     expect(stderr).toContain(where)
     expect(existsSync(out)).toBe(false)

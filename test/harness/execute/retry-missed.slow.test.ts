@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { retryingMissed } from '../../../harness/execute/retry-missed.ts'
 import { run } from '../../../harness/run.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
@@ -15,12 +16,41 @@ async function runAll(options) {
 describe('a simulated run of --nemesis all that lacks a family', () => {
   it('starts again with that family first, leaves one folder, and repeats from there', async () => {
     const { record, directory, lines } = await runAll({ seed: 3 })
-    expect(lines).toEqual(['note: members never took effect, so the run starts again with that fault first'])
+    expect(lines).toEqual([
+      'note: with seed 3, members never took effect, so the run starts again with that fault first',
+    ])
     expect([record.verdict, record.faults[0].type]).toEqual(['valid', 'members'])
     expect(readdirSync(dirname(directory)).filter((name) => name !== 'latest')).toHaveLength(1)
     const out = temporaryFolder()
     await ordealHere(['run', directory, '--out', out])
     expect(historyIn(join(out, 'latest'))).toBe(historyIn(directory))
+  })
+
+  it('stays unknown if that was expected', async () => {
+    const { record, lines } = await runAll({ seed: 3, expect: 'unknown' })
+    expect([record.expectationMet, lines]).toEqual([true, []])
+  })
+
+  it.each([
+    ['recovery', 'the system did not recover'],
+    ['stats', "the fault 'members' was never in force (1 planned); the final phase was never reached"],
+  ])('stays unknown if the checker %s also says: %s', async (checker, reason) => {
+    const { record } = await runAll({ seed: 3, expect: 'unknown' })
+    const results = [...record.results, { checker, verdict: 'unknown', reason }]
+    const execute = vi.fn(async () => ({
+      record: { ...record, results, expectationMet: undefined },
+      directory: temporaryFolder(),
+    }))
+    await retryingMissed({ scenario: record.scenario, retriesMissed: true }, {}, execute)
+    expect(execute).toHaveBeenCalledTimes(1)
+  })
+
+  it('is repeated through its suite, since its folder may be on another machine', async () => {
+    const folder = temporaryFolder()
+    const suite = { nemesis: 'all', rate: 10, seeds: [3], expect: 'invalid' }
+    writeFileSync(join(folder, 'suite.json'), JSON.stringify({ system: 'raft-kv', ...suite }))
+    const { stdout } = await ordealHere(['suite', join(folder, 'suite.json'), '--out', join(folder, 'runs'), '--json'])
+    expect(JSON.parse(stdout).cells[0].runs[0].failure.repeat).toMatch(/^ordeal suite .* --seeds 3 /)
   })
 
   it('stays unknown if the families are spelled out, as in a replay command', async () => {

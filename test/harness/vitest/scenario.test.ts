@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
+import { failureOfRun } from '../../../harness/suite/judged-run.ts'
 import { scenarioText } from '../../../harness/vitest/failure-text.ts'
 import { scenario } from '../../../harness/vitest.ts'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
@@ -58,6 +59,12 @@ describe('the message of a failed scenario test', () => {
     expect(lines.slice(2, 4)).toEqual([`What: ${what}`, `Why: ${why}`])
     expect(lines[4]).toMatch(/^Witness: /)
     expect(lines.slice(-2)).toEqual(['report  runs/x/report.html', 'replay  npx ordeal run runs/x'])
+  })
+
+  it('names a known bug that the run could meet, and so does the failure in a suite', () => {
+    const record = { ...broken.record, warnings: ['raft-kv 1 has a known bug.'] }
+    expect(scenarioText(record, broken.history, 'runs/x')).toContain('\nwarning: raft-kv 1 has a known bug.\n')
+    expect(failureOfRun(record, broken.history).cause).toContain('. Note: raft-kv 1 has a known bug. ')
   })
 
   it('has the expected verdict and the reasons if the verdict is unknown', () => {
