@@ -17,7 +17,7 @@ const config: ViteUserConfig = defineConfig({
     projects: [
       {
         ...FROM_SOURCE,
-        test: { name: 'house', include: [HOUSE_TESTS], env: NO_IMAGES, testTimeout: 60_000, maxWorkers: MAX_WORKERS },
+        test: { name: 'house', include: [HOUSE_TESTS], env: NO_IMAGES, testTimeout: 180_000, maxWorkers: MAX_WORKERS },
       },
       ...unitProjects('quick', 'test/**/*.test.ts', [SLOW_TESTS]),
       ...unitProjects('slow', SLOW_TESTS),

@@ -1,6 +1,6 @@
 /**
  * Checks the rules that every generator must obey, such as giving operations only to free workers. The harness and all
- * combinators rely on them. Add each new generator to the table in generator.test.ts.
+ * combinators rely on them. Add each new generator to the table in generator.slow.test.ts.
  */
 import { expect } from 'vitest'
 import type { Context, Generator, GeneratorEvent, Step, Worker } from '../../harness/contracts/generator.ts'

@@ -14,17 +14,17 @@ const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_RUNS]
 /** These files get a fresh process. test/support/shared-process.ts fails a file that changes its process and is missing here. */
 const OWN_PROCESS = [
   // They register plugins.
-  'test/harness/cli/servers.test.ts',
-  'test/harness/cli/workload-settings.test.ts',
-  'test/harness/execute/check-new-client.test.ts',
+  'test/harness/cli/servers.slow.test.ts',
+  'test/harness/cli/workload-settings.slow.test.ts',
+  'test/harness/execute/check-new-client.slow.test.ts',
   'test/harness/plugins/isolation.test.ts',
   'test/harness/plugins/roles.test.ts',
-  'test/harness/scenario/compose-option.test.ts',
+  'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.
   'test/harness/runtime/docker/engine/engine-context.test.ts',
   'test/harness/runtime/docker/engine/engine.test.ts',
   // It measures the heap after full garbage collections.
-  'test/harness/generator/memory.test.ts',
+  'test/harness/generator/memory.slow.test.ts',
 ]
 
 /** Files that replace or reload modules need vitest's module runner, and also get a fresh process. */

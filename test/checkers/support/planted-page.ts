@@ -26,21 +26,21 @@ fail on every one of them, or they would fail themselves: a rule that no test ho
 
 ## Search
 
-Found in \`test/checkers/porcupine-ts/planted.test.ts\`, by random histories of seven objects against the plain search: a wrong verdict, a
+Found in \`test/checkers/porcupine-ts/planted.slow.test.ts\`, by random histories of seven objects against the plain search: a wrong verdict, a
 failing prefix that is legal or not the shortest, an order that cannot be replayed, an exception; or by shapes whose steps are bounded.
 
 ${table(['rule', 'error', 'in'], ofSearch)}
 
 ## Deciders
 
-Found in \`test/checkers/porcupine-ts/deciders.test.ts\`, by random histories of the object and directed ones against the search: a wrong
+Found in \`test/checkers/porcupine-ts/deciders.slow.test.ts\`, by random histories of the object and directed ones against the search: a wrong
 verdict, an order that cannot be replayed, a proof of operations that there are not, an exception, or a directed history declined.
 
 ${table(['decider', 'error', 'in'], ofDeciders)}
 
 ## Explanations
 
-Found in \`test/checkers/porcupine-ts/explain.test.ts\`, by random histories of four objects: a core that is legal to the plain search,
+Found in \`test/checkers/porcupine-ts/explain.slow.test.ts\`, by random histories of four objects: a core that is legal to the plain search,
 that was not made by sound steps, or that can be weakened further.
 
 ${table(['rule', 'error', 'in'], ofExplanation)}

@@ -58,7 +58,7 @@ describe('a plan as --nemesis', () => {
   })
 
   it.each([
-    ['- { cpu: leader }', [], /a\.yaml:2: 'cpu' is not possible on raft-kv here: .*'cpu'/],
+    ['- { cpu: leader }', [], /a\.yaml:2: 'cpu' is not possible on raft-kv here: .*CPU limits/],
     ['- { when: { log: snapshot }, kill: it }', [], /a\.yaml:2: the step waits for .*\n.*print no log/],
     ['- { when: { message: vote }, kill: it }', ['--system', 'etcd'], /a\.yaml:2: .*\n.*--set peers=proxied/],
     ['- { when: { operation: { f: wirte } }, kill: it }', [], /a\.yaml:2: .*\n.*Did you mean 'write'/],

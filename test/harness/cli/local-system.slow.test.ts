@@ -105,8 +105,8 @@ describe('a system of local processes', needs(LINUX), () => {
       /n1 ended with exit code 7.*bad flag/s,
     ],
     ["start: () => ({ command: ['no-such-server'] })", [], 3, /no-such-server/],
-    ['start: () => ({})', [], 4, /start\(\): command/],
-    ['start: undefined', [], 4, /local.mjs: defineSystem\(\): start/],
+    ['start: () => ({})', [], 4, /start\(\): the field 'command' is missing/],
+    ['start: undefined', [], 4, /local.mjs: defineSystem\(\): the field 'start' is missing/],
     ["image: 'store'", [], 4, /local.mjs: defineSystem\(\): image/],
     ['', ['--node-memory', '1g'], 2, /runs as local processes/],
   ])(

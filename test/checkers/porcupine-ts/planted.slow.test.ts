@@ -269,7 +269,7 @@ it.each(PLANTS)('the tests of the search find the planted error $name', async (p
 
 /**
  * After changing a planted error, regenerate the page that lists them with `npx vitest run
- * test/checkers/porcupine-ts/planted.test.ts -u`.
+ * test/checkers/porcupine-ts/planted.slow.test.ts -u`.
  */
 it('planted-errors.md lists every planted error', async () => {
   await expect(plantedPage(PLANTS)).toMatchFileSnapshot('../../../docs/measured/results/planted-errors.md')
