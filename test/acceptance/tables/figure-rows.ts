@@ -205,6 +205,17 @@ const INSTALLATION = [
   ['the same beside two busy loops', 'start-busy', firstStart],
   ['the same with a registry on loopback, without Go and Maven', 'start-registry', firstStart],
   [
+    'the commands of the README in an empty folder, from a tarball and from a git URL',
+    'readme',
+    (cases) => `${cases.flatMap(({ failed }) => failed).length} of ${total(cases, 'commands')} commands fail`,
+  ],
+  [
+    '`ordeal run --system raft-kv --nemesis all`',
+    'defaults-all-faults-100-seeds',
+    ([run]) => `valid in ${run.valid} of ${run.seeds} seeds, of which ${run.startedAgain} started again`,
+  ],
+  ['etcd, RabbitMQ and Kafka with no other option', 'defaults-etcd defaults-rabbitmq defaults-kafka', valid],
+  [
     'operations a second on etcd without faults or a cap, by engine',
     'every-engine',
     ([result]) =>
