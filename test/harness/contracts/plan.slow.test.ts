@@ -131,7 +131,7 @@ describe('a TypeScript plan', () => {
         ),
     ],
   ])('is refused with its place: %s', (message, script) => {
-    expect(() => rehearsed(plan(script))).toThrow(new RegExp(`plan\\.test\\.ts:\\d+: .*${message}`))
+    expect(() => rehearsed(plan(script))).toThrow(new RegExp(`plan\\.slow\\.test\\.ts:\\d+: .*${message}`))
   })
 
   it('may create verbs first and execute them later', () => {

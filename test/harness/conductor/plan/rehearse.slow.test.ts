@@ -93,7 +93,7 @@ describe('a rehearsal', () => {
   ])('refuses %s, and names the place', (_, steps, setting, expected) => {
     const mistake = mistakeOf(steps, setting)
     expect(mistake).toContain(expected)
-    expect(mistake).toMatch(/^PLAN_MISTAKE \S*rehearse\.test\.ts:\d+: /)
+    expect(mistake).toMatch(/^PLAN_MISTAKE \S*rehearse\.slow\.test\.ts:\d+: /)
   })
 
   it('ends a loop that never ends', () => {
