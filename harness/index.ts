@@ -64,11 +64,11 @@ export type {
   ServerAddress,
   SystemDefinition,
 } from './plugins/system-definition.ts'
-export { judge } from './run/judge.ts'
-export { runFacts } from './run/run-facts.ts'
+export { judge } from './run/judge/judge.ts'
+export { runFacts } from './run/judge/run-facts.ts'
 export { type RunParts, type RunRuntime, runScenario } from './run/run-scenario.ts'
-export { RunStore } from './run/store.ts'
-export { readHistoryFile, readRun } from './run/store-reader.ts'
+export { readHistoryFile, readRun } from './run/store/reader.ts'
+export { RunStore } from './run/store/store.ts'
 export { type RunOptions, run } from './run.ts'
 export type { ClusterOptions } from './runtime/docker/cluster.ts'
 export { createSimCluster, startSimCluster } from './runtime/sim/cluster.ts'

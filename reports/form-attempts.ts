@@ -1,5 +1,5 @@
 /** Collects and counts the attempts of one form of a directed scenario. */
-import { type ScriptPlan, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
+import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 
 /** A try whose files were kept. `folder` holds these files and the report. */
 export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
@@ -18,7 +18,7 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
 /** The attempts of one form of a scenario. Only the try in `shown` is printed in detail. */
 export type FormAttempts = {
   /** The plan of the first attempt. */
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   readonly results: readonly AttemptResult[]
   readonly shown: KeptTry | undefined
 }
@@ -27,7 +27,7 @@ export type FormAttempts = {
  * Summarizes the runs of one variant (form) of a directed scenario. Each attempt may have been retried, and only its
  * last try counts. Every try must still have its files.
  */
-export function formOf(plan: ScriptPlan, attempts: readonly Tries[]): FormAttempts {
+export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttempts {
   const last = attempts.flatMap((tries) => tries.at(-1) ?? [])
   return {
     plan,

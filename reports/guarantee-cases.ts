@@ -1,5 +1,5 @@
 /** Raft's two guarantees and their cases in words, and the result of each form, for the terminal and the page. */
-import type { ScriptPlan } from '../harness/core/results/script-record.ts'
+import type { AttemptSpec } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
 import { countsOf, type FormAttempts } from './form-attempts.ts'
@@ -59,7 +59,7 @@ export function formsUnder({ cases }: Heading, forms: readonly ReportedForm[]): 
   return cases.flatMap(({ is }) => forms.filter((form) => caseOf(form) === is))
 }
 
-export function formName({ scenario, form }: ScriptPlan): string {
+export function formName({ scenario, form }: AttemptSpec): string {
   return `${scenario}:${form}`
 }
 

@@ -1,6 +1,6 @@
 /** Lists the names of the fault families that the promises of several systems have in common. Each family names its own group. */
 import { portFacts } from '../harness/contracts/ports.ts'
-import type { BuiltInFamily, FaultGroup } from '../nemesis/built-in-family.ts'
+import type { BuiltInFamily, FaultGroup } from '../nemesis/families/built-in-family.ts'
 import { BUILT_IN_FAMILIES } from '../nemesis/index.ts'
 
 function familiesOf(...groups: readonly FaultGroup[]): readonly BuiltInFamily[] {

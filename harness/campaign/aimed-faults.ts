@@ -8,7 +8,7 @@ import { unknownName } from '../core/nearest.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { type Moment, planOfChains, type Strike } from '../core/plan/aimed.ts'
 import { completeParameters } from '../core/plan/parameters.ts'
-import { LaterHost } from '../run/actors.ts'
+import { LaterHost } from '../run/drive/actors.ts'
 import type { CaseParts } from './case-parts.ts'
 
 export type AimedFaults = {

@@ -6,7 +6,7 @@
  *   recovery  All faults are healed, and the run waits for the system to recover.
  *   final     Every key that was used is read.
  */
-import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
+import { nemesisGenerator } from '../../nemesis/schedule/nemesis-generator.ts'
 import type { Program } from '../conductor/protocol.ts'
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'

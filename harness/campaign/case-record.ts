@@ -5,7 +5,7 @@
 import type { Case } from '../core/case.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
-import { judge, withInside } from '../run/judge.ts'
+import { judge, withInside } from '../run/judge/judge.ts'
 import type { CaseRun } from './run-case.ts'
 
 const NS_PER_MS = 1_000_000

@@ -8,7 +8,7 @@ import type { Probe } from './campaign-loads.ts'
 
 const REST_NS = 100_000_000
 
-export type CorePlan = {
+export type CoreInput = {
   /** The workers whose nodes are in the healed majority. */
   readonly workers: readonly number[]
   readonly probe: Probe
@@ -21,11 +21,11 @@ export type CorePlan = {
 
 type Stage = { readonly f: 'write' | 'read'; readonly isOpen: boolean; readonly notBeforeNs: number }
 
-export function coreOperations(plan: CorePlan): Generator {
+export function coreOperations(input: CoreInput): Generator {
   return {
     next(context) {
-      const stages = plan.workers.map((): Stage => ({ f: 'write', isOpen: false, notBeforeNs: 0 }))
-      return running(plan, context.timeNs + plan.timeNs, stages, plan.firstValue).next(context)
+      const stages = input.workers.map((): Stage => ({ f: 'write', isOpen: false, notBeforeNs: 0 }))
+      return running(input, context.timeNs + input.timeNs, stages, input.firstValue).next(context)
     },
     update() {
       return this
@@ -37,29 +37,29 @@ export function coreOperations(plan: CorePlan): Generator {
  * Returns the generator for the current progress. `stages` says for each worker whether it has to write or read next,
  * and is undefined for one that has done both successfully.
  */
-function running(plan: CorePlan, untilNs: number, stages: readonly (Stage | undefined)[], value: number): Generator {
+function running(input: CoreInput, untilNs: number, stages: readonly (Stage | undefined)[], value: number): Generator {
   return {
     next({ timeNs, free }) {
       if (timeNs >= untilNs || stages.every((stage) => stage === undefined)) return DONE
       let wakeAtNs = untilNs
-      for (const [i, worker] of plan.workers.entries()) {
+      for (const [i, worker] of input.workers.entries()) {
         const stage = stages[i]
         if (stage === undefined || stage.isOpen || !free.includes(worker)) continue
         if (stage.notBeforeNs > timeNs) {
           wakeAtNs = Math.min(wakeAtNs, stage.notBeforeNs)
           continue
         }
-        const op = { worker, ...plan.probe[stage.f](plan.key, value) }
+        const op = { worker, ...input.probe[stage.f](input.key, value) }
         const after = stages.with(i, { ...stage, isOpen: true })
-        return { type: 'op', op, next: running(plan, untilNs, after, stage.f === 'write' ? value + 1 : value) }
+        return { type: 'op', op, next: running(input, untilNs, after, stage.f === 'write' ? value + 1 : value) }
       }
       return pending(this, wakeAtNs)
     },
     update(event) {
-      const i = event.worker === 'nemesis' ? -1 : plan.workers.indexOf(event.worker)
+      const i = event.worker === 'nemesis' ? -1 : input.workers.indexOf(event.worker)
       const stage = stages[i]
       if (stage === undefined || !stage.isOpen || event.type === 'invoke') return this
-      return running(plan, untilNs, stages.with(i, completed(stage, event)), value)
+      return running(input, untilNs, stages.with(i, completed(stage, event)), value)
     },
   }
 }

@@ -13,7 +13,7 @@ import { type Statement, TRANSACTION } from '../core/isolation.ts'
 import type { StateHash } from '../core/raft/evidence.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
 import type { CheckResult } from '../core/verdict.ts'
-import { summarize } from '../run/summary.ts'
+import { summarize } from '../run/judge/summary.ts'
 import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { CaseParts } from './case-parts.ts'
 

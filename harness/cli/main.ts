@@ -1,8 +1,8 @@
 /** Runs a command line and turns its result into an exit code. Errors are printed as readable text. */
 
 import { CommanderError } from 'commander'
-import { undoAll, unlessEnding } from '../runtime/docker/cleanup.ts'
 import { closeEngineConnections } from '../runtime/docker/engine/close-connections.ts'
+import { undoAll, unlessEnding } from '../runtime/host/cleanup.ts'
 import { EXIT, exitCodeOfError } from './exit-codes.ts'
 import { createProgram } from './program/program.ts'
 import { withRemedy } from './remedies.ts'

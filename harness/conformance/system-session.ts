@@ -3,7 +3,7 @@
  * resolves within its deadline, with a completion of the shape that the register workload defines.
  */
 import { expect } from 'vitest'
-import { isolate } from '../../nemesis/grudge.ts'
+import { isolate } from '../../nemesis/families/grudge.ts'
 import type { AsyncClient, Completion } from '../contracts/client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { Grudge } from '../core/faults/fault.ts'

@@ -11,7 +11,7 @@ import type { Exec, Membership, Versioning } from './administration.ts'
 import type { CheckedClient } from './checked-client.ts'
 import type { AsyncClient } from './client.ts'
 import type { Settings } from './options.ts'
-import type { PeerProxy, PeerProxyPlan } from './peer-proxy.ts'
+import type { PeerProxy, PeerProxyLayout } from './peer-proxy.ts'
 import type { PortName } from './ports.ts'
 import type { RaftLogReader } from './raft-log-reader.ts'
 import type { SystemFacts } from './system-facts.ts'
@@ -30,7 +30,7 @@ export type NodeAddress = Readonly<Partial<NodeRole>> & {
 }
 
 /** The plan of a cluster, made before anything is started. */
-export type ClusterPlan<Node = NodeAddress> = {
+export type ClusterLayout<Node = NodeAddress> = {
   /** An id that is unique to the run, and safe to use in container names and cluster tokens. */
   readonly run: string
   /** The version of the servers, or the name of a user's image whose version is unknown. It may be absent. */
@@ -183,12 +183,12 @@ export type ContainerSystem = SystemFacts & {
    * (`ownImage`).
    */
   readonly roleImages?: { readonly [role: string]: ImageSource }
-  container(plan: ClusterPlan, node: NodeAddress): ContainerSpec
+  container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
   /**
    * If this is present, the nodes run as local processes, and no image or container is used. Set `ports` to
    * ['process'].
    */
-  readonly localProcess?: (plan: ClusterPlan<LocalNode>, node: LocalNode) => ProcessSpec
+  readonly localProcess?: (plan: ClusterLayout<LocalNode>, node: LocalNode) => ProcessSpec
   /**
    * Resolves when the node answers a real client call that needs the cluster. Otherwise it may reject or hang, and is
    * called again. For a node without clients it resolves when the node is ready, which may be as soon as its container
@@ -199,7 +199,7 @@ export type ContainerSystem = SystemFacts & {
    * Prepares a new cluster whose servers have been started, before any node is asked whether it is ready. It is called
    * again until it resolves. A cluster that the user started does not get it.
    */
-  setup?(plan: ClusterPlan): Promise<void>
+  setup?(plan: ClusterLayout): Promise<void>
   /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
   /**
@@ -211,7 +211,7 @@ export type ContainerSystem = SystemFacts & {
    * Checks that a cluster's data and behaviour fit the planned run, and rejects with UsageError otherwise. It is called
    * once, when all nodes are first ready.
    */
-  examine?(plan: ClusterPlan, deadlineMs: number): Promise<void>
+  examine?(plan: ClusterLayout, deadlineMs: number): Promise<void>
   /** If this is set, `examine` is also called for containers that the user started. */
   readonly examinesAttached?: true
   /**
@@ -240,20 +240,20 @@ export type ContainerSystem = SystemFacts & {
   stateHashes?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly StateHash[]>
   /**
    * Returns the interface for changing the cluster's members and its leader, which enables the faults `members` and
-   * `transfer`. Unless it `keepsServers`, `container` must be able to start a node that joins (`ClusterPlan.joins`).
+   * `transfer`. Unless it `keepsServers`, `container` must be able to start a node that joins (`ClusterLayout.joins`).
    */
-  membership?(plan: ClusterPlan, exec: Exec): Promise<Membership>
+  membership?(plan: ClusterLayout, exec: Exec): Promise<Membership>
   /** Returns false if `membership` has nothing to change under these settings. By default it always has. */
   hasMembership?(settings: Settings): boolean
   /**
    * Returns the interface for reading the nodes' versions and preparing a version change, which enables the fault
    * `upgrade`.
    */
-  versioning?(plan: ClusterPlan, exec: Exec): Promise<Versioning>
+  versioning?(plan: ClusterLayout, exec: Exec): Promise<Versioning>
   /**
-   * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterPlan.peerAddresses`).
+   * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterLayout.peerAddresses`).
    */
-  startPeerProxy?(plan: PeerProxyPlan): Promise<PeerProxy>
+  startPeerProxy?(plan: PeerProxyLayout): Promise<PeerProxy>
   /** Returns whether these settings ask for a proxy between the nodes. */
   usesPeerProxy?(settings: Settings): boolean
   /**

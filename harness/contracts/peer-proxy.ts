@@ -11,7 +11,7 @@ import type { ServerAddress } from '../core/server-address.ts'
 import type { NodeAddress } from './container-system.ts'
 import type { WatchedEvent } from './watch.ts'
 
-export type PeerProxyPlan = {
+export type PeerProxyLayout = {
   readonly nodes: readonly NodeAddress[]
   /** The address at which the nodes reach the proxy, which is the gateway of their network. */
   readonly listenAddress: string

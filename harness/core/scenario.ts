@@ -15,7 +15,7 @@ export const SCENARIO_FORMAT = 1
 /** An image's name with its digest, as in `rabbitmq:4.0.5@sha256:...`. */
 export const IMAGE_PIN: RegExp = /^\w[\w.:/-]*@sha256:[\da-f]{64}$/
 
-/** The levels of how aggressive a fault rotation is. nemesis/intensity.ts defines them. */
+/** The levels of how aggressive a fault rotation is. nemesis/schedule/intensity.ts defines them. */
 export const INTENSITIES = ['calm', 'normal', 'harsh'] as const
 export type Intensity = (typeof INTENSITIES)[number]
 

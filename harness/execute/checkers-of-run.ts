@@ -2,8 +2,8 @@
 import { type RunFacts, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
 import type { Workload } from '../contracts/workload.ts'
-import type { EvidenceReader } from '../run/evidence.ts'
-import { readRaftLog } from '../run/store-raft-log.ts'
+import type { EvidenceReader } from '../run/store/evidence.ts'
+import { readRaftLog } from '../run/store/raft-log.ts'
 
 /** On a system with many logs, this checker takes the place of the other white-box checkers. */
 export const BROKER_CHECKER = 'broker-logs'

@@ -17,18 +17,18 @@ import type { Scenario } from '../core/scenario.ts'
 import { registerAttached } from '../plugins/attached-system.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/trust.ts'
-import { statusText } from '../run/progress.ts'
-import { runFacts } from '../run/run-facts.ts'
+import { statusText } from '../run/drive/progress.ts'
+import { runFacts } from '../run/judge/run-facts.ts'
 import { portsNeeded, type RunParts, type RunRuntime } from '../run/run-scenario.ts'
 import { Stopwatch } from '../run/stopwatch.ts'
-import { RunStore } from '../run/store.ts'
+import { RunStore } from '../run/store/store.ts'
 import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
 import { tryToStart } from '../runtime/sim/cluster.ts'
 import { type RuntimeOptions, removeDeadRuns, startContainers } from '../runtime/start.ts'
 import { leaderFactsIn, rehearsePlans } from '../scenario/check-plans.ts'
 import { possibleFamilies, possiblePart, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
-import type { RunPlan } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/run-plan.ts'
 import { keepPlanDigest } from '../scenario/stored-plan.ts'
 import { workloadNamed } from '../workloads/index.ts'
 import { withClientChecked } from './check-new-client.ts'
@@ -48,11 +48,11 @@ import { testedVersion, withImages } from './with-images.ts'
  * Runs the plan in a new folder below `out`, and returns its finished record. The caller writes the reports, since a
  * suite discards most runs. Rejects as `runScenario` does.
  */
-export function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
+export function executeRun(plan: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   return retryingMissed(plan, observer, (each) => executeOnce(each, out, observer))
 }
 
-async function executeOnce(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
+async function executeOnce(plan: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   observer.signal?.throwIfAborted()
   // Another run of this process may have registered its own client since this one was planned.
   if (plan.scenario.attached !== undefined) registerAttached(plan.scenario.attached, plan.scenario.workload)
@@ -92,7 +92,7 @@ type Follower = Pick<RunParts, 'onStage' | 'onStatus'> & { readonly onWait?: (wh
 
 async function runOn(
   system: System,
-  plan: RunPlan,
+  plan: PreparedRun,
   out: string,
   observer: Observer,
   { onWait = () => {}, ...follower }: Follower,
@@ -150,7 +150,7 @@ async function runOn(
  * refused, because its other steps would test something else.
  */
 async function faultsOf(
-  { scenario, own, faultPlans = [], schedule }: RunPlan,
+  { scenario, own, faultPlans = [], schedule }: PreparedRun,
   system: System,
   observer: Observer,
 ): Promise<Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>> {
@@ -173,7 +173,7 @@ async function faultsOf(
 /** Copies the user's files into the run's folder, and returns the copies that its plan.yaml needs for their families. */
 function keepFiles(
   store: RunStore,
-  { nemeses, plugins, planFiles = [], familyFiles = [] }: RunPlan,
+  { nemeses, plugins, planFiles = [], familyFiles = [] }: PreparedRun,
 ): readonly string[] {
   keepCode(store, 'plans', planFiles)
   const copies = keepSigned(store, { nemeses, plugins })

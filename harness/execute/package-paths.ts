@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { join, relative, resolve, sep } from 'node:path'
 import { HarnessError } from '../core/errors.ts'
 import { visible } from '../core/visible.ts'
-import { packageRoot } from '../runtime/docker/package-root.ts'
+import { packageRoot } from '../runtime/host/package-root.ts'
 
 /** This matches a page as the source names it. It does not match the end of a longer path or of a URL. */
 const PAGE = /(?<![^\s(])docs\/[a-z]+\/[\w-]+\.md(?![\w/-])/g

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { delimiter, dirname, join, sep } from 'node:path'
 import { quoted } from '../core/replay-command.ts'
-import { packageRoot } from '../runtime/docker/package-root.ts'
+import { packageRoot } from '../runtime/host/package-root.ts'
 import { displayPath } from './display-path.ts'
 
 /** This variable replaces the guess, for example with `pnpm ordeal`. */

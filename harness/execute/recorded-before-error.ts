@@ -4,9 +4,9 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentError } from '../core/errors.ts'
 import { hideSecrets } from '../core/secrets.ts'
-import { HISTORY_FILE } from '../run/store.ts'
-import { readHistoryFile, readRun } from '../run/store-reader.ts'
-import type { RunPlan } from '../scenario/run-plan.ts'
+import { readHistoryFile, readRun } from '../run/store/reader.ts'
+import { HISTORY_FILE } from '../run/store/store.ts'
+import type { PreparedRun } from '../scenario/run-plan.ts'
 import { displayPath } from './display-path.ts'
 import { executeRun } from './execute-run.ts'
 import { type FinishedRun, withRecheck } from './finished-run.ts'
@@ -20,7 +20,11 @@ export function mayRetry(error: unknown): error is EnvironmentError {
 }
 
 /** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
-export async function executeKeepingViolation(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
+export async function executeKeepingViolation(
+  plan: PreparedRun,
+  out: string,
+  observer: Observer,
+): Promise<FinishedRun> {
   let directory: string | undefined
   try {
     return await executeRun(plan, out, {

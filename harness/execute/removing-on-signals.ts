@@ -1,6 +1,6 @@
 /** Keeps Ctrl-C in a user's program from leaving a cluster behind. */
 import { EnvironmentError } from '../core/errors.ts'
-import { EXIT_CODES, undoOnSignals, unlessEnding } from '../runtime/docker/cleanup.ts'
+import { EXIT_CODES, undoOnSignals, unlessEnding } from '../runtime/host/cleanup.ts'
 
 const running = new Set<AbortController>()
 let removeHandlers: (() => void) | undefined

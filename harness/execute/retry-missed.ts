@@ -4,12 +4,12 @@
  */
 import { rmSync } from 'node:fs'
 import { doubtsOnlyFaults } from '../../checkers/stats.ts'
-import { withMissedFirst } from '../../nemesis/missed-first.ts'
+import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
 import { possibleFamilies } from '../scenario/possible-families.ts'
-import type { RunPlan } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/run-plan.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 
@@ -18,9 +18,9 @@ import type { Observer } from './observer.ts'
  * other, and stays unknown if it still lacks a family.
  */
 export async function retryingMissed(
-  plan: RunPlan,
+  plan: PreparedRun,
   observer: Observer,
-  execute: (plan: RunPlan) => Promise<FinishedRun>,
+  execute: (plan: PreparedRun) => Promise<FinishedRun>,
 ): Promise<FinishedRun> {
   let finished = await execute(plan)
   if (!mayRetry(plan)) return finished
@@ -42,7 +42,7 @@ export async function retryingMissed(
 }
 
 /** Times that the user or the system chose are never shortened. A second real run would double the time that the user allowed. */
-function mayRetry({ scenario, retriesMissed }: RunPlan): boolean {
+function mayRetry({ scenario, retriesMissed }: PreparedRun): boolean {
   const { system, pace, faultTime, quietTime, election } = scenario
   const hasOwnTimes = pace !== 'adaptive' || (faultTime ?? quietTime ?? election?.faultMs) !== undefined
   return retriesMissed === true && !hasOwnTimes && systemNamed(system).runtime === 'sim'

@@ -2,7 +2,7 @@
  * Keeps the progress line of a run or an attempt on real servers informative. Once a wait has lasted two seconds, the line
  * says what it is for, however seldom the observer otherwise shows progress.
  */
-import { type RunStatus, statusText } from '../run/progress.ts'
+import { type RunStatus, statusText } from '../run/drive/progress.ts'
 import type { Observer } from './observer.ts'
 
 const LONG_MS = 2_000

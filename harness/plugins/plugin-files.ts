@@ -14,7 +14,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
-import type { RunStore } from '../run/store.ts'
+import type { RunStore } from '../run/store/store.ts'
 import type { UserCode } from './import-plugin.ts'
 
 /** The name of both the JSON list and the folder in which a run stores this kind of code. */

@@ -2,7 +2,7 @@
 
 import type { AsyncClient } from '../contracts/client.ts'
 import type {
-  ClusterPlan,
+  ClusterLayout,
   ContainerRights,
   ImageSource,
   LocalNode,
@@ -41,7 +41,7 @@ export type SystemDefinition = {
   /** The port on which each node listens for clients. */
   readonly port: number
   /** Returns how to start this node's server. By default the image's own command runs. */
-  readonly start?: (cluster: ClusterPlan, node: NodeAddress) => NodeStart
+  readonly start?: (cluster: ClusterLayout, node: NodeAddress) => NodeStart
   readonly client: ClientOpener
   /**
    * Set this if the client finds the leader itself, as a MongoDB driver does. It then gets the addresses of all nodes
@@ -133,4 +133,4 @@ export type LocalSystemDefinition = Omit<SystemDefinition, 'local' | 'image' | '
   }
 }
 
-type LocalStart = (cluster: ClusterPlan<LocalNode>, node: LocalNode) => Omit<ProcessSpec, 'workingFolder'>
+type LocalStart = (cluster: ClusterLayout<LocalNode>, node: LocalNode) => Omit<ProcessSpec, 'workingFolder'>

@@ -8,7 +8,7 @@ import { homedir } from 'node:os'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import type { Scenario } from '../core/scenario.ts'
-import type { RunStore } from '../run/store.ts'
+import type { RunStore } from '../run/store/store.ts'
 import type { UserCode } from './import-plugin.ts'
 import { keepCode, listIn } from './plugin-files.ts'
 

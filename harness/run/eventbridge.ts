@@ -5,7 +5,7 @@ import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Anomaly, CheckResult } from '../core/verdict.ts'
-import type { RunStore } from './store.ts'
+import type { RunStore } from './store/store.ts'
 
 const JOURNAL_FILE = 'eventbridge.jsonl'
 /** The last round of reads is taken to have begun at most this long before the run's last op. */

@@ -1,7 +1,7 @@
 /**
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
-import type { ClusterPlan, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
+import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
 import { Patience } from './patience.ts'
@@ -127,7 +127,7 @@ function progressText(node: string, answers: ReadonlyMap<string, string>): strin
  */
 export function withSetup<System extends Pick<ContainerSystem, 'ready' | 'setup'>>(
   system: System,
-  plan: ClusterPlan,
+  plan: ClusterLayout,
 ): System {
   if (system.setup === undefined) return system
   let attempt: Promise<void> | undefined

@@ -47,7 +47,7 @@ export async function removeDeadRuns(
 ): Promise<void> {
   const [{ connectEngine }, { reap }] = await Promise.all([
     import('./docker/engine/engine.ts'),
-    import('./docker/reaper.ts'),
+    import('./docker/reaping/reaper.ts'),
   ])
   const { docker } = await connectEngine()
   const { containers, failures } = await reap(docker)

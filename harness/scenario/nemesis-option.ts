@@ -10,7 +10,7 @@
  *     failover,./mine.yaml,kill        two plans, and random faults beside them
  *
  * Several families rotate because independent ones would leave a cluster of three without a majority most of the time.
- * No write would be acknowledged then, so none could be lost (nemesis/limits.ts).
+ * No write would be acknowledged then, so none could be lost (nemesis/schedule/limits.ts).
  */
 
 import { FAULT_FAMILIES, parseNemesis, targetOf } from '../../nemesis/index.ts'

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import { isScriptRun, readAttempt } from '../run/directed/attempt-files.ts'
-import { isRun, SCENARIO_FILE } from '../run/store.ts'
+import { isRun, SCENARIO_FILE } from '../run/store/store.ts'
 
 /** Throws UsageError NOT_A_SCENARIO for a plan, a suite's file, or the folder of a case, an attempt or a suite. */
 export function refuseOtherKinds(path: string): void {

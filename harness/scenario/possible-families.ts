@@ -3,8 +3,8 @@
  * Its verdict is then unknown, because a requested fault was never in force.
  */
 
+import { whyNeverSimulated } from '../../nemesis/families/real-files.ts'
 import { faultFamily } from '../../nemesis/index.ts'
-import { whyNeverSimulated } from '../../nemesis/real-files.ts'
 import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'

@@ -14,7 +14,7 @@ import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
 import { type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
-export type RunPlan = {
+export type PreparedRun = {
   readonly scenario: Scenario
   /** The fault families that come from the user's files. */
   readonly own: readonly FaultFamily[]
@@ -43,12 +43,12 @@ export type RunPlanner = {
    */
   draft(): Scenario
   /** Plans a run as `plan` does, but never contacts the engine, and so has the same caveat as `draft`. */
-  planOffline(seed: number): RunPlan
+  planOffline(seed: number): PreparedRun
   /**
    * Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel, and
    * `observer` follows the build of the image for that.
    */
-  plan(seed: number, observer?: ImageObserver): Promise<RunPlan>
+  plan(seed: number, observer?: ImageObserver): Promise<PreparedRun>
 }
 
 /** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
@@ -76,7 +76,7 @@ export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPl
   }
 }
 
-export function runPlanOf(scenario: Scenario, faults: LoadedFaults, plugins: readonly UserCode[]): RunPlan {
+export function runPlanOf(scenario: Scenario, faults: LoadedFaults, plugins: readonly UserCode[]): PreparedRun {
   const { own, plans, code, planFiles } = faults
   const { attached } = scenario
   return {

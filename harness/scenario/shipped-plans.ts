@@ -1,7 +1,7 @@
 /** The plans that come with ordeal. They are YAML files in the package, so that a user can read and copy them. */
 import { readdirSync } from 'node:fs'
 import { join, parse } from 'node:path'
-import { packageRoot } from '../runtime/docker/package-root.ts'
+import { packageRoot } from '../runtime/host/package-root.ts'
 
 let shipped: ReadonlyMap<string, string> | undefined
 

@@ -10,13 +10,13 @@ import { usersFamilies } from '../plugins/load-nemeses.ts'
 import { loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrust, requireTrustedFile, requireTrustedInside } from '../plugins/trust.ts'
-import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store.ts'
-import { inFile, readScenario } from '../run/store-reader.ts'
+import { inFile, readScenario } from '../run/store/reader.ts'
+import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store/store.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { loadFaults, pathFromHere } from './load-faults.ts'
 import { refuseOtherKinds } from './other-folders.ts'
-import { type RunPlan, runPlanOf } from './run-plan.ts'
+import { type PreparedRun, runPlanOf } from './run-plan.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
 const DIGEST_FILE = 'plan.sha256'
@@ -47,7 +47,7 @@ export async function planStoredRun(
   trustPlugins: boolean,
   onMessage: (line: string) => void = () => {},
   obeysEdits = true,
-): Promise<RunPlan> {
+): Promise<PreparedRun> {
   refuseOtherKinds(path)
   const folder = isRun(path) ? path : undefined
   const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
@@ -100,7 +100,7 @@ function refuseUnkeptCode(folder: string, { plugins = [], nemeses }: Scenario): 
 }
 
 /** The written plan holds all faults of its run, the random ones too, and the run's length. */
-async function fromWrittenPlan(folder: string, stored: Scenario, trustPlugins: boolean): Promise<RunPlan> {
+async function fromWrittenPlan(folder: string, stored: Scenario, trustPlugins: boolean): Promise<PreparedRun> {
   // The link `latest` is resolved, because it will soon point to the new run.
   const item = pathFromHere(join(realpathSync(folder), PLAN_FILE))
   const faults = await loadFaults([item], { trustPlugins })

@@ -6,7 +6,7 @@ import type { Scenario } from '../core/scenario.ts'
 import { rehearsePlans } from './check-plans.ts'
 import { drawSchedule } from './check-scenario.ts'
 import { possibleFamilies, possiblePart } from './possible-families.ts'
-import type { RunPlan } from './run-plan.ts'
+import type { PreparedRun } from './run-plan.ts'
 
 /** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
 export type Moment = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
@@ -22,7 +22,7 @@ export type Timeline = {
   readonly leftOut: readonly string[]
 }
 
-export function timelineOf({ scenario, own, faultPlans = [], schedule }: RunPlan): Timeline {
+export function timelineOf({ scenario, own, faultPlans = [], schedule }: PreparedRun): Timeline {
   const { families, leftOut } = possibleFamilies(scenario, systemNamed(scenario.system), own)
   const random = schedule === undefined ? drawSchedule(scenario, families) : possiblePart(schedule, families)
   const { steps, isEndless } = rehearsePlans(scenario, faultPlans, own)

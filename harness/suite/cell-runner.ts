@@ -24,7 +24,7 @@ import {
   workloadFromOptions,
 } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
-import { type AttemptPlan, planScripts } from '../execute/directed/plan-attempts.ts'
+import { type PreparedAttempt, planScripts } from '../execute/directed/plan-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -33,11 +33,11 @@ import { getImages } from '../execute/with-images.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
-import { HISTORY_FILE } from '../run/store.ts'
+import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { expectationOf, integer } from '../scenario/option-values.ts'
-import { type RunPlan, runPlanner } from '../scenario/run-plan.ts'
+import { type PreparedRun, runPlanner } from '../scenario/run-plan.ts'
 import { asTyped, settingArgs } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, statusOfRun } from './judged-run.ts'
@@ -99,7 +99,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
 }
 
 export async function runAsCell(
-  plan: RunPlan,
+  plan: PreparedRun,
   { out, keeps = () => true, ...observer }: CellContext,
 ): Promise<CellRun> {
   const finished = await executeKeepingViolation(plan, out, observer)
@@ -147,7 +147,7 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
 }
 
 async function formsUntilInvalid(
-  plans: readonly AttemptPlan[],
+  plans: readonly PreparedAttempt[],
   out: string,
   observer: Observer,
 ): Promise<readonly FormAttempts[]> {

@@ -12,7 +12,7 @@ import {
   type TimedRun,
   worstStatus,
 } from '../core/results/suite-result.ts'
-import type { Attempt, CutOff, Journal, Plan } from './journal.ts'
+import type { Attempt, CutOff, Journal, SuiteOutline } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
@@ -76,7 +76,7 @@ export function combine(journals: readonly [Journal, ...Journal[]], only?: Shard
 }
 
 function requireSamePlan(first: Journal, other: Journal): void {
-  const identityOf = ({ plan, shard }: Journal): Plan['identity'] => ({
+  const identityOf = ({ plan, shard }: Journal): SuiteOutline['identity'] => ({
     ...plan.identity,
     'number of shards': String(shard.total),
   })
@@ -186,7 +186,7 @@ function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
 }
 
 function combineCell(
-  { name, line, seeds }: Plan['cells'][number],
+  { name, line, seeds }: SuiteOutline['cells'][number],
   required: readonly RequiredRun[],
   made: readonly Made[],
   absences: Absences,

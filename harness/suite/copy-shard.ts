@@ -1,7 +1,7 @@
 import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Observer } from '../execute/observer.ts'
-import { storeError } from '../run/store-error.ts'
+import { storeError } from '../run/store/store-error.ts'
 import type { Journal } from './journal.ts'
 
 /**

@@ -9,14 +9,14 @@ import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
 import { parseFile } from '../core/file-schema.ts'
 import { type Shard, SUITE_FORMAT, type TimedRun } from '../core/results/suite-result.ts'
-import { storeError } from '../run/store-error.ts'
+import { storeError } from '../run/store/store-error.ts'
 import { SHARDS_MAX } from './shard.ts'
 
 const JOURNAL_FILE = 'journal.jsonl'
 /** Journals are searched this many folders deep, because CI systems put each artifact into a folder of its own. */
 const SEARCH_DEPTH = 5
 
-export type Plan = {
+export type SuiteOutline = {
   readonly name: string
   readonly file: string
   /**
@@ -49,7 +49,7 @@ export type Attempt = { readonly cell: number; readonly seed: number } & (
 )
 
 /** The first line of a journal. `id` is also the name of the journal's folder. */
-type Heading = { readonly id: string; readonly plan: Plan; readonly shard: Shard }
+type Heading = { readonly id: string; readonly plan: SuiteOutline; readonly shard: Shard }
 
 export type Journal = Heading & {
   readonly directory: string

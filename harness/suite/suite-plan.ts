@@ -11,7 +11,7 @@ import { duration } from '../scenario/option-values.ts'
 import { type CellRunner, cellRunner } from './cell-runner.ts'
 import { type Cell, expandSuite, type Place } from './cells.ts'
 import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from './ci-variables.ts'
-import type { Plan } from './journal.ts'
+import type { SuiteOutline } from './journal.ts'
 import { parseSeeds } from './seeds.ts'
 import { readSuiteFile, withPathsFromHere } from './suite-file.ts'
 
@@ -25,7 +25,7 @@ export type PlanOptions = {
 export type ReadyCell = Cell & CellRunner
 
 export type ReadySuite = {
-  readonly plan: Plan
+  readonly plan: SuiteOutline
   readonly cells: readonly ReadyCell[]
   readonly budgetMs: number | undefined
 }
@@ -60,7 +60,7 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
   const texts = [...code, ...cells.flatMap((cell) => cell.code)].flatMap(({ files }) => files.map(({ text }) => text))
   const commit = firstSet(COMMIT_VARIABLES)
   const job = process.env[JOB_VARIABLE]
-  const plan: Plan = {
+  const plan: SuiteOutline = {
     name: suite.name ?? parse(path).name,
     file: relative(firstSet(WORKSPACE_VARIABLES) ?? '.', resolve(path)),
     identity: {

@@ -3,7 +3,7 @@
  */
 
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
-import type { ScriptPlan } from '../../harness/core/results/script-record.ts'
+import type { AttemptSpec } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { type AttemptResult, countsOf, type FormAttempts, formOf, type KeptTry, type Tries } from '../form-attempts.ts'
 import { asSentence, capitalized, counted, wrapped } from '../format.ts'
@@ -20,7 +20,7 @@ const REASONS_SHOWN = 3
 const FACT_LINES = 34
 const WIDTH = 80
 
-export function guaranteesText(plan: ScriptPlan, attempts: readonly Tries[], colour: boolean): string {
+export function guaranteesText(plan: AttemptSpec, attempts: readonly Tries[], colour: boolean): string {
   return formText(formOf(plan, attempts), colour)
 }
 

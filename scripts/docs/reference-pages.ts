@@ -17,8 +17,8 @@ import { CONTAINER_PORTS, PROXIED_PORTS } from '../../harness/runtime/docker/por
 import { simPortNames } from '../../harness/runtime/sim/ports.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
-import { STYLES } from '../../nemesis/intensity.ts'
-import { DEFAULT_PACE, type Span } from '../../nemesis/pace.ts'
+import { STYLES } from '../../nemesis/schedule/intensity.ts'
+import { DEFAULT_PACE, type Span } from '../../nemesis/schedule/pace.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import { CONVICTIONS } from '../../systems/raft-kv/bugs/convictions.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
@@ -203,7 +203,7 @@ function indented(text: string): string {
     .concat('\n')
 }
 
-/** Returns the section that describes how fault families are rotated. The figures come from nemesis/intensity.ts. */
+/** Returns the section that describes how fault families are rotated. The figures come from nemesis/schedule/intensity.ts. */
 function rotationSection(): string {
   const rows = Object.entries(STYLES).map(([name, { pace, atOnce, outagePercent, isTolerable }]) => [
     code(name),

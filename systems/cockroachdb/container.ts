@@ -1,5 +1,5 @@
 /** Describes how a CockroachDB node starts. The image needs `sh`, and `cockroach` on its PATH. */
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 
 export const CLIENT_PORT = 26257
 /** Peers use a port of their own, because faults recognise client traffic by its port. */
@@ -15,7 +15,7 @@ shift
 until [ -e /data/initialized ]; do cockroach init --insecure --host="$peer" && : > /data/initialized; sleep 1; done &
 exec "$@"`
 
-export function container({ nodes }: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container({ nodes }: ClusterLayout, node: NodeAddress): ContainerSpec {
   const peer = ({ address }: NodeAddress) => `${address}:${PEER_PORT}`
   const start = [
     ...['cockroach', 'start', '--insecure', '--store=/data/store', '--logtostderr=WARNING'],

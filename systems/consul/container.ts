@@ -2,7 +2,7 @@
  * Describes how a Consul server starts, from 1.7 on. The image needs `consul` on its PATH, and nothing else: the command
  * replaces the entry point of HashiCorp's images, which only adds options and changes the user.
  */
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 
 export const CLIENT_PORT = 8500
 
@@ -25,7 +25,7 @@ const CONFIG = [
   'autopilot { cleanup_dead_servers = false, server_stabilization_time = "1s" }',
 ]
 
-export function container({ nodes }: ClusterPlan, { name, address }: NodeAddress): ContainerSpec {
+export function container({ nodes }: ClusterLayout, { name, address }: NodeAddress): ContainerSpec {
   return {
     command: [
       ...['consul', 'agent', '-server', `-bootstrap-expect=${nodes.length}`, `-data-dir=${DATA}`, '-retry-interval=1s'],

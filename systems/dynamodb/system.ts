@@ -3,7 +3,7 @@
  * The node of a holder relays its requests to the store, so that a partition of the node cuts the holder off.
  */
 import type {
-  ClusterPlan,
+  ClusterLayout,
   ContainerSpec,
   ContainerSystem,
   ImageRecipe,
@@ -70,7 +70,7 @@ export const dynamodb: ContainerSystem = {
   open: openLease,
 }
 
-function container({ nodes: [store] }: ClusterPlan, node: NodeAddress): ContainerSpec {
+function container({ nodes: [store] }: ClusterLayout, node: NodeAddress): ContainerSpec {
   return {
     command: isStore(node)
       ? ['node', '/opt/aws/node_modules/dynalite/cli.js', `--port=${CLIENT_PORT}`, '--path=/data', '--createTableMs=0']

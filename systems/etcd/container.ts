@@ -3,7 +3,7 @@
  * ms) unless a setting changes them, because shorter ones cause elections on a busy machine.
  */
 
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { isBefore } from '../version-order.ts'
 import { spelledFlags } from './flags.ts'
 
@@ -13,11 +13,11 @@ export const PEER_PORT = 2380
 /** The path of the data volume. etcd creates its data directory inside it, with the permissions that it wants. */
 const VOLUME = '/var/lib/etcd'
 
-export function peerUrl({ peerAddresses }: ClusterPlan, { name, address }: NodeAddress): string {
+export function peerUrl({ peerAddresses }: ClusterLayout, { name, address }: NodeAddress): string {
   return `http://${peerAddresses?.[name] ?? `${address}:${PEER_PORT}`}`
 }
 
-export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
   const members = plan.nodes
     .filter(({ name }) => plan.joins?.includes(name) ?? true)
     .map((member) => `${member.name}=${peerUrl(plan, member)}`)

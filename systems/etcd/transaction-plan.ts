@@ -8,7 +8,7 @@ import type { LoggedWrite } from '../../harness/core/raft/log.ts'
 import { isWrite, type Value, valueAfter } from '../statement-values.ts'
 import type { RequestOp } from './messages.ts'
 
-export type Plan = {
+export type TxnLayout = {
   readonly ops: readonly RequestOp[]
   /**
    * There is one result for each statement. For a read that etcd answers, `op` is the index of its range request in
@@ -34,10 +34,10 @@ export function planOf(
   statements: readonly Statement[],
   before: ReadonlyMap<number, Value>,
   serializable: boolean,
-): Plan {
+): TxnLayout {
   const ops: RequestOp[] = []
   const unsent = new Map<number, Value>()
-  const results = statements.map((statement, at): Plan['results'][number] => {
+  const results = statements.map((statement, at): TxnLayout['results'][number] => {
     const [, key] = statement
     const own = unsent.get(key)
     if (!isWrite(statement)) {

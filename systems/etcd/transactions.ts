@@ -10,7 +10,7 @@ import { isWrite, type Value } from '../statement-values.ts'
 import { failed, malformed, nothingWritten, revisionOf } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { type Compare, type RangeResponse, TXN, type TxnResponse } from './messages.ts'
-import { keysToReadFirst, type Plan, planOf, storedKey } from './transaction-plan.ts'
+import { keysToReadFirst, planOf, storedKey, type TxnLayout } from './transaction-plan.ts'
 
 type Before = { readonly values: Map<number, Value>; readonly compare: Compare[] }
 
@@ -66,7 +66,7 @@ async function readFirst(
   return before
 }
 
-function completionOf(request: ClientRequest, { results }: Plan, response: TxnResponse): Completion {
+function completionOf(request: ClientRequest, { results }: TxnLayout, response: TxnResponse): Completion {
   if (revisionOf(response.header) === undefined) return malformed(request, response)
   if (!response.succeeded)
     return nothingWritten(request.value, 'COMPARE_FAILED', 'a key changed between the read and the write')

@@ -4,7 +4,7 @@
  * settings keep Kafka's defaults.
  */
 import { createHash } from 'node:crypto'
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { Refusal } from '../../harness/contracts/system-facts.ts'
 import { UsageError } from '../../harness/core/errors.ts'
@@ -30,7 +30,7 @@ const JVM: readonly string[] = [
   ...SIMPLE_LOGGER,
 ]
 
-export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
   const heap = setting(plan.settings, 'heap')
   return {
     command: ['sh', '-c', START, 'sh', clusterId(plan.run), String(nodeId(plan.nodes, node)), DATA],
@@ -46,7 +46,7 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
 }
 
 /** Returns the storage tool's options for features that differ from the release's. Kafka 3 has no eligible leaders to switch off. */
-function featuresOf({ settings, version }: ClusterPlan): { readonly FEATURES?: string } {
+function featuresOf({ settings, version }: ClusterLayout): { readonly FEATURES?: string } {
   if (setting(settings, 'eligible-leaders') !== 'off' || isBefore(version, '4.0')) return {}
   return { FEATURES: '--feature eligible.leader.replicas.version=0' }
 }
@@ -87,7 +87,7 @@ export type Properties = { readonly [name: string]: string | number }
  * Returns a node's server.properties. Throws UsageError REPLICATION if there are fewer nodes than replicas, or fewer
  * replicas than min.insync.replicas.
  */
-export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress): Properties {
+export function properties({ nodes, settings }: ClusterLayout, node: NodeAddress): Properties {
   const topic = topicArguments(settings, nodes.length)
   const internal = Math.min(3, nodes.length)
   const internalInSync = majority(internal)

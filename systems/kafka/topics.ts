@@ -3,7 +3,7 @@
  * otherwise test one with a different replication or configuration, and therefore different guarantees.
  */
 import { type Connection, describeConfigsV4, metadataV12 } from '@platformatic/kafka'
-import type { ClusterPlan } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout } from '../../harness/contracts/container-system.ts'
 import { UsageError } from '../../harness/core/errors.ts'
 import { type TopicArguments, topicArguments } from './container.ts'
 import { withConnection } from './status.ts'
@@ -15,7 +15,7 @@ const TOPIC = 2
  * Rejects with UsageError TOPIC_ARGUMENTS if a topic other than an internal one differs from the settings. It sends two
  * requests, and also rejects if the node does not reply.
  */
-export async function examineTopics({ nodes, settings }: ClusterPlan, deadlineMs: number): Promise<void> {
+export async function examineTopics({ nodes, settings }: ClusterLayout, deadlineMs: number): Promise<void> {
   const [first] = nodes
   if (first === undefined) return
   const wanted = topicArguments(settings, nodes.length)

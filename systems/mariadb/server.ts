@@ -1,5 +1,10 @@
 /** Defines the MariaDB image and how its single node starts. */
-import type { ClusterPlan, ContainerSpec, ImageRecipe, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type {
+  ClusterLayout,
+  ContainerSpec,
+  ImageRecipe,
+  NodeAddress,
+} from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
@@ -51,7 +56,7 @@ set -eu
 printf '%s;\\n' 'CREATE DATABASE IF NOT EXISTS ordeal' 'CREATE USER IF NOT EXISTS ordeal' 'GRANT ALL ON ordeal.* TO ordeal' > /tmp/init.sql
 exec mariadbd --no-defaults --user="$(id -un)" --datadir=/data --init-file=/tmp/init.sql "$@"`
 
-export function container({ settings }: ClusterPlan, { address }: NodeAddress): ContainerSpec {
+export function container({ settings }: ClusterLayout, { address }: NodeAddress): ContainerSpec {
   const options = [
     `--bind-address=${address}`,
     '--socket=/tmp/socket',

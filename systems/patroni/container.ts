@@ -1,7 +1,7 @@
 /**
  * Describes how the nodes start. The store node runs etcd, and every other node runs Patroni, which starts PostgreSQL.
  */
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { isStore } from '../coordination/cluster.ts'
 
@@ -9,7 +9,7 @@ export const CLIENT_PORT = 5432
 export const REST_PORT = 8008
 export const ETCD_PORT = 2379
 
-export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
   const url = `http://${node.address}:${ETCD_PORT}`
   const etcd = ['etcd', '--data-dir=/data/etcd', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
   // The pid file is removed because a restarted container reuses process ids, so the old id may belong to another
@@ -23,7 +23,7 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
   }
 }
 
-function configuration({ nodes, settings }: ClusterPlan, { name, address }: NodeAddress): object {
+function configuration({ nodes, settings }: ClusterLayout, { name, address }: NodeAddress): object {
   const isSync = setting(settings, 'replication') === 'sync'
   const at = (port: number) => ({ listen: `${address}:${port}`, connect_address: `${address}:${port}` })
   return {

@@ -1,6 +1,6 @@
 /** Implements the client of a PostgreSQL node. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
-import type { ClusterPlan, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { ask, type Perform, sqlClient } from '../sql/client.ts'
 import { confirmIsolation } from '../sql/confirm-isolation.ts'
@@ -47,7 +47,7 @@ export async function ready(node: NodeAddress, deadlineMs: number): Promise<void
 }
 
 /** PostgreSQL always grants the level that BEGIN names, but a user's image may hold a server that only speaks its protocol. */
-export async function examine({ nodes, settings }: ClusterPlan, deadlineMs: number): Promise<void> {
+export async function examine({ nodes, settings }: ClusterLayout, deadlineMs: number): Promise<void> {
   for (const node of nodes) await confirmIsolation(connectTo(node), { level: levelAt(node.name, settings) }, deadlineMs)
 }
 

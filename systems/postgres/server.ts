@@ -3,7 +3,7 @@
  * others are streaming replicas.
  */
 import type {
-  ClusterPlan,
+  ClusterLayout,
   ContainerSpec,
   LocalNode,
   NodeAddress,
@@ -76,7 +76,7 @@ until [ -d "$2" ]; do sleep 0.1; done`
 
 const FEW_BACKENDS = { max_connections: 20, max_wal_senders: 4, max_worker_processes: 0, autovacuum_max_workers: 1 }
 
-export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
   return {
     command: ['sh', '-c', START, 'sh', VOLUME, '/seed', ...argumentsOf(plan, node)],
     environment: {},
@@ -86,7 +86,7 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
   }
 }
 
-export function localProcess(plan: ClusterPlan<LocalNode>, node: LocalNode): ProcessSpec {
+export function localProcess(plan: ClusterLayout<LocalNode>, node: LocalNode): ProcessSpec {
   const [primary = node] = plan.nodes
   return {
     command: [
@@ -104,7 +104,7 @@ export function localProcess(plan: ClusterPlan<LocalNode>, node: LocalNode): Pro
 }
 
 /** Returns the start script's arguments after the two folders. */
-function argumentsOf({ nodes, settings }: ClusterPlan, node: NodeAddress): readonly string[] {
+function argumentsOf({ nodes, settings }: ClusterLayout, node: NodeAddress): readonly string[] {
   const [primary = node] = nodes
   const toPrimary = `host=${primary.address} port=${primary.port ?? CLIENT_PORT} user=ordeal connect_timeout=2`
   const parameters = {

@@ -2,7 +2,7 @@
  * Describes how a RabbitMQ node starts. The cluster has fixed members (classic_config), and each node is named
  * rabbit@HOST. The image may be ordeal's own or any variant of the official one (docker-library/rabbitmq).
  */
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { featureFlags, hasKhepriAlone } from './metadata.ts'
 
@@ -52,7 +52,7 @@ export const VERSION_COMMAND: readonly string[] = [
  */
 const DISCOVERY_ATTEMPTS = 200_000
 
-export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
   const flags = featureFlags(plan)
   return {
     command: ['sh', '-c', START],
@@ -91,7 +91,7 @@ export function quorumFolder(node: string): string {
 }
 
 /** Returns the contents of rabbitmq.conf. */
-function configuration({ nodes, settings, version }: ClusterPlan): string {
+function configuration({ nodes, settings, version }: ClusterLayout): string {
   const handling = setting(settings, 'partition-handling')
   return [
     'cluster_formation.peer_discovery_backend = classic_config',

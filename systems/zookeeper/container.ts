@@ -1,5 +1,5 @@
 /** Describes how a ZooKeeper server starts, in ordeal's own image or in the official one (31z4/zookeeper-docker). */
-import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 
 export const CLIENT_PORT = 2181
@@ -28,7 +28,7 @@ export const VERSION_COMMAND: readonly string[] = [
   `find /opt/zookeeper /*zookeeper-* -name 'zookeeper-[0-9]*.jar' 2>/dev/null | sed 's,.*/,,'`,
 ]
 
-export function container({ nodes, settings }: ClusterPlan, node: NodeAddress): ContainerSpec {
+export function container({ nodes, settings }: ClusterLayout, node: NodeAddress): ContainerSpec {
   const config = [
     // The leader and its followers time each other out after 2 s, so that a run sees many elections.
     'tickTime=500',

@@ -14,8 +14,8 @@ import { Random } from '../../harness/core/random.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import { limit } from '../../harness/generator/limit.ts'
 import { clients } from '../../harness/generator/route.ts'
-import { driveAsync } from '../../harness/run/drive-async.ts'
-import { RunStore } from '../../harness/run/store.ts'
+import { driveAsync } from '../../harness/run/drive/drive-async.ts'
+import { RunStore } from '../../harness/run/store/store.ts'
 import { register } from '../../harness/workloads/register.ts'
 
 const OPERATIONS = 100_000

@@ -37,11 +37,11 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     ],
   },
   {
-    of: 'harness/directed/watch/',
+    of: 'harness/directed/etcd/watch/',
     may: [
       CORE,
       CONTRACTS,
-      'harness/directed/facts/',
+      'harness/workloads/etcd-functions.ts',
       'harness/workloads/watch/schema.ts',
       'checkers/raft/facts/',
       'checkers/watch/watch.ts',
@@ -60,6 +60,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     may: [
       CORE,
       CONTRACTS,
+      'harness/runtime/host/',
       'harness/runtime/own-keys.ts',
       'harness/runtime/readiness.ts',
       'harness/runtime/route-table.ts',
@@ -79,6 +80,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'harness/runtime/servers/',
     may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'],
   },
+  { of: 'harness/runtime/host/', may: [CORE, 'node:'] },
   { of: 'harness/runtime/required-libraries.ts', may: [CORE, CONTRACTS] },
   { of: 'harness/runtime/start.ts', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
   { of: 'harness/runtime/local/', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
@@ -98,7 +100,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       'harness/command-client/',
       'harness/runtime/route-table.ts',
       'harness/runtime/takes-connections.ts',
-      'harness/run/store.ts',
+      'harness/run/store/store.ts',
       'harness/directed/index.ts',
       'harness/workloads/index.ts',
       'systems/index.ts',
@@ -166,13 +168,8 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'harness/run/',
     may: [CORE, 'harness/conductor/', 'harness/generator/', CONTRACTS, 'systems/index.ts', 'nemesis/'],
   },
-  { of: 'harness/run/store', may: [CORE, 'node:'] },
-  { of: 'harness/run/bundle.ts', may: ['harness/run/', 'node:', 'tar-stream'] },
-  // This is the only module that knows which files hold a run's evidence, so it may use the file system.
-  {
-    of: 'harness/run/evidence.ts',
-    may: [CORE, CONTRACTS, 'harness/run/', 'node:'],
-  },
+  { of: 'harness/run/store/', may: [CORE, CONTRACTS, 'node:'] },
+  { of: 'harness/run/store/bundle.ts', may: ['harness/run/store/', 'node:', 'tar-stream'] },
   { of: 'harness/run/directed/attempt-files.ts', may: [CORE, 'harness/run/', 'node:'] },
   {
     of: 'harness/run/directed/',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { nodesHit } from '../../harness/contracts/nodes-hit.ts'
 import { Random } from '../../harness/core/random.ts'
-import { isolate } from '../../nemesis/grudge.ts'
+import { isolate } from '../../nemesis/families/grudge.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
 import { resolveTarget, targetsOf } from '../../nemesis/targets.ts'
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { completeParameters } from '../../harness/core/plan/parameters.ts'
 import { Random } from '../../harness/core/random.ts'
-import { cut } from '../../nemesis/cut.ts'
+import { cut } from '../../nemesis/families/cut.ts'
+import { GOOD } from '../../nemesis/families/quality-fault.ts'
 import { BUILT_IN_FAMILIES, familyOfRun, faultFamily } from '../../nemesis/index.ts'
-import { GOOD } from '../../nemesis/quality-fault.ts'
 
 const nodes = ['n1', 'n2', 'n3']
 const draws = (family) =>

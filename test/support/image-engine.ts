@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished, vi } from 'vitest'
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
-import { packageRoot } from '../../harness/runtime/docker/package-root.ts'
+import { packageRoot } from '../../harness/runtime/host/package-root.ts'
 import { temporaryFolder } from './ordeal-command.ts'
 
 type Image = { readonly Id: string; readonly RepoDigests: readonly string[] }

@@ -13,7 +13,7 @@ import {
 import type { Grudge } from '../../harness/core/faults/fault.ts'
 import type { WallSkew } from '../../harness/core/faults/wall-skew.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { cutPairs } from '../../nemesis/grudge.ts'
+import { cutPairs } from '../../nemesis/families/grudge.ts'
 
 /**
  * The simulator's interface for injecting faults, with an extra method, `picture`, which returns all state that a fault

@@ -2,7 +2,7 @@
  * Skips the tests that this machine cannot run, and records why, so that the last lines of a test run can list them.
  * With ORDEAL_CONTAINERS=required, as in CI, a missing prerequisite is a failure instead.
  */
-import { missingTools } from '../../harness/runtime/docker/tools.ts'
+import { missingTools } from '../../harness/runtime/host/tools.ts'
 
 /** A prerequisite is the reason why this machine lacks it, or undefined if the machine has it. */
 export type Prerequisite = string | undefined

@@ -7,7 +7,7 @@ import { SCENARIOS } from '../../harness/directed/index.ts'
 import { logMoments } from '../../harness/run/directed/log-moments.ts'
 import { messageExcerpt } from '../../harness/run/directed/message-excerpt.ts'
 import { DIRECTED_SCHEMA } from '../../harness/workloads/directed.ts'
-import { LEADER_CRASH_FULL, OVERWRITTEN_8D } from '../harness/directed/facts/forgeries.ts'
+import { LEADER_CRASH_FULL, OVERWRITTEN_8D } from '../harness/directed/forgeries.ts'
 import { type Forgery, forged } from './raft-evidence.ts'
 
 export type SampleScript = { readonly record: ScriptRecord; readonly history: History }

@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PromiseRow, SystemFacts } from '../../harness/contracts/system-facts.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
-import { runFacts } from '../../harness/run/run-facts.ts'
+import { runFacts } from '../../harness/run/judge/run-facts.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { SYSTEMS, systemNamed } from '../../systems/index.ts'

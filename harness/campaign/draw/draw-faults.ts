@@ -21,7 +21,7 @@ import { chance, someOf, weighted } from './chances.ts'
 const FAULT_STYLES = ['swarm', 'demotions', 'relay', 'storm', 'ambushes'] as const
 export type FaultStyle = (typeof FAULT_STYLES)[number]
 
-export type FaultPlan = {
+export type FaultsInput = {
   readonly style: FaultStyle
   /**
    * Faults begin within this time. A fault may be planned to last longer, but everything is healed at the end anyway.
@@ -47,21 +47,21 @@ const RELAY_MAX = 10
 const ENDING = ['kill', 'power', 'partition', 'pause']
 
 /** Returns the faults in order of time, with ids counted from 0. */
-export function drawFaults(plan: FaultPlan, random: Random): readonly PlannedFault[] {
-  const possible = plan.families.flatMap((family) => possibleTargets(family, plan))
-  const faults = { swarm, demotions, relay, storm, ambushes }[plan.style](possible, plan, random)
+export function drawFaults(input: FaultsInput, random: Random): readonly PlannedFault[] {
+  const possible = input.families.flatMap((family) => possibleTargets(family, input))
+  const faults = { swarm, demotions, relay, storm, ambushes }[input.style](possible, input, random)
   return faults.sort((a, b) => a.atNs - b.atNs).map((fault, id) => ({ id, ...fault }))
 }
 
 type Possible = { readonly family: FaultFamily; readonly targets: readonly Target[] }
 type Unnumbered = Omit<PlannedFault, 'id'>
 
-function possibleTargets(family: FaultFamily, { cluster }: FaultPlan): readonly Possible[] {
+function possibleTargets(family: FaultFamily, { cluster }: FaultsInput): readonly Possible[] {
   const targets = family.targets.filter((target) => isPossibleTarget(target, cluster))
   return cluster.nodes < (family.minNodes ?? 1) || targets.length === 0 ? [] : [{ family, targets }]
 }
 
-function swarm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
+function swarm(possible: readonly Possible[], { timeNs }: FaultsInput, random: Random): Unnumbered[] {
   // Each family has its own random stream, so adding a family does not change the draws for the others.
   return possible.flatMap(({ family, targets }) => {
     const stream = random.stream(family.type)
@@ -79,7 +79,7 @@ function swarm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
   })
 }
 
-function demotions(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
+function demotions(possible: readonly Possible[], { timeNs }: FaultsInput, random: Random): Unnumbered[] {
   const faults = chance(random, 50) ? backgroundFaults(possible, timeNs, random) : []
   const chosen = fewBeside(faults, possible, random)
   if (chosen.length === 0) return faults
@@ -90,7 +90,7 @@ function demotions(possible: readonly Possible[], { timeNs }: FaultPlan, random:
   return faults
 }
 
-function storm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
+function storm(possible: readonly Possible[], { timeNs }: FaultsInput, random: Random): Unnumbered[] {
   const faults = chance(random, 60) ? backgroundFaults(possible, timeNs, random) : []
   const chosen = fewBeside(faults, possible, random)
   if (chosen.length === 0) return faults
@@ -106,7 +106,7 @@ function storm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
  * Hits one leader after another. The delay after each election ranges from a message latency to the length of an
  * election. At that point the fault on the previous leader, or on the one before that, is healed.
  */
-function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
+function relay(possible: readonly Possible[], { timeNs }: FaultsInput, random: Random): Unnumbered[] {
   const ending = possible.filter(({ family }) => ENDING.includes(family.type))
   if (ending.length === 0) return []
   const chosen = chance(random, 70) ? [random.pick(ending)] : ending
@@ -161,7 +161,7 @@ function fewBeside(lasting: readonly Unnumbered[], possible: readonly Possible[]
  * Hits the leader just after a write begins, repeatedly. Each fault lasts long enough for an election, and a quiet
  * period follows.
  */
-function ambushes(possible: readonly Possible[], { changesAtNs, timeNs }: FaultPlan, random: Random): Unnumbered[] {
+function ambushes(possible: readonly Possible[], { changesAtNs, timeNs }: FaultsInput, random: Random): Unnumbered[] {
   const ending = possible.filter(({ family }) => ENDING.includes(family.type))
   if (ending.length === 0) return []
   const faults = chance(random, 40) ? backgroundFaults(possible, timeNs, random) : []

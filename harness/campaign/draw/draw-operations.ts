@@ -8,7 +8,7 @@ import type { Random } from '../../core/random.ts'
 import { TURN } from '../turns.ts'
 import { weighted } from './chances.ts'
 
-export type OperationPlan = {
+export type OperationsInput = {
   readonly timeNs: number
   readonly workers: number
   /**
@@ -33,17 +33,17 @@ const NS_PER_S = 1_000_000_000
 type Register = { readonly name: string; operations: number; readonly given: number[] }
 
 /** Returns about `rate` operations per second, in order of time. The gaps range from almost zero to twice the mean. */
-export function drawOperations(plan: OperationPlan, random: Random): readonly PlannedOperation[] {
+export function drawOperations(input: OperationsInput, random: Random): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = []
-  const registers = Array.from({ length: plan.keys }, (_, i) => fresh(i))
-  let opened = plan.keys
+  const registers = Array.from({ length: input.keys }, (_, i) => fresh(i))
+  let opened = input.keys
   let value = 0
-  const gapNsMax = Math.floor((2 * NS_PER_S) / plan.rate)
-  for (let atNs = random.integer(0, gapNsMax); atNs < plan.timeNs; atNs += random.integer(1, gapNsMax)) {
+  const gapNsMax = Math.floor((2 * NS_PER_S) / input.rate)
+  for (let atNs = random.integer(0, gapNsMax); atNs < input.timeNs; atNs += random.integer(1, gapNsMax)) {
     const place = random.integer(0, registers.length - 1)
     const register = registers[place] as Register
-    const f = drawFunction(plan, register, random)
-    const able = f === 'read' ? plan.workers : plan.workers - plan.readers
+    const f = drawFunction(input, register, random)
+    const able = f === 'read' ? input.workers : input.workers - input.readers
     const common = { atNs, worker: random.integer(0, able - 1), key: register.name }
     if (f === 'read') operations.push({ ...common, f, value: null })
     else {
@@ -58,7 +58,7 @@ export function drawOperations(plan: OperationPlan, random: Random): readonly Pl
 }
 
 /** Plans only when each client acts, at the pace of `drawOperations`. The workload's generator decides what it does. */
-export function drawTurns({ timeNs, workers, rate }: OperationPlan, random: Random): readonly PlannedOperation[] {
+export function drawTurns({ timeNs, workers, rate }: OperationsInput, random: Random): readonly PlannedOperation[] {
   const turns: PlannedOperation[] = []
   const gapNsMax = Math.floor((2 * NS_PER_S) / rate)
   for (let atNs = random.integer(0, gapNsMax); atNs < timeNs; atNs += random.integer(1, gapNsMax))
@@ -66,7 +66,7 @@ export function drawTurns({ timeNs, workers, rate }: OperationPlan, random: Rand
   return turns
 }
 
-function drawFunction({ mix }: OperationPlan, { given }: Register, random: Random): 'read' | 'write' | 'cas' {
+function drawFunction({ mix }: OperationsInput, { given }: Register, random: Random): 'read' | 'write' | 'cas' {
   const f = weighted(random, [
     [mix.read, 'read'],
     [mix.write, 'write'],

@@ -9,7 +9,7 @@ import { refuse } from '../../../checkers/history-file.ts'
 import { UsageError } from '../../core/errors.ts'
 import { etcdFilesAt, isFolderOfTransactions, jepsenFilesIn } from '../../execute/check/other-folders.ts'
 import { configFile } from '../../plugins/config-file.ts'
-import { HISTORY_FILE, isRun } from '../../run/store.ts'
+import { HISTORY_FILE, isRun } from '../../run/store/store.ts'
 import { checkWithModel, isOwnHistory, reading } from './check-file.ts'
 import { assertOptionNames, type CheckOptions, withinBudget, withinTime } from './check-options.ts'
 

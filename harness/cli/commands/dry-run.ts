@@ -7,7 +7,7 @@ import { formatDurationMs } from '../../core/duration.ts'
 import { inPlainWords } from '../../core/plain-words.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
-import type { RunPlan } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { type Moment, type Timeline, timelineOf } from '../../scenario/timeline.ts'
 import { print } from '../terminal/output.ts'
 
@@ -19,7 +19,7 @@ const SEARCH_TEXT = `  The crash points depend on the links that the run observe
   for about 1 s, kills the victim, heals, and waits until the application works.
 `
 
-export function printDryRun(plan: RunPlan, isJson: boolean): void {
+export function printDryRun(plan: PreparedRun, isJson: boolean): void {
   const timeline = timelineOf(plan)
   print(isJson ? `${JSON.stringify(timeline)}\n` : timelineText(timeline))
 }

@@ -15,7 +15,7 @@ import {
   tableOf,
   writeTable,
 } from '../../execute/elections/table.ts'
-import type { RunPlan } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { EXIT, worstExitCode } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
 import { MESSAGES, print, printError } from '../terminal/output.ts'
@@ -44,7 +44,7 @@ export async function elections(systems: readonly string[], options: ElectionOpt
 }
 
 /** A system that cannot start gets an unknown row, and the other systems still run. */
-async function runSingle(plan: RunPlan, out: string): Promise<ElectionRow> {
+async function runSingle(plan: PreparedRun, out: string): Promise<ElectionRow> {
   try {
     return reportedRow(await executeAtTerminal(plan, out), out, MESSAGES)
   } catch (error) {

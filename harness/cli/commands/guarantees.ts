@@ -8,7 +8,7 @@ import type { FormAttempts } from '../../../reports/form-attempts.ts'
 import type { ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
 import { GUARANTEES_FILE, writeGuaranteesPage } from '../../../reports/write.ts'
-import type { AttemptPlan, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
+import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
 import { planOnSystems } from '../../execute/directed/plan-on-systems.ts'
 import { type FormResult, runForms } from '../../execute/directed/run-forms.ts'
 import { displayPath } from '../../execute/display-path.ts'
@@ -68,7 +68,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
 }
 
 /** Simulated forms run first, so the results are looked up to restore the order of the command line. */
-function reportedForm({ plan, scenario }: AttemptPlan, all: readonly FormAttempts[]): readonly ReportedForm[] {
+function reportedForm({ plan, scenario }: PreparedAttempt, all: readonly FormAttempts[]): readonly ReportedForm[] {
   const summary = scenario.forms.find(({ name }) => name === plan.form)?.summary ?? scenario.summary
   return all.filter((form) => form.plan === plan).map((form) => ({ ...form, summary, guarantee: scenario.guarantee }))
 }

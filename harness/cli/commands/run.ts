@@ -9,14 +9,14 @@ import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
-import { isRun } from '../../run/store.ts'
+import { isRun } from '../../run/store/store.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
 import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
-import { type RunPlan, runPlanner } from '../../scenario/run-plan.ts'
+import { type PreparedRun, runPlanner } from '../../scenario/run-plan.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { planStoredRun } from '../../scenario/stored-plan.ts'
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
@@ -94,7 +94,7 @@ async function planFromOptions(
   options: ScenarioOptions & AttachOptions,
   trustPlugins: boolean,
   isDry: boolean,
-): Promise<RunPlan> {
+): Promise<PreparedRun> {
   const planner = await runPlanner(options, trustPlugins)
   const seed = randomSeed()
   if (isDry) return planner.planOffline(seed)
@@ -115,7 +115,7 @@ async function planFromOptions(
 const SPELLED_OUT = ['system', 'workload', 'nemesis', 'concurrency', 'rate', 'time', 'deadline', 'seed'] as const
 
 /** A replay command promises the faults of its run, so that of a release without `--pace` keeps the fixed pace. */
-function withPaceOfReplay(plan: RunPlan, options: ScenarioOptions): RunPlan {
+function withPaceOfReplay(plan: PreparedRun, options: ScenarioOptions): PreparedRun {
   const { pace: _, ...scenario } = plan.scenario
   const isReplay =
     SPELLED_OUT.every((name) => options[name] !== undefined) &&
@@ -141,7 +141,7 @@ function refuseTogether(options: ScenarioOptions): void {
   })
 }
 
-async function confirmAndPrint(plan: RunPlan, first: FinishedRun, times: number, output: Output): Promise<void> {
+async function confirmAndPrint(plan: PreparedRun, first: FinishedRun, times: number, output: Output): Promise<void> {
   // The record's scenario names the images that the first run used.
   const again = { ...plan, scenario: first.record.scenario }
   const confirmed = await confirmRun(first, times, (root) => executeAtTerminal(again, root), MESSAGES)

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EnvironmentError } from '../../core/errors.ts'
 import { pathInPackage, withPagePaths } from '../../execute/package-paths.ts'
-import { packageRoot } from '../../runtime/docker/package-root.ts'
+import { packageRoot } from '../../runtime/host/package-root.ts'
 
 /** Returns a file of the package as `fill` changes it, with paths to the manual and the schema that exist from the working folder. */
 export function templateAt(path: string, fill: (text: string) => string): string {

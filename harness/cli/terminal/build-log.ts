@@ -2,8 +2,8 @@
 import { appendFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { undoLater } from '../../runtime/docker/cleanup.ts'
-import { keepTemporaryFolder, makeTemporaryFolder } from '../../runtime/docker/temporary-folders.ts'
+import { undoLater } from '../../runtime/host/cleanup.ts'
+import { keepTemporaryFolder, makeTemporaryFolder } from '../../runtime/host/temporary-folders.ts'
 
 const FILE = 'build.log'
 

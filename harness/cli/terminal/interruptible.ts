@@ -6,7 +6,7 @@
 import { EnvironmentError } from '../../core/errors.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
-import { endProcess, nothingToUndo, undoOnSignals, unlessEnding } from '../../runtime/docker/cleanup.ts'
+import { endProcess, nothingToUndo, undoOnSignals, unlessEnding } from '../../runtime/host/cleanup.ts'
 import { exitCodeOfError } from '../exit-codes.ts'
 import { printError, printMessage } from './output.ts'
 import { StatusLine } from './status-line.ts'

@@ -1,6 +1,6 @@
 /**
  * Encodes and parses history.jsonl, which has one JSON object per line. It uses Jepsen's field names in a fixed order,
- * so that equal histories have equal bytes. This module does no I/O, which belongs to harness/run/store.ts.
+ * so that equal histories have equal bytes. This module does no I/O, which belongs to harness/run/store/store.ts.
  *
  * The parser is strict about anything that could mislead a checker, and lenient where a third-party file is
  * unambiguous:

@@ -14,7 +14,7 @@ import type { Confirmation } from './confirmation.ts'
 export const SCRIPT_RECORD_FORMAT = 1
 
 /** The fully resolved options of an attempt, written as script.json before anything starts. */
-export type ScriptPlan = {
+export type AttemptSpec = {
   readonly format: typeof SCRIPT_RECORD_FORMAT
   /**
    * The user's files or packages that define the scenario or the system, as typed. It is absent if both are built in.
@@ -65,7 +65,7 @@ export type ScriptTimings = { readonly startMs: number; readonly scriptMs: numbe
 
 export type ScriptRecord = {
   readonly format: typeof SCRIPT_RECORD_FORMAT
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   /** The tested guarantee, in one sentence. */
   readonly summary: string
   readonly upstream?: string

@@ -7,9 +7,9 @@ import type { DirectedScenario, Script, ScriptContext } from '../../contracts/sc
 import { begin, cut, finish, kill, now, SCRIPT_KEY, start } from '../../contracts/script-steps.ts'
 import { METADATA_LOG } from '../../core/raft/kafka-metadata.ts'
 import { awaitEntry, copyLogs } from '../copy-steps.ts'
-import { committedLaterFacts } from '../facts/kafka-records.ts'
-import { leadership, pollUntil, send } from '../log-steps.ts'
-import { committedLaterSequence } from '../sequences/kafka.ts'
+import { leadership, pollUntil, send } from './log-steps.ts'
+import { committedLaterFacts } from './record-facts.ts'
+import { committedLaterSequence } from './sequences.ts'
 import {
   beginCreation,
   controllerOf,

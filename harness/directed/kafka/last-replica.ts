@@ -19,8 +19,8 @@ import type { MemberLog } from '../../core/raft/evidence.ts'
 import { METADATA_LOG, type PartitionField, partitionKey } from '../../core/raft/kafka-metadata.ts'
 import type { LogPlace } from '../../core/raft/log.ts'
 import { awaitInLogs, copyLogs } from '../copy-steps.ts'
-import { lastReplicaFacts } from '../facts/kafka-last-replica.ts'
-import { send } from '../log-steps.ts'
+import { lastReplicaFacts } from './last-replica-facts.ts'
+import { send } from './log-steps.ts'
 import { controllerAndOthers, LOOK, NEW, noteEntry, noteRoles, ON_KAFKA, openLog, recordOf, WAIT_MS } from './steps.ts'
 
 /** The data folder of a node, as a command beside its server sees it. */

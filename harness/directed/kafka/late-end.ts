@@ -9,7 +9,7 @@ import type { DirectedScenario, Script, ScriptContext, ScriptEvidence } from '..
 import { now } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { momentOf } from '../facts/evidence-of.ts'
+import { momentOf } from '../evidence-of.ts'
 import {
   advance,
   beginTransaction,

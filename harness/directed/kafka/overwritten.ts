@@ -8,9 +8,9 @@ import type { DirectedScenario, Script, ScriptContext } from '../../contracts/sc
 import { begin, cut, finish, now, SCRIPT_KEY, succeed } from '../../contracts/script-steps.ts'
 import { METADATA_LOG } from '../../core/raft/kafka-metadata.ts'
 import { awaitEntry, copyLogs } from '../copy-steps.ts'
-import { overwrittenFacts } from '../facts/kafka-records.ts'
-import { leadership, pollUntil, send } from '../log-steps.ts'
-import { overwrittenSequence } from '../sequences/kafka.ts'
+import { leadership, pollUntil, send } from './log-steps.ts'
+import { overwrittenFacts } from './record-facts.ts'
+import { overwrittenSequence } from './sequences.ts'
 import {
   beginCreation,
   controllerOf,

@@ -8,7 +8,7 @@ import { CONTROLLER, METADATA_LOG, topicCreated } from '../../core/raft/kafka-me
 import type { LogEntry, LoggedWrite } from '../../core/raft/log.ts'
 import { CREATE_FUNCTION, LEADER_FUNCTION, LOG_SCHEMA } from '../../workloads/log-schema.ts'
 import { awaitEntry, awaitInLogs } from '../copy-steps.ts'
-import { closing, pollUntil, READY, send } from '../log-steps.ts'
+import { closing, pollUntil, READY, send } from './log-steps.ts'
 
 /** The values of the record before the faults, and of the record in question. */
 export const [OLD, NEW] = [1, 2]

@@ -27,9 +27,9 @@ import {
 } from '../../contracts/script-steps.ts'
 import { METADATA_LOG } from '../../core/raft/kafka-metadata.ts'
 import { copyLogs } from '../copy-steps.ts'
-import { survivalFacts } from '../facts/kafka-records.ts'
-import { leadership, pollUntil, send } from '../log-steps.ts'
-import { survivalSequence } from '../sequences/kafka.ts'
+import { leadership, pollUntil, send } from './log-steps.ts'
+import { survivalFacts } from './record-facts.ts'
+import { survivalSequence } from './sequences.ts'
 import {
   beginCreation,
   controllerOf,

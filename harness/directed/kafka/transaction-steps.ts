@@ -20,8 +20,8 @@ import type { Fact } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { polledIn, sentIn } from '../../workloads/log-steps/answers.ts'
 import { NAMED_CLIENT_SCHEMA } from '../../workloads/log-steps/schema.ts'
-import { logIn } from '../facts/evidence-of.ts'
-import { READY } from '../log-steps.ts'
+import { logIn } from '../evidence-of.ts'
+import { READY } from './log-steps.ts'
 
 export type Ending = 'commit' | 'abort'
 

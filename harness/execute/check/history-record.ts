@@ -16,7 +16,7 @@ import { type History, NEMESIS } from '../../core/history/history.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
-import { judge } from '../../run/judge.ts'
+import { judge } from '../../run/judge/judge.ts'
 
 const WITNESSES_MAX = 3
 

@@ -14,7 +14,7 @@ import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
 import { tryUntilReached } from '../../run/directed/until-reached.ts'
-import { RunStore } from '../../run/store.ts'
+import { RunStore } from '../../run/store/store.ts'
 import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
 import { tryDisksIfNeeded, tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
@@ -23,14 +23,14 @@ import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { testedVersion, withImages } from '../with-images.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { type AttemptPlan, functionsOf, refuseLacking, replayOf } from './plan-attempts.ts'
+import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './plan-attempts.ts'
 
 /**
  * Runs the script on fresh clusters until it forces its intended situation or the retries run out, and resolves with
  * every execution. Rejects as `executeRun` does.
  */
 export function attemptInContainers(
-  attemptPlan: AttemptPlan,
+  attemptPlan: PreparedAttempt,
   system: ContainerSystem,
   out: string,
   observer: Observer,
@@ -42,7 +42,7 @@ export function attemptInContainers(
 }
 
 async function tryOnce(
-  { scenario, plan: given }: AttemptPlan,
+  { scenario, plan: given }: PreparedAttempt,
   system: ContainerSystem,
   out: string,
   observer: Observer,

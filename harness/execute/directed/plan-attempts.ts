@@ -13,7 +13,7 @@ import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { readsRaftLogs } from '../../run/directed/attempt-clients.ts'
@@ -37,11 +37,11 @@ export type ScriptOptions = LimitOptions & {
   readonly seed?: string
 }
 
-export type AttemptPlan = {
+export type PreparedAttempt = {
   readonly scenario: DirectedScenario
   readonly system: System
   /** The plan for the first execution of the scenario's script. The plans of repetitions and retries derive from it. */
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
 }
 
 const DEFAULT_SYSTEM = 'etcd'
@@ -62,7 +62,7 @@ export function planScripts(
   options: ScriptOptions,
   randomSeed: number,
   onLeftOut?: (note: string) => void,
-): readonly AttemptPlan[] {
+): readonly PreparedAttempt[] {
   const system = systemNamed(options.system ?? DEFAULT_SYSTEM)
   const way = wayNamed(options.by)
   const asked = names.length > 0 ? names.flatMap((name) => formsNamed(name)) : formsOfGuarantees(system)
@@ -85,12 +85,12 @@ export function planScripts(
 type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm }
 
 /** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
-export function attemptPlanOf(plan: ScriptPlan): AttemptPlan {
+export function attemptPlanOf(plan: AttemptSpec): PreparedAttempt {
   return { scenario: scenarioNamed(plan.scenario), system: systemNamed(plan.system), plan }
 }
 
 /** Returns the command line that repeats the attempt. */
-export function replayOf(plan: ScriptPlan): string {
+export function replayOf(plan: AttemptSpec): string {
   const { plugins = [], scenario, form, system, version, image, settings, limits, seed } = plan
   const args = ['ordeal', 'guarantees', `${scenario}:${form}`, ...plugins.flatMap((path) => ['--plugin', path])]
   args.push('--system', system)
@@ -166,7 +166,7 @@ function choicesOf(
   system: System,
   options: ScriptOptions,
   randomSeed: number,
-): Pick<ScriptPlan, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'> {
+): Pick<AttemptSpec, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'> {
   const { image, seed } = options
   const version = versionOf(system, options)
   const runs = {
@@ -189,8 +189,8 @@ function planAttempt(
   scenario: DirectedScenario,
   form: ScenarioForm,
   options: ScriptOptions,
-  choices: Pick<ScriptPlan, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'>,
-): AttemptPlan {
+  choices: Pick<AttemptSpec, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'>,
+): PreparedAttempt {
   const why = whyNot(system, scenario, form)
   if (why !== undefined)
     throw new UsageError('NOT_ON_SYSTEM', `${scenario.name}:${form.name} cannot run on ${system.name}: ${why}`)
@@ -199,7 +199,7 @@ function planAttempt(
   const { plugin = [] } = options
   const workload = backgroundWorkload(system, scenario)
   const table = workload === undefined ? optionsOfSystem(system) : optionsOfRun(system, workload)
-  const plan: ScriptPlan = {
+  const plan: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     ...(plugin.length === 0 ? {} : { plugins: plugin }),
     scenario: scenario.name,
@@ -230,7 +230,7 @@ function conflictOf(system: System, { scenario, form }: Chosen, options: ScriptO
 }
 
 /** Throws UsageError NOT_ON_SYSTEM if a family in `uses` is impossible. For containers, `tryWhatIsNeeded` must come first. */
-export function refuseLacking(scenario: DirectedScenario, system: System, { form, settings }: ScriptPlan): void {
+export function refuseLacking(scenario: DirectedScenario, system: System, { form, settings }: AttemptSpec): void {
   const lacks = familiesOf(scenario).flatMap((family) =>
     lacking(family, system, settings).map((lack) => `${family.type}: ${lack}`),
   )
@@ -248,7 +248,7 @@ function backgroundWorkload(system: System, { load }: DirectedScenario): Workloa
   return load === undefined ? undefined : workloadOn(system, typeof load === 'string' ? load : load.workload)
 }
 
-function paced({ name, pace }: Workload, { load }: DirectedScenario, nodes: number): NonNullable<ScriptPlan['load']> {
+function paced({ name, pace }: Workload, { load }: DirectedScenario, nodes: number): NonNullable<AttemptSpec['load']> {
   const usual = pace ?? DEFAULTS
   const { rate = Math.min(usual.rate, LOAD_RATE), concurrency = usual.workersPerNode * nodes } =
     typeof load === 'object' ? load : {}

@@ -2,7 +2,7 @@
 import { systemNamed } from '../../../systems/index.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { UsageError } from '../../core/errors.ts'
-import { type AttemptPlan, planScripts, type ScriptOptions } from './plan-attempts.ts'
+import { type PreparedAttempt, planScripts, type ScriptOptions } from './plan-attempts.ts'
 
 /** Throws as `planScripts` does, and UsageError BAD_OPTION for an option that can fit only one system. */
 export function planOnSystems(
@@ -11,7 +11,7 @@ export function planOnSystems(
   options: ScriptOptions,
   randomSeed: number,
   onLeftOut: (note: string) => void,
-): readonly AttemptPlan[] {
+): readonly PreparedAttempt[] {
   if (systems.length < 2)
     return planScripts(
       names,
@@ -53,7 +53,7 @@ function optionsFor(
   }
 }
 
-function plansOrRefusal(plan: () => readonly AttemptPlan[]): readonly AttemptPlan[] | UsageError {
+function plansOrRefusal(plan: () => readonly PreparedAttempt[]): readonly PreparedAttempt[] | UsageError {
   try {
     return plan()
   } catch (error) {

@@ -3,7 +3,7 @@ import { countsOf, type FormAttempts, formOf, type Tries } from '../../../report
 import type { Observer } from '../observer.ts'
 import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
-import type { AttemptPlan } from './plan-attempts.ts'
+import type { PreparedAttempt } from './plan-attempts.ts'
 import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
 
 export type FormResult = {
@@ -17,7 +17,7 @@ export type FormResult = {
  * results. Rejects as `executeRun` does.
  */
 export async function* runForms(
-  plans: readonly AttemptPlan[],
+  plans: readonly PreparedAttempt[],
   { repeat, out }: { readonly repeat: number; readonly out: string },
   observer: Observer,
 ): AsyncGenerator<FormResult> {

@@ -7,21 +7,21 @@ import { writeScriptReports } from '../../../reports/write.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
 import { Random } from '../../core/random.ts'
-import { type ScriptPlan, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
+import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/trust.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
 import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
 import { simulateUntilReached } from '../../run/directed/until-reached.ts'
-import { RunStore } from '../../run/store.ts'
+import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster } from '../../runtime/sim/cluster.ts'
 import { SEED_MAX } from '../../scenario/option-values.ts'
 import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { type AttemptPlan, attemptPlanOf, replayOf } from './plan-attempts.ts'
+import { attemptPlanOf, type PreparedAttempt, replayOf } from './plan-attempts.ts'
 
 /**
  * The result of one simulated attempt of a directed scenario. The script is run again if it misses the situation that
@@ -40,7 +40,7 @@ type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'stopped' 
 /**
  * A task for a worker thread: `count` attempts of the plan, with seeds that count up from the plan's seed plus `first`.
  */
-export type SimulationTask = { readonly plan: ScriptPlan; readonly first: number; readonly count: number }
+export type SimulationTask = { readonly plan: AttemptSpec; readonly first: number; readonly count: number }
 
 export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedAttempt[]> {
   await loadPlugins(plan.plugins ?? []) // Load the plan's plugins, because a new worker thread has none yet.
@@ -48,7 +48,7 @@ export async function serveSimulations({ plan, first, count }: SimulationTask): 
 }
 
 /** Returns the plan of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
-export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
+export function nthAttempt(plan: AttemptSpec, i: number): AttemptSpec {
   return { ...plan, seed: ((plan.seed ?? 0) + i) % (SEED_MAX + 1) }
 }
 
@@ -57,8 +57,8 @@ export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
  * times with derived seeds.
  */
 export function simulate(
-  attemptPlan: AttemptPlan,
-  judgeTry: (tryPlan: AttemptPlan) => JudgedTry = judgeInMemory,
+  attemptPlan: PreparedAttempt,
+  judgeTry: (tryPlan: PreparedAttempt) => JudgedTry = judgeInMemory,
 ): SimulatedAttempt {
   const reasons: string[] = []
   return simulateUntilReached((attempt) => {
@@ -70,14 +70,14 @@ export function simulate(
   })
 }
 
-function judgeInMemory(tryPlan: AttemptPlan): JudgedTry {
+function judgeInMemory(tryPlan: PreparedAttempt): JudgedTry {
   const finished = simulateTry(tryPlan)
   return { ...finished.details, ...judgeAttempt(finished) }
 }
 
 /** Executes the script once in the simulator, and writes its files and reports into a new folder below `out`. */
 export function simulateAndKeep(
-  attemptPlan: AttemptPlan,
+  attemptPlan: PreparedAttempt,
   out: string,
   observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
@@ -98,7 +98,7 @@ export function simulateAndKeep(
 }
 
 export function simulateTry(
-  { scenario, system, plan }: AttemptPlan,
+  { scenario, system, plan }: PreparedAttempt,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
 ): FinishedAttempt {
@@ -115,7 +115,7 @@ export function simulateTry(
   })
 }
 
-function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: ScriptPlan) {
+function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: AttemptSpec) {
   const drawn = attempt === 1 ? seed : Random.stream(seed, `attempt ${attempt}`).integer(0, SEED_MAX)
   return startSimCluster(system, { nodes, settings, seed: drawn })
 }

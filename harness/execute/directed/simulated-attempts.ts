@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { FormAttempts, Tries } from '../../../reports/form-attempts.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
 import type { Observer } from '../observer.ts'
-import type { AttemptPlan } from './plan-attempts.ts'
+import type { PreparedAttempt } from './plan-attempts.ts'
 import {
   nthAttempt,
   type SimulatedAttempt,
@@ -45,7 +45,7 @@ export type SimulatedOptions = {
  * signal's reason.
  */
 export async function* simulatedForms(
-  plans: readonly AttemptPlan[],
+  plans: readonly PreparedAttempt[],
   { repeat, out }: SimulatedOptions,
   observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
@@ -75,7 +75,7 @@ export async function* simulatedForms(
 }
 
 function keepAttempt(
-  attemptPlan: AttemptPlan,
+  attemptPlan: PreparedAttempt,
   out: string,
   observer: Observer,
 ): { readonly result: SimulatedAttempt; readonly tries: Tries } {
@@ -89,7 +89,7 @@ function keepAttempt(
 }
 
 /** Yields the result of every attempt but the first, one scenario variant after the other. */
-async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
+async function* attemptsOf(plans: readonly PreparedAttempt[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
     plans.length * repeat < ATTEMPTS_FOR_THREADS
       ? servedHere(tasksOf(plans, repeat, 1), signal)
@@ -101,7 +101,7 @@ async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal
   for await (const parcel of parcels) yield* parcel
 }
 
-function* tasksOf(plans: readonly AttemptPlan[], repeat: number, parcel: number): Generator<SimulationTask> {
+function* tasksOf(plans: readonly PreparedAttempt[], repeat: number, parcel: number): Generator<SimulationTask> {
   for (const { plan } of plans)
     for (let first = 1; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }

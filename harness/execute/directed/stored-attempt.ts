@@ -3,12 +3,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
-import type { ScriptPlan, ScriptRecord } from '../../core/results/script-record.ts'
+import type { AttemptSpec, ScriptRecord } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { readAttempt } from '../../run/directed/attempt-files.ts'
 import { type JudgedScript, judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
-import { HISTORY_FILE, RECORD_FILE } from '../../run/store.ts'
-import { readHistoryFile } from '../../run/store-reader.ts'
+import { readHistoryFile } from '../../run/store/reader.ts'
+import { HISTORY_FILE, RECORD_FILE } from '../../run/store/store.ts'
 import { raftLogOf } from '../checkers-of-run.ts'
 import { scenarioNamed } from './plan-attempts.ts'
 
@@ -23,7 +23,7 @@ export function judgeStored(directory: string): JudgedScript {
 }
 
 /** Returns true if the plan's scenario or system comes from a plugin that is not loaded. */
-export function lacksPlugins({ plugins, scenario, system }: ScriptPlan): boolean {
+export function lacksPlugins({ plugins, scenario, system }: AttemptSpec): boolean {
   const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
   return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && SYSTEMS.some(isNamed(system)))
 }

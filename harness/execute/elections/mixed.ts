@@ -8,7 +8,7 @@ import type { Observer } from '../observer.ts'
 import { sumOfRows } from './rows.ts'
 import { MIXED, type SeedsTask } from './seeds.ts'
 
-export type MixedPlan = {
+export type MixedSeeds = {
   readonly algorithms: readonly Algorithm[]
   readonly first: number
   readonly seeds: number
@@ -20,7 +20,7 @@ export const DEFECT_SEEDS = 1_000
 /** This many seeds take a worker thread about half a second. */
 const SEEDS_PER_TASK = 25
 
-export async function runMixed(plan: MixedPlan, { signal, onProgress }: Observer) {
+export async function runMixed(plan: MixedSeeds, { signal, onProgress }: Observer) {
   const tasks = [...tasksOf(plan)]
   const rows = new Map<string, ElectionRow>()
   const defects: DefectRow[] = []
@@ -52,7 +52,7 @@ export async function runMixed(plan: MixedPlan, { signal, onProgress }: Observer
   return { rows: [...rows.values()], defects }
 }
 
-function* tasksOf({ algorithms, first, seeds, searchesDefects }: MixedPlan): Generator<SeedsTask> {
+function* tasksOf({ algorithms, first, seeds, searchesDefects }: MixedSeeds): Generator<SeedsTask> {
   for (const { name: system, defects } of algorithms) {
     for (let done = 0; done < seeds; done += SEEDS_PER_TASK)
       yield { system, first: first + done, count: Math.min(SEEDS_PER_TASK, seeds - done) }

@@ -9,9 +9,9 @@ import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { integer, SEED_MAX } from '../../scenario/option-values.ts'
-import type { RunPlan } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
-import { DEFECT_SEEDS, type MixedPlan } from './mixed.ts'
+import { DEFECT_SEEDS, type MixedSeeds } from './mixed.ts'
 import { MIXED } from './seeds.ts'
 
 export type ElectionOptions = {
@@ -26,17 +26,17 @@ export type ElectionOptions = {
   readonly json?: boolean
 }
 
-export type ElectionPlan = {
+export type PreparedElections = {
   readonly faults: readonly string[]
-  readonly mixed: MixedPlan
+  readonly mixed: MixedSeeds
   /** Each of these runs tests one system with one fault family, which targets the leader. */
-  readonly singles: readonly RunPlan[]
+  readonly singles: readonly PreparedRun[]
   readonly leftOut: readonly string[]
 }
 
 const SEEDS_MAX = 1_000_000
 
-export async function planElections(named: readonly string[], options: ElectionOptions): Promise<ElectionPlan> {
+export async function planElections(named: readonly string[], options: ElectionOptions): Promise<PreparedElections> {
   const { real = false, image, time } = options
   const seeds = integer('seeds', options.seeds, 1, SEEDS_MAX)
   const first = integer('seed', options.seed, 0, SEED_MAX + 1 - Math.max(seeds, DEFECT_SEEDS))
@@ -48,7 +48,7 @@ export async function planElections(named: readonly string[], options: ElectionO
   ]
   if (image !== undefined && systems.length > 1)
     throw new UsageError('BAD_OPTION', '--image needs exactly one system', { hint: 'Name the system of that image.' })
-  const singles: RunPlan[] = []
+  const singles: PreparedRun[] = []
   for (const system of systems) {
     const { options: loaded, plugins } = await loadNamed({
       system,

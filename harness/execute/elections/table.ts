@@ -10,13 +10,13 @@ import { USUAL_ELECTION } from '../../core/election.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import type { ElectionRow, ElectionTable } from '../../core/results/election-table.ts'
 import { hideSecrets } from '../../core/secrets.ts'
-import type { RunPlan } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { displayPath } from '../display-path.ts'
 import { errorForReport } from '../error-text.ts'
 import type { FinishedRun } from '../finished-run.ts'
 import type { Observer } from '../observer.ts'
 import { writeRunReports } from '../write-reports.ts'
-import type { ElectionPlan } from './plan.ts'
+import type { PreparedElections } from './plan.ts'
 import { rowOfRun } from './rows.ts'
 
 /** Writes the reports of a run, and returns its row with a link to the page. */
@@ -30,7 +30,7 @@ export function reportedRow(run: FinishedRun, out: string, observer: Observer): 
 }
 
 /** Returns a row with the verdict unknown, for a run that ended with an environment error. */
-export function failedRow({ scenario }: RunPlan, error: EnvironmentError): ElectionRow {
+export function failedRow({ scenario }: PreparedRun, error: EnvironmentError): ElectionRow {
   return {
     ...rowOfRun(scenario, faultsOf(scenario), []),
     reason: hideSecrets(error.message, process.env).replace(/\n.*/s, ''),
@@ -38,12 +38,12 @@ export function failedRow({ scenario }: RunPlan, error: EnvironmentError): Elect
   }
 }
 
-function faultsOf({ nemeses }: RunPlan['scenario']): string {
+function faultsOf({ nemeses }: PreparedRun['scenario']): string {
   return nemeses.map(({ family }) => family).join()
 }
 
 export function tableOf(
-  { faults, leftOut }: ElectionPlan,
+  { faults, leftOut }: PreparedElections,
   rows: readonly ElectionRow[],
   defects: ElectionTable['defects'],
 ): ElectionTable {

@@ -5,14 +5,14 @@ import { basename } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import { UsageError } from '../../core/errors.ts'
 import type { Engine } from '../../runtime/docker/engine/engine.ts'
+import { processOf } from '../../runtime/docker/labels.ts'
 import {
   type FoundCluster,
   findSettledClusters,
   type Place,
   type Standing,
   standingOf,
-} from '../../runtime/docker/found-clusters.ts'
-import { processOf } from '../../runtime/docker/labels.ts'
+} from '../../runtime/docker/reaping/found-clusters.ts'
 import type { Observer } from '../observer.ts'
 
 type Docker = Engine['docker']

@@ -13,8 +13,8 @@ import { GET_IMAGES, imagePolicy } from '../../runtime/docker/images/image-polic
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
 import { type LinkRefusals, linkRefusals } from '../../runtime/docker/quality/link-support.ts'
 import { expectedWay } from '../../runtime/docker/routes.ts'
-import { isExecutable } from '../../runtime/docker/tools.ts'
 import { wallClockRefusal } from '../../runtime/docker/wall-clock/probe.ts'
+import { isExecutable } from '../../runtime/host/tools.ts'
 import { type ImageRow, imageRows } from './image-recipes.ts'
 
 /**

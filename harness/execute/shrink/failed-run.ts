@@ -17,11 +17,11 @@ import type { RunRecord } from '../../core/results/record.ts'
 import { withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
-import { runFacts } from '../../run/run-facts.ts'
-import { PLAN_FILE, SHRUNK_FILE } from '../../run/store.ts'
-import { readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
+import { runFacts } from '../../run/judge/run-facts.ts'
+import { readHistoryFile, readRun, type StoredRun } from '../../run/store/reader.ts'
+import { PLAN_FILE, SHRUNK_FILE } from '../../run/store/store.ts'
 import { writtenPlan } from '../../run/written-plan.ts'
-import type { RunPlan } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { recordOfRun } from '../stored-run.ts'
@@ -39,7 +39,7 @@ export type FailedRun = {
   readonly witnesses: Witnesses
   readonly planOf: (timeline: Timeline) => FaultPlan
   /** Returns the original run with the faults of this timeline in place of its own. */
-  readonly runOf: (timeline: Timeline) => RunPlan
+  readonly runOf: (timeline: Timeline) => PreparedRun
 }
 
 export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
@@ -78,7 +78,7 @@ export async function readFailedRun(folder: string, options: FailedRunOptions): 
   }
 }
 
-function shapeOf({ scenario, own }: RunPlan): ClusterShape {
+function shapeOf({ scenario, own }: PreparedRun): ClusterShape {
   const nodes = nodesOfScenario(scenario)
   return {
     nodes,
@@ -93,7 +93,7 @@ function shapeOf({ scenario, own }: RunPlan): ClusterShape {
 }
 
 /** The history also gives the plan, if the user has edited the file or an earlier release wrote none. */
-function planOfRun(run: StoredRun, history: History, { own }: RunPlan, isSimulated: boolean): FaultPlan {
+function planOfRun(run: StoredRun, history: History, { own }: PreparedRun, isSimulated: boolean): FaultPlan {
   const { directory, scenario, schedule = [], record } = run
   const file = join(directory, PLAN_FILE)
   if (existsSync(file) && !isPlanEdited(directory)) return loadPlanFile(file, own)
@@ -127,7 +127,7 @@ function stopsAt({ name }: FoundAnomaly, record: RunRecord): boolean {
 }
 
 /** The plan goes through its text, so that each try runs exactly what the user will get. */
-function withPlan({ schedule: _, ...stored }: RunPlan, plan: FaultPlan, stops: boolean): RunPlan {
+function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stops: boolean): PreparedRun {
   const { storedSchedule, untilPlansEnd, expect, ...rest } = withoutRandomFaults(stored.scenario)
   const { familyFiles = [] } = stored
   const request = { name: NAME, from: SHRUNK_FILE, ...(familyFiles.length > 0 && { families: [...familyFiles] }) }

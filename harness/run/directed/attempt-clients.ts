@@ -6,13 +6,13 @@ import type { DirectedScenario } from '../../contracts/script.ts'
 import { workloadFor } from '../../contracts/workload.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
 import { nodeNames } from '../../core/node-names.ts'
-import type { ScriptPlan } from '../../core/results/script-record.ts'
+import type { AttemptSpec } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
 import { directedObject } from '../../workloads/directed.ts'
 import { workloadNamed } from '../../workloads/index.ts'
-import { runProgram } from '../phases.ts'
-import { runFacts } from '../run-facts.ts'
+import { runProgram } from '../drive/phases.ts'
+import { runFacts } from '../judge/run-facts.ts'
 
 /** This deadline covers all phases of an attempt. The longest built-in scenario needs a third of it. */
 export const ATTEMPT_DEADLINE_MS = 180_000
@@ -21,7 +21,7 @@ const LOAD_DEADLINE_MS = 2_000
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }
 
 /** Returns the checkers of an attempt. The schema in `facts` also limits the operations that its script may send. */
-export function checksOf(scenario: DirectedScenario, plan: ScriptPlan): AttemptChecks {
+export function checksOf(scenario: DirectedScenario, plan: AttemptSpec): AttemptChecks {
   const { schema, model, checkers } = directedObject(scenario)
   const background = backgroundOf(plan, 0)
   if (background === undefined)
@@ -38,7 +38,7 @@ export function checksOf(scenario: DirectedScenario, plan: ScriptPlan): AttemptC
 }
 
 /** Returns the program of the workload that runs in the background, or undefined if there is none. */
-export function loadOf(plan: ScriptPlan, seed: number): Load | undefined {
+export function loadOf(plan: AttemptSpec, seed: number): Load | undefined {
   const background = backgroundOf(plan, seed)
   if (background === undefined) return undefined
   const { run, workload } = background
@@ -52,7 +52,7 @@ export function readsRaftLogs({ facts, object, workload }: DirectedScenario, loa
 }
 
 /** Describes the workload as an ordinary run without faults. */
-function backgroundOf({ load, scenario: name, system: systemName, settings, nodes }: ScriptPlan, seed: number) {
+function backgroundOf({ load, scenario: name, system: systemName, settings, nodes }: AttemptSpec, seed: number) {
   if (load === undefined) return undefined
   // The system is undefined if its plugin is not loaded.
   const system = SYSTEMS.find((each) => each.name === systemName)

@@ -6,10 +6,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan, type ScriptTimings } from '../../core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptTimings } from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { RunStore } from '../store.ts'
+import type { RunStore } from '../store/store.ts'
 
 const PLAN_FILE = 'script.json'
 const ATTEMPT_FILE = 'play.json'
@@ -35,7 +35,7 @@ export type AttemptFacts = {
   readonly failures?: readonly SystemFailure[]
 }
 
-export function writePlan(store: RunStore, plan: ScriptPlan): void {
+export function writePlan(store: RunStore, plan: AttemptSpec): void {
   store.writeJson(PLAN_FILE, plan as unknown as Json)
 }
 
@@ -49,7 +49,7 @@ export function isScriptRun(directory: string): boolean {
 }
 
 export type StoredAttempt = {
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
 }
 
@@ -60,7 +60,7 @@ export type StoredAttempt = {
 export function readAttempt(directory: string): StoredAttempt {
   if (!isScriptRun(directory))
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${PLAN_FILE}`, { facts: { directory } })
-  const plan = readJson(directory, PLAN_FILE) as ScriptPlan
+  const plan = readJson(directory, PLAN_FILE) as AttemptSpec
   if (plan.format !== SCRIPT_RECORD_FORMAT)
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
       facts: { directory },

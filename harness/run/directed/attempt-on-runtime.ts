@@ -7,7 +7,7 @@
  * 3. The final phase makes the commit index durable, and reads from every node.
  */
 
-import { cut as cutFamily } from '../../../nemesis/cut.ts'
+import { cut as cutFamily } from '../../../nemesis/families/cut.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 import type { Task } from '../../conductor/ask.ts'
@@ -38,7 +38,7 @@ import {
 import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
-import type { ScriptPlan } from '../../core/results/script-record.ts'
+import type { AttemptSpec } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { ATTEMPT_DEADLINE_MS, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
@@ -57,7 +57,7 @@ const STEPS_TOLD = 20
 
 export type AttemptParts = {
   readonly scenario: DirectedScenario
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   /** The seed of the workload, and of the verbs' random choices. */
   readonly seed: number
   readonly runtime: HostingRuntime
@@ -243,7 +243,7 @@ type Closing = Omit<ScriptContext, 't'> & { readonly deadlineMs: number }
 /** `keys` are those that the script has used. The checkers need them all read, whereas facts ask for the reads that they need. */
 function* closingOf(
   scenario: DirectedScenario,
-  { load }: ScriptPlan,
+  { load }: AttemptSpec,
   keys: readonly string[],
   closing: Closing,
 ): Script {

@@ -9,12 +9,12 @@
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
-import type { ScriptPlan } from '../../core/results/script-record.ts'
-import { diskDoubts } from '../disk-doubts.ts'
-import { DiskSupervisor } from '../disk-supervisor.ts'
-import { collectEvidence, type EvidenceReader, logCopier } from '../evidence.ts'
+import type { AttemptSpec } from '../../core/results/script-record.ts'
+import { DiskSupervisor } from '../drive/disk-supervisor.ts'
+import { diskDoubts } from '../judge/disk-doubts.ts'
 import { Stopwatch } from '../stopwatch.ts'
-import type { RunStore } from '../store.ts'
+import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
+import type { RunStore } from '../store/store.ts'
 import { type StoredAttempt, writeAttempt } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
@@ -23,7 +23,7 @@ const STAGES = ['start', 'script', 'evidence'] as const
 
 export type ContainerAttemptParts = {
   readonly scenario: DirectedScenario
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   readonly store: RunStore
   readonly startedAt: Date
   start(): Promise<AsyncCluster>

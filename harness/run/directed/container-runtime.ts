@@ -12,7 +12,7 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Call, CopyLogs, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
 import { PluginError } from '../../core/errors.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
-import { AsyncHost } from '../async-host.ts'
+import { AsyncHost } from '../drive/async-host.ts'
 
 /** The harness waits this long past a client's deadline before it gives up on the answer. */
 const GRACE_MS = 100

@@ -11,7 +11,7 @@ import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan, type ScriptRecord } from '../../core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
@@ -25,7 +25,7 @@ import { type SequenceParts, sequenceOf } from './sequence.ts'
 
 export type FinishedAttempt = {
   readonly scenario: DirectedScenario
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   /** The circumstances of the attempt, and the notes that its script recorded. */
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
   readonly evidence: ScriptEvidence

@@ -10,9 +10,9 @@ import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { Random } from '../../core/random.ts'
-import type { ScriptPlan } from '../../core/results/script-record.ts'
-import { storeEvidence } from '../evidence.ts'
-import type { RunStore } from '../store.ts'
+import type { AttemptSpec } from '../../core/results/script-record.ts'
+import { storeEvidence } from '../store/evidence.ts'
+import type { RunStore } from '../store/store.ts'
 import { writeAttempt, writePlan } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import type { FinishedAttempt } from './judge-attempt.ts'
@@ -20,7 +20,7 @@ import { SimRuntime } from './sim-runtime.ts'
 
 export type SimulatedAttemptParts = {
   readonly scenario: DirectedScenario
-  readonly plan: ScriptPlan
+  readonly plan: AttemptSpec
   /** A cluster that has started and answers requests. */
   readonly cluster: SimCluster
   readonly logged: ScriptEvidence['logged']

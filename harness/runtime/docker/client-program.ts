@@ -9,7 +9,7 @@ import type Docker from 'dockerode'
 import type { ClientProgram, ProgramAnswer } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { type Labels, RUN_LABEL } from './labels.ts'
-import { type LogFrame, logFrames } from './log-frames.ts'
+import { type LogFrame, logFrames } from './logs/log-frames.ts'
 import { CONTAINER_KINDS, hostRights } from './rights.ts'
 import type { Way } from './routes.ts'
 

@@ -1,7 +1,7 @@
 /** Creates the network of a cluster, gives each node its address, and connects this machine and the peer proxy to it. */
 import { networkInterfaces } from 'node:os'
 import type Docker from 'dockerode'
-import type { ClusterPlan, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
+import type { ClusterLayout, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
@@ -10,14 +10,14 @@ import type { Labels } from './labels.ts'
 import { openWay, type Way } from './routes.ts'
 import { addressIn, freeSubnets, gatewayOf } from './subnets.ts'
 
-export type NetworkOptions = Pick<ClusterPlan, 'run' | 'settings'> & {
+export type NetworkOptions = Pick<ClusterLayout, 'run' | 'settings'> & {
   readonly version: string
   readonly nodes: number
   readonly onProgress?: (text: string) => void
 }
 
 export type ClusterNetwork = {
-  readonly plan: ClusterPlan
+  readonly plan: ClusterLayout
   readonly way: Way
   readonly proxy: PeerProxy | undefined
 }

@@ -5,19 +5,18 @@
 
 import { join } from 'node:path'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import type { ClusterPlan, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
+import type { ClusterLayout, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import type { PortName } from '../../contracts/ports.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
+import { undoLater } from '../host/cleanup.ts'
 import { awaitReady, withSetup } from '../readiness.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
-import { undoLater } from './cleanup.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
 import { type ClusterNetwork, makeNetwork } from './cluster-network.ts'
 import { clusterPorts } from './cluster-ports.ts'
-import { saveContainerLog } from './container-logs.ts'
 import { containerWatch } from './container-watch.ts'
 import { type ClusterDisks, disksFor, requireDataPaths } from './disk/cluster-disks.ts'
 import { DiskPort } from './disk/disk-port.ts'
@@ -28,12 +27,13 @@ import { requireImage } from './images/images.ts'
 import { LINKS_IMAGE } from './images/links-image.ts'
 import { packagesIn } from './images/packages.ts'
 import { clusterLabels, type Labels } from './labels.ts'
-import { createLease, type Lease } from './lease.ts'
 import { LimitWatch } from './limit-watch.ts'
+import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
 import { processPort } from './ports/process-port.ts'
 import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
-import { removeCluster } from './reaper.ts'
+import { createLease, type Lease } from './reaping/lease.ts'
+import { removeCluster } from './reaping/reaper.ts'
 import { requireRunName } from './run-name.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
 import { systemQuestions } from './system-questions.ts'
@@ -196,7 +196,7 @@ function isClock(port: PortName): boolean {
   return port === 'wall-clock' || port === 'clock'
 }
 
-function watchLimits(options: ClusterOptions, { docker }: Engine, { nodes }: ClusterPlan): Promise<LimitWatch> {
+function watchLimits(options: ClusterOptions, { docker }: Engine, { nodes }: ClusterLayout): Promise<LimitWatch> {
   const servers = new Map(nodes.map(({ name }) => [`${prefixOf(options)}-${name}`, name]))
   return LimitWatch.begin(docker, { run: options.run, servers, ...limitsInForce(options.limits) })
 }
@@ -206,7 +206,7 @@ async function startNodes(
   options: ClusterOptions,
   { docker }: Engine,
   { helper, labels, disks }: Pick<NodeSetting, 'labels' | 'disks'> & { readonly helper: string },
-  plan: ClusterPlan,
+  plan: ClusterLayout,
 ): Promise<Omit<AdministeredNodes, 'plan'>> {
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
@@ -330,7 +330,7 @@ async function packageLists(nodes: readonly DockerNode[], imageOf: (node: Docker
 
 async function featuresOf(
   { features }: ContainerSystem,
-  { nodes: [first] }: ClusterPlan,
+  { nodes: [first] }: ClusterLayout,
 ): Promise<{ readonly [feature: string]: string }> {
   return first === undefined || features === undefined ? {} : features(first, FEATURES_DEADLINE_MS)
 }

@@ -9,9 +9,9 @@ import type Docker from 'dockerode'
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import type { WatchCluster, Watched, WatchedEvent } from '../../contracts/watch.ts'
 import { messageOf } from '../../core/errors.ts'
+import { matchesLine } from '../host/log-lines.ts'
 import type { EngineTraits } from './engine/engine-traits.ts'
-import { LogFollower } from './log-follower.ts'
-import { matchesLine } from './log-lines.ts'
+import { LogFollower } from './logs/log-follower.ts'
 import type { DockerNode } from './node.ts'
 
 type Server = Pick<DockerNode, 'name' | 'server'>

@@ -3,7 +3,7 @@
  * come on time use helper-channel.ts instead.
  */
 import type Docker from 'dockerode'
-import { logFrames } from './log-frames.ts'
+import { logFrames } from './logs/log-frames.ts'
 
 export type ExecResult = { readonly exitCode: number; readonly stdout: string; readonly stderr: string }
 

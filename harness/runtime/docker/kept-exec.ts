@@ -9,7 +9,7 @@ import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { messageOf } from '../../core/errors.ts'
 import { statusOf } from './engine/engine-errors.ts'
-import { type LogFrame, logFrames } from './log-frames.ts'
+import { type LogFrame, logFrames } from './logs/log-frames.ts'
 
 export type Line = { readonly channel: LogFrame['channel']; readonly text: string }
 

@@ -3,7 +3,7 @@
  * relies on these labels alone.
  */
 import { randomUUID } from 'node:crypto'
-import { ownIdentity, type ProcessIdentity } from './process-identity.ts'
+import { ownIdentity, type ProcessIdentity } from '../host/process-identity.ts'
 
 export const RUN_LABEL = 'ordeal.run'
 /**

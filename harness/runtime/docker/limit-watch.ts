@@ -10,10 +10,10 @@ import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { DEFAULT_LIMITS, formatBytes, LIMIT_OPTIONS, type LimitsInForce } from '../../core/node-limits.ts'
-import { followLog } from './container-logs.ts'
 import { traitsOf } from './engine/engine.ts'
 import { RUN_LABEL } from './labels.ts'
-import { logFrames } from './log-frames.ts'
+import { followLog } from './logs/container-logs.ts'
+import { logFrames } from './logs/log-frames.ts'
 
 export type WatchedRun = LimitsInForce & {
   readonly run: string

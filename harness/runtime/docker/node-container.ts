@@ -13,9 +13,9 @@ import { DockerContainerClient } from 'testcontainers/build/container-runtime/cl
 import type { ContainerRights } from '../../contracts/container-system.ts'
 import { messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
-import { logConfig } from './container-logs.ts'
 import { traitsOf } from './engine/engine.ts'
 import type { Labels } from './labels.ts'
+import { logConfig } from './logs/container-logs.ts'
 import { hostRights } from './rights.ts'
 
 /**

@@ -42,7 +42,7 @@ export type Way = {
   close(): Promise<void>
 }
 
-export type WayPlan = RelayPlace & {
+export type WaySetup = RelayPlace & {
   readonly gateway: string
   /** Returns the nodes' current addresses. */
   readonly addresses: () => readonly string[]
@@ -50,25 +50,25 @@ export type WayPlan = RelayPlace & {
 }
 
 /** Finds the way to a network's nodes, and opens the tunnel if one is needed. */
-export async function openWay({ docker }: Pick<Engine, 'docker'>, plan: WayPlan): Promise<Way> {
+export async function openWay({ docker }: Pick<Engine, 'docker'>, setup: WaySetup): Promise<Way> {
   const choice = tunnelChoice()
   const direct: Way = {
-    source: plan.gateway,
+    source: setup.gateway,
     facts: {},
     lost: new AbortController().signal,
     confirm: async () => {},
     close: async () => {},
   }
-  if (choice !== 'always' && (await hasBridgeOf(plan.network))) return direct
-  if (choice === 'never') return { ...direct, confirm: (port) => requireAnswer(plan.addresses(), port) }
-  plan.onProgress?.('finding a way to the nodes')
-  const started = await startRelay(docker, plan)
+  if (choice !== 'always' && (await hasBridgeOf(setup.network))) return direct
+  if (choice === 'never') return { ...direct, confirm: (port) => requireAnswer(setup.addresses(), port) }
+  setup.onProgress?.('finding a way to the nodes')
+  const started = await startRelay(docker, setup)
   const { relay, address } = started
   try {
     // The relay stays even if it is not needed, because Podman removes a bridge with the last container on it.
-    if (choice === 'auto' && (await isGatewayHere(started, plan.gateway)))
+    if (choice === 'auto' && (await isGatewayHere(started, setup.gateway)))
       return { ...direct, close: async () => relay.close() }
-    const tunnel = await Tunnel.open(relay, address, plan.addresses)
+    const tunnel = await Tunnel.open(relay, address, setup.addresses)
     const facts = { clients: 'through a tunnel' }
     return { ...direct, source: address, tunnel, facts, lost: relay.lost, close: () => tunnel.close() }
   } catch (error) {

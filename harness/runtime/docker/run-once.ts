@@ -2,7 +2,7 @@
 import Docker from 'dockerode'
 import type { ExecResult } from './exec.ts'
 import type { Labels } from './labels.ts'
-import { logFrames } from './log-frames.ts'
+import { logFrames } from './logs/log-frames.ts'
 import { type CONTAINER_KINDS, hostRights } from './rights.ts'
 import { withContainer } from './with-container.ts'
 

@@ -1,7 +1,7 @@
 /** Runs work with a temporary container, which is removed when the work ends or this process gets a signal. */
 import { randomUUID } from 'node:crypto'
 import type Docker from 'dockerode'
-import { undoLater } from './cleanup.ts'
+import { undoLater } from '../host/cleanup.ts'
 import { tolerating } from './engine/engine-errors.ts'
 import { type Labels, RUN_LABEL } from './labels.ts'
 

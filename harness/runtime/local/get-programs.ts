@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ImageRecipe } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
-import { packageRoot } from '../docker/package-root.ts'
-import { requireTools } from '../docker/tools.ts'
+import { packageRoot } from '../host/package-root.ts'
+import { requireTools } from '../host/tools.ts'
 
 const DOWNLOAD_MS = 600_000
 

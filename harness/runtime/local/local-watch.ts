@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { setTimeout as later } from 'node:timers/promises'
 import type { WatchCluster } from '../../contracts/watch.ts'
-import { LogLines, matchesLine } from '../docker/log-lines.ts'
+import { LogLines, matchesLine } from '../host/log-lines.ts'
 import type { LocalServer } from './local-server.ts'
 
 const POLL_MS = 20

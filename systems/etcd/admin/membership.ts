@@ -4,7 +4,7 @@
  * quorum.
  */
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
-import type { ClusterPlan, NodeAddress } from '../../../harness/contracts/container-system.ts'
+import type { ClusterLayout, NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { peerUrl } from '../container.ts'
 import { leader } from '../status.ts'
 import {
@@ -21,7 +21,7 @@ import {
 /** A node that is paused or still starting delays the search for the leader by this much. */
 const STATUS_MS = 1_000
 
-export function membership(plan: ClusterPlan): Membership {
+export function membership(plan: ClusterLayout): Membership {
   async function leading(): Promise<NodeAddress> {
     const found = await leader(plan.nodes, STATUS_MS)
     const node = plan.nodes.find(({ name }) => name === found)

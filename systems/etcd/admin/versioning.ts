@@ -5,7 +5,7 @@
 import { get, type IncomingMessage } from 'node:http'
 import { json } from 'node:stream/consumers'
 import type { Versioning } from '../../../harness/contracts/administration.ts'
-import type { ClusterPlan, NodeAddress } from '../../../harness/contracts/container-system.ts'
+import type { ClusterLayout, NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { invariant, messageOf } from '../../../harness/core/errors.ts'
 import { PEER_PORT } from '../container.ts'
 import { call, DEADLINE_MS, DOWNGRADE, refused } from './methods.ts'
@@ -32,7 +32,7 @@ const CALLS: VersionCalls = {
   downgrade: (node, action, version) => call(node, DOWNGRADE, { action, version }),
 }
 
-export function versioning({ nodes }: Pick<ClusterPlan, 'nodes'>, calls: VersionCalls = CALLS): Versioning {
+export function versioning({ nodes }: Pick<ClusterLayout, 'nodes'>, calls: VersionCalls = CALLS): Versioning {
   const [first] = nodes
   invariant(first !== undefined, 'a cluster has a node')
 

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { type AddressInfo, createServer, type Server } from 'node:net'
-import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
+import type { PeerProxyLayout } from '../../../harness/contracts/peer-proxy.ts'
 import type { MessagePattern } from '../../../harness/core/raft/message.ts'
 import { eventOfMessage } from '../../../harness/core/raft/watched-message.ts'
 import { PEER_PORT } from '../container.ts'
@@ -66,7 +66,7 @@ function reportEach(watch: number, pattern: MessagePattern): void {
   })
 }
 
-function listen({ nodes, listenAddress }: PeerProxyPlan): Promise<readonly number[]> {
+function listen({ nodes, listenAddress }: PeerProxyLayout): Promise<readonly number[]> {
   const targets = nodes.map(({ address }) => (address.includes(':') ? address : `${address}:${PEER_PORT}`))
   return Promise.all(memberServers(nodes, targets).map((server) => listening(server, listenAddress)))
 }
@@ -75,7 +75,7 @@ function listen({ nodes, listenAddress }: PeerProxyPlan): Promise<readonly numbe
  * Behind a tunnel every connection comes from loopback. So each member's server gets one port for each sender, and a
  * connection to that port is given the sender's address.
  */
-function listenBySender(nodes: PeerProxyPlan['nodes'], targets: readonly string[]): Promise<readonly object[]> {
+function listenBySender(nodes: PeerProxyLayout['nodes'], targets: readonly string[]): Promise<readonly object[]> {
   const portFor = async (server: Server, sender: string) => {
     const front = createServer({ allowHalfOpen: true }, (socket) => {
       server.emit('connection', Object.defineProperty(socket, 'remoteAddress', { value: sender }))
@@ -89,7 +89,7 @@ function listenBySender(nodes: PeerProxyPlan['nodes'], targets: readonly string[
   )
 }
 
-function memberServers(nodes: PeerProxyPlan['nodes'], targets: readonly string[]): readonly Server[] {
+function memberServers(nodes: PeerProxyLayout['nodes'], targets: readonly string[]): readonly Server[] {
   const names = nodes.map(({ name }) => name)
   const deciding = new Traffic(names, trace, () => Number(process.hrtime.bigint()))
   traffic = deciding

@@ -1,18 +1,18 @@
 /** Defines the messages between the harness and the peer proxy's process. */
 
-import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
+import type { PeerProxyLayout } from '../../../harness/contracts/peer-proxy.ts'
 import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import type { MessageRule } from '../../../harness/core/faults/message-rule.ts'
 import type { MessagePattern } from '../../../harness/core/raft/message.ts'
 
 export type ProxyRequest =
   /** This must be the first request. The reply lists the port of each node's proxy server, in node order. */
-  | { readonly do: 'listen'; readonly plan: Omit<PeerProxyPlan, 'tunnel'> }
+  | { readonly do: 'listen'; readonly plan: Omit<PeerProxyLayout, 'tunnel'> }
   /**
    * This takes the place of `listen` behind a tunnel. `targets` has the loopback address of each node. The reply lists,
    * for each node in order, the loopback port for each sender's address.
    */
-  | { readonly do: 'listen-by-sender'; readonly nodes: PeerProxyPlan['nodes']; readonly targets: readonly string[] }
+  | { readonly do: 'listen-by-sender'; readonly nodes: PeerProxyLayout['nodes']; readonly targets: readonly string[] }
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'grudge'; readonly grudge: Grudge }
   | { readonly do: 'state' }

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { LinkCount, PeerProxy, PeerProxyPlan, PeerTunnel } from '../../../harness/contracts/peer-proxy.ts'
+import type { LinkCount, PeerProxy, PeerProxyLayout, PeerTunnel } from '../../../harness/contracts/peer-proxy.ts'
 import type { WatchedEvent } from '../../../harness/contracts/watch.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
@@ -17,7 +17,7 @@ const STDERR_KEPT = 2_000
 const END_MS = 2_000
 
 /** Starts the peer proxy. Rejects with EnvironmentError PEER_PROXY if its process does not start or cannot listen. */
-export async function startPeerProxy(plan: PeerProxyPlan): Promise<PeerProxy> {
+export async function startPeerProxy(plan: PeerProxyLayout): Promise<PeerProxy> {
   const child = new ProxyProcess()
   try {
     const addresses = await (plan.tunnel ? listenBehind(plan.tunnel, child, plan) : listen(child, plan))
@@ -28,7 +28,7 @@ export async function startPeerProxy(plan: PeerProxyPlan): Promise<PeerProxy> {
   }
 }
 
-async function listen(child: ProxyProcess, plan: PeerProxyPlan): Promise<readonly string[]> {
+async function listen(child: ProxyProcess, plan: PeerProxyLayout): Promise<readonly string[]> {
   const ports = (await child.ask({ do: 'listen', plan })) as readonly number[]
   return ports.map((port) => `${plan.listenAddress}:${port}`)
 }
@@ -36,7 +36,7 @@ async function listen(child: ProxyProcess, plan: PeerProxyPlan): Promise<readonl
 async function listenBehind(
   tunnel: PeerTunnel,
   child: ProxyProcess,
-  { nodes }: PeerProxyPlan,
+  { nodes }: PeerProxyLayout,
 ): Promise<readonly string[]> {
   const text = ({ host, port }: ServerAddress) => `${host}:${port}`
   const entrances = await Promise.all(nodes.map(({ address }) => tunnel.entrance(serverAt(address, PEER_PORT))))

@@ -1,6 +1,6 @@
 /** Follows Kafka's rolling upgrade (kafka.apache.org/documentation, "Upgrading"): restart one node after another, then finalize. */
 import type { Exec, Versioning } from '../../../harness/contracts/administration.ts'
-import type { ClusterPlan } from '../../../harness/contracts/container-system.ts'
+import type { ClusterLayout } from '../../../harness/contracts/container-system.ts'
 import { setting } from '../../../harness/contracts/options.ts'
 import { VERSION_COMMAND } from '../start.ts'
 import { type Admin, adminAt } from './requests.ts'
@@ -11,7 +11,7 @@ const ELIGIBLE_LEADERS = 'eligible.leader.replicas.version'
 const FEATURES = ['metadata.version', 'transaction.version', 'group.version', ELIGIBLE_LEADERS]
 
 export function versioning(
-  { nodes, settings }: ClusterPlan,
+  { nodes, settings }: ClusterLayout,
   exec: Exec,
   connect: (address: string) => Admin = adminAt,
 ): Versioning {

@@ -1,7 +1,7 @@
 /** Gives the stored history that its argument names to the checker log, and prints the CPU time and the peak memory. */
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
-import { readHistoryFile } from '../../../harness/run/store-reader.ts'
+import { readHistoryFile } from '../../../harness/run/store/reader.ts'
 import { rounded } from '../../bench/numbers.ts'
 
 const seconds = ({ user, system }) => rounded((user + system) / 1e6, 2)

@@ -53,7 +53,7 @@ async function generate(path, operations) {
 }
 
 async function measure(path) {
-  const { readHistoryFile } = await import('../../../harness/run/store-reader.ts')
+  const { readHistoryFile } = await import('../../../harness/run/store/reader.ts')
   const start = performance.now()
   const { history } = readHistoryFile(path)
   const seconds = Number(((performance.now() - start) / 1000).toFixed(2))

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import { readHistoryFile } from '../../../harness/run/store-reader.ts'
+import { readHistoryFile } from '../../../harness/run/store/reader.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs, ROOT_USER } from '../../support/prerequisites.ts'
 

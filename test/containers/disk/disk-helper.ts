@@ -3,7 +3,7 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { DISK_IMAGE } from '../../../harness/runtime/docker/images/disk-image.ts'
 import { runLabels } from '../../../harness/runtime/docker/labels.ts'
-import { ownIdentity } from '../../../harness/runtime/docker/process-identity.ts'
+import { ownIdentity } from '../../../harness/runtime/host/process-identity.ts'
 import { nextRun } from '../runtime/listener-system.ts'
 
 /** Starts a container that may mount. Its mounts stay inside it, and end with it. */

@@ -9,13 +9,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import type { DirectedScenario, Script, ScriptCommand } from '../../../harness/contracts/script.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../harness/core/results/script-record.ts'
-import { leaderCrashAfterCommit } from '../../../harness/directed/leader-crash-after-commit.ts'
-import { minorityWriteCommittedLater } from '../../../harness/directed/minority-write-committed-later.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../harness/core/results/script-record.ts'
+import { leaderCrashAfterCommit } from '../../../harness/directed/raft/leader-crash-after-commit.ts'
+import { minorityWriteCommittedLater } from '../../../harness/directed/raft/minority-write-committed-later.ts'
 import { writePlan } from '../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../harness/run/directed/judge-stored-attempt.ts'
-import { RunStore } from '../../../harness/run/store.ts'
+import { RunStore } from '../../../harness/run/store/store.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
@@ -30,7 +30,7 @@ let root: string
 async function runAttempt(scenario: DirectedScenario, form: string, system: ContainerSystem = etcd) {
   const nodes = scenario.forms.find(({ name }) => name === form)?.nodes ?? 3
   const settings = { ...resolveSettings(etcd.options, { peers: 'proxied' }) }
-  const plan: ScriptPlan = {
+  const plan: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: scenario.name,
     form,

@@ -8,7 +8,7 @@ import { buildImage } from '../../../harness/runtime/docker/images/build-image.t
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { imageExists, imageId } from '../../../harness/runtime/docker/images/images.ts'
 import { type Renewed, renewImages } from '../../../harness/runtime/docker/images/renew-images.ts'
-import { packageRoot } from '../../../harness/runtime/docker/package-root.ts'
+import { packageRoot } from '../../../harness/runtime/host/package-root.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 describeWithEngine('building an image', () => {

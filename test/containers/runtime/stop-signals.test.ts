@@ -6,8 +6,8 @@ import { buildImage } from '../../../harness/runtime/docker/images/build-image.t
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { runLabels } from '../../../harness/runtime/docker/labels.ts'
 import { countThreads, resumeProcesses, stopProcesses } from '../../../harness/runtime/docker/ports/stop-signals.ts'
-import { ownIdentity } from '../../../harness/runtime/docker/process-identity.ts'
 import { withContainer } from '../../../harness/runtime/docker/with-container.ts'
+import { ownIdentity } from '../../../harness/runtime/host/process-identity.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { nextRun } from './listener-system.ts'
 

@@ -3,9 +3,9 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { runLabels } from '../../../harness/runtime/docker/labels.ts'
-import { ownIdentity } from '../../../harness/runtime/docker/process-identity.ts'
 import { withContainer } from '../../../harness/runtime/docker/with-container.ts'
 import { writtenExtents } from '../../../harness/runtime/docker/written-extents.ts'
+import { ownIdentity } from '../../../harness/runtime/host/process-identity.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 const FILES = [

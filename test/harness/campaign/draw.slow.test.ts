@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
 import { arePromised, promisedFaults } from '../../../harness/campaign/draw/draw-options.ts'
 import { parseCase } from '../../../harness/core/case.ts'
-import { bitFlip } from '../../../nemesis/bit-flip.ts'
-import { kill } from '../../../nemesis/kill.ts'
-import { partition } from '../../../nemesis/partition.ts'
+import { bitFlip } from '../../../nemesis/families/bit-flip.ts'
+import { kill } from '../../../nemesis/families/kill.ts'
+import { partition } from '../../../nemesis/families/partition.ts'
 import { raftKv } from '../../support/campaign-subject.ts'
 
 const SUBJECT = { system: raftKv, families: [kill, partition, bitFlip], workloads: ['register'] }

@@ -3,8 +3,8 @@ import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
 import { passes } from '../../../harness/campaign/shrink/passes.ts'
 import { type ShrinkParts, shrinkCase } from '../../../harness/campaign/shrink/shrink-case.ts'
 import { type Case, parseCase } from '../../../harness/core/case.ts'
-import { kill } from '../../../nemesis/kill.ts'
-import { partition } from '../../../nemesis/partition.ts'
+import { kill } from '../../../nemesis/families/kill.ts'
+import { partition } from '../../../nemesis/families/partition.ts'
 import { raftKv } from '../../support/campaign-subject.ts'
 
 const SUBJECT = { system: raftKv, families: [kill, partition], workloads: ['register'] }

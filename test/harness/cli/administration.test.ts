@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
-import { resolveTargets } from '../../../harness/run/resolve-targets.ts'
+import { resolveTargets } from '../../../harness/run/drive/resolve-targets.ts'
 import { possibleFamilies } from '../../../harness/scenario/possible-families.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
-import { kill } from '../../../nemesis/kill.ts'
-import { members } from '../../../nemesis/members.ts'
+import { kill } from '../../../nemesis/families/kill.ts'
+import { members } from '../../../nemesis/families/members.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 
 const scenario = (options: ScenarioOptions) =>

@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
+import { lookAt } from '../../../harness/runtime/host/process-identity.ts'
 import { ordealHere } from '../../support/ordeal-command.ts'
 import { RespServer } from '../../support/resp-server.ts'
 

@@ -8,14 +8,14 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
 import { runTraced } from '../../../harness/execute/trace-run.ts'
-import { writeBundle } from '../../../harness/run/bundle.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { runScenario } from '../../../harness/run/run-scenario.ts'
+import { writeBundle } from '../../../harness/run/store/bundle.ts'
 import { getImages, removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
-vi.mock('../../../harness/run/bundle.ts', { spy: true })
+vi.mock('../../../harness/run/store/bundle.ts', { spy: true })
 vi.mock('../../../harness/run/directed/container-attempt.ts', { spy: true })
 vi.mock('../../../harness/runtime/start.ts', { spy: true })
 

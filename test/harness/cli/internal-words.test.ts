@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { noSuchPort, PORT_NAMES } from '../../../harness/contracts/ports.ts'
 import { abilityOf } from '../../../harness/core/plain-words.ts'
-import { readHistoryFile } from '../../../harness/run/store-reader.ts'
+import { readHistoryFile } from '../../../harness/run/store/reader.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
+import { lookAt } from '../../../harness/runtime/host/process-identity.ts'
 import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const SOURCE = new URL('../../../harness/cli/terminal/interruptible.ts', import.meta.url).href

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
-import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
+import { lookAt } from '../../../harness/runtime/host/process-identity.ts'
 import { ordeal, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 import { LINUX, needs, ROOT_USER } from '../../support/prerequisites.ts'
 

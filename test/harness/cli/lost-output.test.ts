@@ -5,7 +5,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
+import { lookAt } from '../../../harness/runtime/host/process-identity.ts'
 import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 import { processIdsIn } from '../../support/process-ids.ts'
 

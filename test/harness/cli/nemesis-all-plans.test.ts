@@ -8,7 +8,7 @@ import { leaderFactsIn } from '../../../harness/scenario/check-plans.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { WORKLOADS } from '../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
-import { planFaults } from '../../../nemesis/plan-faults.ts'
+import { planFaults } from '../../../nemesis/schedule/plan-faults.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 
 /** These election algorithms promise nothing under pauses or network faults. */

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { afterEach, expect, it, vi } from 'vitest'
 import { runLabels } from '../../../harness/runtime/docker/labels.ts'
-import { ownIdentity } from '../../../harness/runtime/docker/process-identity.ts'
+import { ownIdentity } from '../../../harness/runtime/host/process-identity.ts'
 import { removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { FakeEngine } from '../../support/fake-engine.ts'
 

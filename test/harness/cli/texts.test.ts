@@ -4,8 +4,8 @@ import { fitted, StatusLine } from '../../../harness/cli/terminal/status-line.ts
 import { formatDurationMs, parseDurationMs } from '../../../harness/core/duration.ts'
 import { EnvironmentError, InternalError, PluginError, UsageError } from '../../../harness/core/errors.ts'
 import { errorText } from '../../../harness/execute/error-text.ts'
-import type { RunStatus } from '../../../harness/run/progress.ts'
-import { statusText } from '../../../harness/run/progress.ts'
+import type { RunStatus } from '../../../harness/run/drive/progress.ts'
+import { statusText } from '../../../harness/run/drive/progress.ts'
 import { table } from '../../../reports/text/table.ts'
 
 describe('a duration', () => {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { commandClients } from '../../../harness/command-client/command-client.ts'
-import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
+import { lookAt } from '../../../harness/runtime/host/process-identity.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { processIdsIn } from '../../support/process-ids.ts'
 

@@ -4,8 +4,8 @@ import { rehearse } from '../../../harness/conductor/plan/rehearse.ts'
 import { isPlan, plan, verbs } from '../../../harness/contracts/plan.ts'
 import { BUILT_IN_VERBS } from '../../../harness/core/plan/grammar.ts'
 import { parsePlanText } from '../../../harness/plugins/plan-file.ts'
+import { kill } from '../../../nemesis/families/kill.ts'
 import { BUILT_IN_FAMILIES, familyOfRun } from '../../../nemesis/index.ts'
-import { kill } from '../../../nemesis/kill.ts'
 
 function rehearsed(one) {
   const family = (type) => one.families?.find((own) => own.type === type) ?? familyOfRun(type, [])

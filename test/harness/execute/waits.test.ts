@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { prefixed } from '../../../harness/execute/observer.ts'
 import { Waits } from '../../../harness/execute/waits.ts'
-import { Progress } from '../../../harness/run/progress.ts'
+import { Progress } from '../../../harness/run/drive/progress.ts'
 import { Stopwatch } from '../../../harness/run/stopwatch.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 

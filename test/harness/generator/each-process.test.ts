@@ -4,7 +4,7 @@ import { delay } from '../../../harness/generator/delay.ts'
 import { eachProcess } from '../../../harness/generator/each-process.ts'
 import { limit, once } from '../../../harness/generator/limit.ts'
 import { clients } from '../../../harness/generator/route.ts'
-import { nemesisGenerator } from '../../../nemesis/nemesis-generator.ts'
+import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts'
 import { clientWorkers, counting, listening, workersAndNemesis } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 

@@ -4,7 +4,7 @@ import { limit, once } from '../../../harness/generator/limit.ts'
 import { phases } from '../../../harness/generator/phases.ts'
 import { clients, nemesis } from '../../../harness/generator/route.ts'
 import { timeLimit } from '../../../harness/generator/time-limit.ts'
-import { nemesisGenerator } from '../../../nemesis/nemesis-generator.ts'
+import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts'
 import { clientWorkers, counting, listening, nothing, workersAndNemesis } from '../../support/generators.ts'
 import { simulate } from '../../support/simulate-generator.ts'
 

@@ -6,7 +6,7 @@ import { commandClient } from '../../../harness/plugins/command-system-client.ts
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { addParts } from '../../../harness/plugins/load-plugins.ts'
 import type { SystemDefinition } from '../../../harness/plugins/system-definition.ts'
-import { runFacts } from '../../../harness/run/run-facts.ts'
+import { runFacts } from '../../../harness/run/judge/run-facts.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 

@@ -15,7 +15,7 @@ import {
   scenarioFromOptions,
 } from '../../../harness/scenario/scenario-options.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
-import { planFaults } from '../../../nemesis/plan-faults.ts'
+import { planFaults } from '../../../nemesis/schedule/plan-faults.ts'
 
 const DEFINITION: SystemDefinition = {
   name: 'shop',

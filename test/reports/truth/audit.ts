@@ -3,7 +3,7 @@
  * must be true. The claims read only the raw ops and the trace, and use no code of the checkers or the reports.
  */
 import { headlineOf } from '../../../harness/core/results/anomaly-kinds.ts'
-import { circumstancesOf, judge } from '../../../harness/run/judge.ts'
+import { circumstancesOf, judge } from '../../../harness/run/judge/judge.ts'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { CLIENT_CLAIMS } from './client-claims.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { runFacts } from '../../../harness/run/run-facts.ts'
+import { runFacts } from '../../../harness/run/judge/run-facts.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { Exec } from '../../../contracts/administration.ts'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
-import type { ClusterPlan, ContainerSystem } from '../../../contracts/container-system.ts'
+import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { execIn } from '../exec.ts'
@@ -27,7 +27,7 @@ const DISTURBED_PATIENCE_MS = 6_000
 export type Upgrade = { readonly version: string; readonly image: string }
 
 export type AdministeredNodes = {
-  readonly plan: ClusterPlan
+  readonly plan: ClusterLayout
   readonly nodes: readonly DockerNode[]
   readonly settingOf: (node: DockerNode) => NodeSetting
 }

@@ -7,7 +7,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { EnvironmentError } from '../../../core/errors.ts'
-import { identityOf, type ProcessIdentity } from '../process-identity.ts'
+import { identityOf, type ProcessIdentity } from '../../host/process-identity.ts'
 import type { KeeperOrder } from './keeper-main.ts'
 import type { Attachment } from './restore.ts'
 

@@ -1,7 +1,7 @@
 /** Keeps the disks of a cluster's nodes, cuts their power, and notices when a helper dies. */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
-import type { ClusterPlan, ContainerSystem } from '../../../contracts/container-system.ts'
+import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'
 import { fileSystemOf } from '../../../contracts/file-system.ts'
 import type { Settings } from '../../../contracts/options.ts'
 import type { PortName } from '../../../contracts/ports.ts'
@@ -12,7 +12,7 @@ import { imageTag } from '../images/image-tag.ts'
 import { requireImage } from '../images/images.ts'
 import { allDone } from '../in-turn.ts'
 import type { DiskDaemon } from './disk-daemon.ts'
-import { type DiskPlan, NodeDisk } from './node-disk.ts'
+import { type DiskSetup, NodeDisk } from './node-disk.ts'
 import { callsHit, type Dropped } from './protocol.ts'
 
 /** The interval at which each file system is asked whether it is still there. */
@@ -31,7 +31,7 @@ export async function disksFor(
 }
 
 /** Throws UsageError NO_DATA_PATHS if no node has a data folder. A power loss would then be a mere kill, and prove nothing. */
-export function requireDataPaths(system: ContainerSystem, plan: ClusterPlan): void {
+export function requireDataPaths(system: ContainerSystem, plan: ClusterLayout): void {
   if (plan.nodes.some((node) => system.container(plan, node).dataPaths.length > 0)) return
   throw new UsageError(
     'NO_DATA_PATHS',
@@ -72,7 +72,7 @@ export class ClusterDisks {
   }
 
   /** Starts the disk of a node. A node without data paths gets none. */
-  async add(plan: Omit<DiskPlan, 'images' | 'isStrict'>, server: string): Promise<void> {
+  async add(plan: Omit<DiskSetup, 'images' | 'isStrict'>, server: string): Promise<void> {
     if (plan.volumes.length === 0) return
     const disk = await NodeDisk.start({ ...plan, images: { server, disk: this.#image }, isStrict: this.#isStrict })
     this.#disks.set(plan.node, disk)

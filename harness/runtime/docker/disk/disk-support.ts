@@ -4,14 +4,14 @@
  */
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '../../../core/errors.ts'
-import { undoLater } from '../cleanup.ts'
+import { undoLater } from '../../host/cleanup.ts'
+import { ownIdentity } from '../../host/process-identity.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { EngineTraits } from '../engine/engine-traits.ts'
 import { DISK_IMAGE } from '../images/disk-image.ts'
 import type { ImageObserver } from '../images/image-progress.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { CLUSTER_LABEL, runLabels } from '../labels.ts'
-import { ownIdentity } from '../process-identity.ts'
 
 let trying: Promise<void> | undefined
 let known: string | undefined
@@ -54,7 +54,7 @@ export async function tryDisks(observer?: ImageObserver): Promise<void> {
 async function mountOnce({ docker }: Engine): Promise<void> {
   const [{ NodeDisk }, { removeCluster }, { withContainer }] = await Promise.all([
     import('./node-disk.ts'),
-    import('../reaper.ts'),
+    import('../reaping/reaper.ts'),
     import('../with-container.ts'),
   ])
   const id = randomUUID()

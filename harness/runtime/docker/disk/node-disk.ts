@@ -13,15 +13,15 @@ import type Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { execIn } from '../exec.ts'
 import { type Labels, MOUNT_LABEL } from '../labels.ts'
+import { MOUNT_FOLDER, VOLUME } from '../reaping/stale-mounts.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
-import { MOUNT_FOLDER, VOLUME } from '../stale-mounts.ts'
 import { withContainer } from '../with-container.ts'
 import { DiskDaemon } from './disk-daemon.ts'
 
 /** A data path of a server, and the ordinary volume that was made for it. */
 export type DataVolume = { readonly name: string; readonly path: string }
 
-export type DiskPlan = {
+export type DiskSetup = {
   readonly docker: Docker
   readonly node: string
   /** The name of the helper and of its volume. */
@@ -40,27 +40,27 @@ const FILL = 'set -e; while [ $# -gt 0 ]; do rm -rf "$2"; mkdir -p "$2"; cp -a "
 export class NodeDisk {
   readonly daemon: DiskDaemon
   readonly helper: Docker.Container
-  readonly #plan: DiskPlan
+  readonly #setup: DiskSetup
   /** The volume's folder on the machine of the engine. */
   readonly #folder: string
 
-  private constructor(plan: DiskPlan, helper: Docker.Container, folder: string) {
-    this.#plan = plan
+  private constructor(setup: DiskSetup, helper: Docker.Container, folder: string) {
+    this.#setup = setup
     this.helper = helper
     this.#folder = folder
-    const options = { store: `${VOLUME}/store`, mountpoint: MOUNT, strict: plan.isStrict }
-    this.daemon = DiskDaemon.inHelper(plan.node, helper, options)
+    const options = { store: `${VOLUME}/store`, mountpoint: MOUNT, strict: setup.isStrict }
+    this.daemon = DiskDaemon.inHelper(setup.node, helper, options)
   }
 
   /** Mounts the file system and fills it. It does not remove what it has created if that fails. */
-  static async start(plan: DiskPlan): Promise<NodeDisk> {
-    const { docker, name, labels, images } = plan
-    await fillSeeds(plan)
+  static async start(setup: DiskSetup): Promise<NodeDisk> {
+    const { docker, name, labels, images } = setup
+    await fillSeeds(setup)
     await docker.createVolume({ Name: name, Labels: { ...labels, [MOUNT_LABEL]: images.disk } })
     const { Mountpoint } = await docker.getVolume(name).inspect()
-    const helper = await createHelper(plan, Mountpoint)
+    const helper = await createHelper(setup, Mountpoint)
     await helper.start()
-    const disk = new NodeDisk(plan, helper, Mountpoint)
+    const disk = new NodeDisk(setup, helper, Mountpoint)
     try {
       await disk.daemon.ask('stats', {})
       await disk.reset()
@@ -73,7 +73,7 @@ export class NodeDisk {
 
   /** The mounts of the server's container. */
   get mounts(): Docker.MountConfig {
-    return outermost(this.#plan.volumes.map(({ path }) => path)).map((path) => ({
+    return outermost(this.#setup.volumes.map(({ path }) => path)).map((path) => ({
       Type: 'bind',
       Source: posix.join(this.#folder, MOUNT_FOLDER, path),
       Target: path,
@@ -82,7 +82,7 @@ export class NodeDisk {
 
   /** Replaces the content of the data folders with what the image has there, durably. No server may be using them. */
   async reset(): Promise<void> {
-    const { node, volumes } = this.#plan
+    const { node, volumes } = this.#setup
     const pairs = volumes.map(({ path }, i) => [`${SEEDS}/${i}`, posix.join(MOUNT, absolute(path))] as const)
     const outerFirst = pairs.toSorted(([, a], [, b]) => a.length - b.length)
     const { exitCode, stderr } = await execIn(this.helper, ['sh', '-c', FILL, 'sh', ...outerFirst.flat()]).catch(
@@ -111,14 +111,14 @@ function absolute(path: string): string {
  * The engine copies what an image has at a path, with its owner and mode, into an empty volume that is mounted there. It
  * does that when it creates a container, so this one never starts.
  */
-function fillSeeds({ docker, labels, images, volumes }: DiskPlan): Promise<void> {
+function fillSeeds({ docker, labels, images, volumes }: DiskSetup): Promise<void> {
   const Mounts = volumes.map(({ name, path }) => ({ Type: 'volume' as const, Source: name, Target: path }))
   const HostConfig = { ...hostRights(CONTAINER_KINDS.seed), NetworkMode: 'none', Mounts }
   const options = { Image: images.server, Labels: labels, Entrypoint: ['none'], HostConfig }
   return withContainer(docker, 'seed', options, async () => {})
 }
 
-function createHelper({ docker, name, labels, images, volumes }: DiskPlan, folder: string): Promise<Docker.Container> {
+function createHelper({ docker, name, labels, images, volumes }: DiskSetup, folder: string): Promise<Docker.Container> {
   const seeds = volumes.map((volume, i) => ({
     Type: 'volume' as const,
     Source: volume.name,

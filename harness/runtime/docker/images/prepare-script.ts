@@ -2,7 +2,7 @@
 import { dirname } from 'node:path'
 import { execa } from 'execa'
 import { EnvironmentError } from '../../../core/errors.ts'
-import { undoLater } from '../cleanup.ts'
+import { undoLater } from '../../host/cleanup.ts'
 import { PATIENCE } from '../engine/engine-connections.ts'
 import { Transcript } from './transcript.ts'
 

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
 import { messageOf } from '../../../core/errors.ts'
-import { missingTools } from '../tools.ts'
+import { missingTools } from '../../host/tools.ts'
 import { parseImageName } from './image-name.ts'
 
 export type PullOptions = {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
-import { packageRoot } from '../package-root.ts'
+import { packageRoot } from '../../host/package-root.ts'
 
 export const RUNNER = 'runner'
 

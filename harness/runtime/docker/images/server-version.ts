@@ -1,7 +1,7 @@
 /** Asks the server in an image for its version, since an image's name need not tell it. */
 import type Docker from 'dockerode'
+import { ownIdentity } from '../../host/process-identity.ts'
 import { runLabels } from '../labels.ts'
-import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { runOnce } from '../run-once.ts'
 import { requireImage } from './images.ts'

@@ -4,11 +4,11 @@
  * any problem.
  */
 import { messageOf } from '../../../core/errors.ts'
+import { ownIdentity } from '../../host/process-identity.ts'
 import { remedyFor } from '../engine/engine-errors.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { LINKS_IMAGE } from '../images/links-image.ts'
 import { runLabels } from '../labels.ts'
-import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
 /**

@@ -7,7 +7,7 @@ import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
 import { type Labels, RUN_LABEL } from '../labels.ts'
-import { logFrames } from '../log-frames.ts'
+import { logFrames } from '../logs/log-frames.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
 import { Relay } from './relay.ts'
 

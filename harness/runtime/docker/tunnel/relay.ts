@@ -2,7 +2,7 @@
 import type { Writable } from 'node:stream'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { ServerAddress } from '../../../core/server-address.ts'
-import type { LogFrame } from '../log-frames.ts'
+import type { LogFrame } from '../logs/log-frames.ts'
 import { Channel } from './channel.ts'
 
 const HEADER_BYTES = 9

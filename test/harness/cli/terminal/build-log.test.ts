@@ -9,7 +9,7 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { imageTag } from '../../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../../harness/runtime/docker/images/links-image.ts'
-import { removeDeadFolders } from '../../../../harness/runtime/docker/temporary-folders.ts'
+import { removeDeadFolders } from '../../../../harness/runtime/host/temporary-folders.ts'
 import { FakeEngine } from '../../../support/fake-engine.ts'
 import { SHIM, temporaryFolder } from '../../../support/ordeal-command.ts'
 

@@ -2,8 +2,8 @@ import { vi } from 'vitest'
 import { rehearse } from '../../../../harness/conductor/plan/rehearse.ts'
 import { PlanRunner } from '../../../../harness/conductor/plan/runner.ts'
 import { isPlan, plan } from '../../../../harness/contracts/plan.ts'
-import { AsyncHost } from '../../../../harness/run/async-host.ts'
-import { cut } from '../../../../nemesis/cut.ts'
+import { AsyncHost } from '../../../../harness/run/drive/async-host.ts'
+import { cut } from '../../../../nemesis/families/cut.ts'
 import { FAULT_FAMILIES } from '../../../../nemesis/index.ts'
 
 export const NODES = ['n1', 'n2', 'n3']

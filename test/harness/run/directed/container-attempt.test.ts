@@ -10,11 +10,11 @@ import {
 } from '../../../../harness/contracts/script.ts'
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../../harness/core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
 import { isScriptRun, readAttempt, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
-import { RunStore } from '../../../../harness/run/store.ts'
+import { RunStore } from '../../../../harness/run/store/store.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-'))
@@ -53,7 +53,7 @@ function scenario(
 }
 
 async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
-  const plan: ScriptPlan = {
+  const plan: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
     form: 'only',

@@ -11,12 +11,12 @@ import {
   type ScriptContext,
 } from '../../../../harness/contracts/script.ts'
 import { begin, kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../../harness/core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
 import { judgeAttempt, recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
 import { runSimulatedAttempt, storeAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
-import { RunStore } from '../../../../harness/run/store.ts'
-import { readRaftLog } from '../../../../harness/run/store-raft-log.ts'
+import { readRaftLog } from '../../../../harness/run/store/raft-log.ts'
+import { RunStore } from '../../../../harness/run/store/store.ts'
 import { logged, traceRecord } from '../../../support/raft-evidence.ts'
 import { scriptSimCluster } from '../../../support/script-sim-cluster.ts'
 
@@ -24,7 +24,7 @@ const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-sim-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
 const WRITE = { f: 'write', key: 'k', value: 2 }
-const PLAN: ScriptPlan = {
+const PLAN: AttemptSpec = {
   format: SCRIPT_RECORD_FORMAT,
   scenario: 'sample',
   form: 'only',

@@ -6,7 +6,7 @@ import { isClientOp, isFaultOp, isPhaseOp } from '../../../../harness/core/histo
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
-import { pause } from '../../../../nemesis/pause.ts'
+import { pause } from '../../../../nemesis/families/pause.ts'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { guaranteesText } from '../../../../reports/text/guarantees.ts'
 import { systemNamed } from '../../../../systems/index.ts'

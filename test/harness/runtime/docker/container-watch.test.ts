@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import Docker from 'dockerode'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { containerWatch } from '../../../../harness/runtime/docker/container-watch.ts'
-import { LINE_BYTES_MAX } from '../../../../harness/runtime/docker/log-lines.ts'
+import { LINE_BYTES_MAX } from '../../../../harness/runtime/host/log-lines.ts'
 
 const WAIT = { timeout: 20_000, interval: 5 }
 const HOUR_MS = 3_600_000

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { makerOf, runLabels } from '../../../../harness/runtime/docker/labels.ts'
-import { livenessOf, lookAt, ownIdentity, thisMachine } from '../../../../harness/runtime/docker/process-identity.ts'
+import { livenessOf, lookAt, ownIdentity, thisMachine } from '../../../../harness/runtime/host/process-identity.ts'
 
 const maker = { pid: 17, start: '1000', boot: 'boot-a', host: 'host-a' }
 const machine = { boot: 'boot-a', host: 'host-a', bootedAtMs: 1_000 }

@@ -4,8 +4,8 @@ import { dirname, join, relative } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ImageRecipe } from '../../../../harness/contracts/container-system.ts'
 import { imageTag } from '../../../../harness/runtime/docker/images/image-tag.ts'
-import { packageRoot } from '../../../../harness/runtime/docker/package-root.ts'
-import { requireTools } from '../../../../harness/runtime/docker/tools.ts'
+import { packageRoot } from '../../../../harness/runtime/host/package-root.ts'
+import { requireTools } from '../../../../harness/runtime/host/tools.ts'
 
 let folder: string
 let recipe: ImageRecipe

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import Docker from 'dockerode'
 import { expect, it, onTestFinished } from 'vitest'
-import { lastLogLines } from '../../../../../harness/runtime/docker/container-logs.ts'
 import { whileAnswering, withDeadlines } from '../../../../../harness/runtime/docker/engine/engine-connections.ts'
 import { execIn } from '../../../../../harness/runtime/docker/exec.ts'
+import { lastLogLines } from '../../../../../harness/runtime/docker/logs/container-logs.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
 const PATIENCE = { pingMs: 150, callMs: 600, buildMs: 600 }

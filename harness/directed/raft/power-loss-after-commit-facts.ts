@@ -1,0 +1,50 @@
+/**
+ * Judges the last round of the scenario power-loss-after-commit. The write must have been acknowledged without the
+ * third node, and its entry must survive the power loss of the other two.
+ */
+import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
+import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
+import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
+import { heldBy, lackedBy } from '../../../checkers/raft/facts/holding-facts.ts'
+import { type Finding, fact, fromLogs, idText, proved, witnessed } from '../../../checkers/raft/facts/sentences.ts'
+import { acknowledgedTo } from '../../../checkers/raft/facts/trace-facts.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
+import type { Fact } from '../../core/fact.ts'
+import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import type { ScriptNotes } from '../../core/script-notes.ts'
+import { type Subject, subjectOf } from '../evidence-of.ts'
+
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+  const { history, raft } = evidence
+  const subject = subjectOf(notes, evidence)
+  const { id, nodes, role } = subject
+  const reads = ['read', ...named(notes, 'final-')]
+  const value = writtenValue(notes, history)
+  return [
+    fact('reached', 'acknowledged-before-the-power-loss', acknowledgedBefore(notes, history, 'power lost')),
+    fact('reached', 'third-node-lacked-it', lackedBy(raft, [role('A')], id)),
+    // This belongs to the guarantee, because without the third node only the follower can complete a majority.
+    ...(raft.trace === undefined ? [] : [fact('held', 'follower-confirmed-it', confirmed(raft, subject))]),
+    fact('held', 'follower-kept-it-on-disk', keptOnDisk(raft, subject)),
+    fact('held', 'entry-survives', survives(raft, nodes, id)),
+    fact('held', 'reads-see-it', readsSaw(notes, history, reads, value, 'every read after the power loss saw it')),
+  ]
+}
+
+/** Only the messages can show that the follower had the entry, since the power loss may have erased it from its log. */
+function confirmed(raft: RaftEvidence, { id, role }: Subject): Finding {
+  const [L, F] = [role('L'), role('F')]
+  const finding = acknowledgedTo(raft, L, [F], id.term, id.index)
+  return finding.status === 'proved'
+    ? proved(`${F} confirmed the entry ${idText(id)} to ${L}`, finding.proofs)
+    : finding
+}
+
+function keptOnDisk(raft: RaftEvidence, { id, write, role }: Subject): Finding {
+  const F = role('F')
+  return fromLogs(raft, [F], (logs) =>
+    logs.some((log) => holdingInTerm(raft, log, id).entry === undefined)
+      ? witnessed(`the entry ${idText(id)} was not on the disk of ${F} after the power loss`)
+      : heldBy(raft, [F], id, write),
+  )
+}

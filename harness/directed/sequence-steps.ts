@@ -1,0 +1,38 @@
+/** The steps that the sequences of several scenarios share. */
+import { idText } from '../../checkers/raft/facts/sentences.ts'
+import type { ScriptEvidence } from '../contracts/script.ts'
+import type { ScriptNotes } from '../core/script-notes.ts'
+import type { LogPoint, NodeState, SequenceStep } from '../core/sequence.ts'
+import { type Subject, subjectOf } from './evidence-of.ts'
+
+export type Cast = Subject & {
+  /** The script's entry in words, such as 'the entry (2, 17)'. */
+  readonly entry: string
+  /** The first leader, and the one that the script found later. */
+  readonly L: string
+  readonly W: string
+}
+
+export function castOf(notes: ScriptNotes, evidence: ScriptEvidence): Cast {
+  const subject = subjectOf(notes, evidence)
+  return { ...subject, entry: `the entry ${idText(subject.id)}`, L: subject.role('L'), W: subject.role('W') }
+}
+
+/** Gives each of the nodes the same log point or state. */
+export function each<Value>(nodes: readonly string[], value: Value): { readonly [node: string]: Value } {
+  return Object.fromEntries(nodes.map((node) => [node, value]))
+}
+
+/** The first step also shows the earlier write, because later reads return its value. */
+export function begins(sentence: string, states: { readonly [node: string]: NodeState }): SequenceStep {
+  return { sentence: `An earlier write has succeeded. ${sentence}`, operations: ['before'], states }
+}
+
+export function crashes(node: string, more: Partial<SequenceStep> = {}): SequenceStep {
+  return { sentence: `${node} crashes.`, states: { [node]: 'crashed' }, ...more }
+}
+
+/** The last step shows the logs after the healing, when every node runs again. */
+export function inTheEnd({ nodes }: Cast, sentence: string, facts: readonly string[]): SequenceStep {
+  return { sentence, facts, operations: ['final-'], states: each(nodes, null), logs: each<LogPoint>(nodes, 'end') }
+}

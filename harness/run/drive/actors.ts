@@ -1,0 +1,160 @@
+/** Creates the parts of a run that a driver moves: the conductor, the nemesis and the plans, and what follows their ops. */
+import { familyOn } from '../../../nemesis/families/real-files.ts'
+import type { Host } from '../../conductor/ask.ts'
+import { Conductor } from '../../conductor/conductor.ts'
+import { Nemesis } from '../../conductor/nemesis-script.ts'
+import { PlanRunner } from '../../conductor/plan/runner.ts'
+import type { Watch } from '../../contracts/checker.ts'
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { Workload } from '../../contracts/workload.ts'
+import { invariant } from '../../core/errors.ts'
+import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
+import { isPhaseOp, type Op } from '../../core/history/op.ts'
+import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
+import { servicesOf } from '../../core/results/crash-points.ts'
+import type { Schedule, Sighting } from '../../core/results/record.ts'
+import { nodesWithClients } from '../../core/roles.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { Restarts } from '../judge/effort.ts'
+import { LeaderLog } from './leader-log.ts'
+import { runProgram } from './phases.ts'
+import { Progress } from './progress.ts'
+import { withRemembered } from './remembered-faults.ts'
+import { resolveTargets } from './resolve-targets.ts'
+
+export type ActorParts = {
+  readonly scenario: Scenario
+  readonly workload: Workload
+  /** The fault families of the scenario and of its plans that this runtime supports. */
+  readonly families: readonly FaultFamily[]
+  readonly runtime: { readonly kind: 'sim' | 'containers'; readonly hasLeader: boolean }
+  /** The plans of faults, and the triggers that their rehearsal has met. */
+  readonly plans?: { readonly plans: readonly FaultPlan[]; readonly triggers: readonly Trigger[] }
+  /**
+   * A checker that sees each op during the run, and ends the main phase at the first violation. Without it, the phase
+   * runs for its full time.
+   */
+  readonly watch?: Watch
+}
+
+export type Actors = {
+  readonly conductor: Conductor
+  readonly nemesis: Nemesis
+  readonly plans: PlanRunner | undefined
+  readonly leaders: LeaderLog
+  readonly restarts: Restarts
+  readonly progress: Progress
+  readonly early: EarlyEnd
+  record(ops: readonly Op[]): void
+  begin(host: Host): void
+}
+
+export function createActors(
+  parts: ActorParts,
+  nodes: readonly string[],
+  drawn: Schedule,
+  append: (op: Op) => void,
+): Actors {
+  const { scenario, workload, families, runtime, watch } = parts
+  const { plans: given = [], triggers = [] } = parts.plans ?? {}
+  // Drawn faults that wait for the system would postpone the remembered ones, whose times are fixed.
+  const waits = scenario.pace === 'adaptive' && drawn.length > 0
+  const { plans: bodies, schedule } =
+    runtime.kind === 'sim' && !waits
+      ? withRemembered(given, drawn, { nodes, families, seed: scenario.seed })
+      : { plans: given, schedule: drawn }
+  const host = new LaterHost(nodes)
+  const plans = given.length === 0 ? undefined : runnerOf(parts, host)
+  const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families), { plans })
+  if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
+  const progress = new Progress(
+    () => plans?.endNs ?? scenario.timeMs * 1e6,
+    nemesis,
+    () => plans?.search?.doing,
+    (value) => workload.awaited?.(value),
+  )
+  const leaders = new LeaderLog()
+  const called = nodesWithClients(nodes, scenario.roles)
+  const conductor = new Conductor(runProgram(scenario, workload, schedule, called, { plans, nemesis, leaders, waits }))
+  const early = new EarlyEnd(watch, () => conductor.endPhase())
+  const record = (ops: readonly Op[]): void => {
+    for (const op of ops) {
+      append(op)
+      progress.note(op)
+      early.note(op)
+      plans?.note(op)
+    }
+  }
+  const begin = (ofDriver: Host): void => {
+    host.driver = ofDriver
+    plans?.start(bodies, triggers)
+  }
+  return { conductor, nemesis, plans, leaders, restarts: new Restarts(), progress, early, record, begin }
+}
+
+function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: Host): PlanRunner {
+  const { roles, seed, timeMs, untilPlansEnd, toleranceMs } = scenario
+  const drawing = families.map((family) => familyOn(runtime.kind, family))
+  const consumers = workload.checkers.includes(EVENTUALLY) ? effectRulesOf(scenario.settings).consumers : undefined
+  return new PlanRunner(host, {
+    application: { services: servicesOf(scenario), consumers },
+    roles,
+    hasLeader: runtime.hasLeader,
+    seed,
+    family: (type) => drawing.find((family) => family.type === type),
+    timeNs: timeMs * 1e6,
+    untilPlansEnd,
+    toleranceNs: toleranceMs && toleranceMs * 1e6,
+  })
+}
+
+/** The driver owns the host, but it needs the conductor, which needs the plans. So the plans get their host when the run begins. */
+export class LaterHost implements Host {
+  driver: Host | undefined
+  readonly nodes: readonly string[]
+
+  constructor(nodes: readonly string[]) {
+    this.nodes = nodes
+  }
+
+  get #host(): Host {
+    invariant(this.driver !== undefined, 'a plan acts only after the run has begun')
+    return this.driver
+  }
+
+  get leaderPollNs(): number {
+    return this.#host.leaderPollNs
+  }
+
+  readonly watch: Host['watch'] = (watched, notify) => this.#host.watch?.(watched, notify) === true
+  readonly nowNs: Host['nowNs'] = () => this.#host.nowNs()
+  readonly spawn: Host['spawn'] = (task, done) => this.#host.spawn(task, done)
+  readonly wakeAt: Host['wakeAt'] = (timeNs, wake) => this.#host.wakeAt(timeNs, wake)
+}
+
+/**
+ * Passes the ops of the main phase to a live checker (the watch), and ends that phase at the first violation. Healing,
+ * the final reads and the full check follow as usual, and only the full check gives the verdict.
+ */
+class EarlyEnd {
+  readonly #watch: Watch | undefined
+  readonly #endPhase: () => void
+  #isMain = false
+  /** The violation that ended the main phase, or undefined if there was none so far. */
+  sighting: Sighting | undefined
+
+  constructor(watch: Watch | undefined, endPhase: () => void) {
+    this.#watch = watch
+    this.#endPhase = endPhase
+  }
+
+  /** The caller must pass every op to this method, in order. */
+  note(op: Op): void {
+    if (this.#watch === undefined) return
+    if (isPhaseOp(op)) this.#isMain = op.value.phase === 'main'
+    else if (this.#isMain && this.sighting === undefined) {
+      this.sighting = this.#watch.note(op)
+      if (this.sighting !== undefined) this.#endPhase()
+    }
+  }
+}

@@ -1,0 +1,121 @@
+/** Executes the tasks of the nemesis and of plans on a real cluster, with promises and timers. */
+import type { Answer, Ask, Host, Task } from '../../conductor/ask.ts'
+import type { RecordFault } from '../../conductor/sim-host.ts'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import { messageOf } from '../../core/errors.ts'
+import { awaitAvailable } from './await-available.ts'
+
+/** A healed cluster gets this long to become ready again. */
+const READY_DEADLINE_MS = 60_000
+/** Node fires a timer at once if its delay is longer than about 24 days, so a longer wait is made in parts. */
+const TIMER_PART_MS = 3_600_000
+
+export type AsyncHosting = {
+  readonly cluster: Pick<AsyncCluster, 'nodes' | 'ports' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic'>
+  nowNs(): number
+  readonly record: RecordFault
+  performed?(step: PortStep): void
+  /** It gets the error of a task that failed. */
+  fail(error: unknown): void
+}
+
+export class AsyncHost implements Host {
+  readonly nodes: readonly string[]
+  readonly leaderPollNs: number = 25_000_000
+  readonly watch: Host['watch']
+  readonly nowNs: () => number
+  readonly #hosting: AsyncHosting
+  readonly #timers = new Set<NodeJS.Timeout>()
+  #isClosed = false
+
+  constructor(hosting: AsyncHosting) {
+    const { cluster } = hosting
+    this.nodes = cluster.nodes
+    this.watch = cluster.watch && ((watched, notify) => cluster.watch?.(watched, notify) === true)
+    this.nowNs = hosting.nowNs
+    this.#hosting = hosting
+  }
+
+  /** Abandons every task, so that none touches the cluster again. */
+  close(): void {
+    this.#isClosed = true
+    for (const timer of this.#timers) clearTimeout(timer)
+  }
+
+  wakeAt(timeNs: number, wake: () => void): void {
+    if (this.#isClosed) return
+    const delayMs = Math.min(Math.max(0, Math.ceil((timeNs - this.nowNs()) / 1e6)), TIMER_PART_MS)
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer)
+      if (this.nowNs() < timeNs) this.wakeAt(timeNs, wake)
+      else wake()
+    }, delayMs)
+    this.#timers.add(timer)
+  }
+
+  spawn(task: Task, done?: () => void): void {
+    this.#run(task, done).catch(this.#hosting.fail)
+  }
+
+  async #run(task: Task, done: (() => void) | undefined): Promise<void> {
+    let step = task.next({})
+    while (step.done !== true) {
+      if (this.#isClosed) return
+      step = task.next(await this.#answer(step.value))
+    }
+    done?.()
+  }
+
+  async #answer(ask: Ask): Promise<Answer> {
+    const { cluster, record } = this.#hosting
+    switch (ask.ask) {
+      case 'now':
+        return { nowNs: this.nowNs() }
+      case 'leader': {
+        const leader = await cluster.leader?.()
+        return leader === undefined ? {} : { leader }
+      }
+      case 'measure':
+        return { measurement: await cluster.ports.measure(ask.check) }
+      case 'traffic':
+        return cluster.traffic === undefined ? {} : { traffic: await cluster.traffic() }
+      case 'available':
+        return cluster.recovery === undefined
+          ? {}
+          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, sleep) }
+      case 'ready':
+      case 'election':
+        return this.#ready(ask.ask === 'ready' ? ask.withinMs : undefined)
+      case 'perform':
+        await cluster.ports.perform(ask.step)
+        this.#hosting.performed?.(ask.step)
+        return {}
+      case 'record':
+        record(ask.family, ask.value)
+        return {}
+      case 'wait':
+        await new Promise<void>((resume) => this.wakeAt(this.nowNs() + ask.ms * 1e6, resume))
+        return {}
+      case 'park':
+        await new Promise<void>((resume) => ask.park(resume))
+        return {}
+      case 'turn':
+        return {}
+    }
+  }
+
+  /** A time that a fault names is a hard limit, because other faults may wait meanwhile. */
+  async #ready(limitMs: number | undefined): Promise<Answer> {
+    try {
+      await this.#hosting.cluster.ready(limitMs ?? READY_DEADLINE_MS, limitMs)
+      return {}
+    } catch (error) {
+      return { failure: messageOf(error) }
+    }
+  }
+}
+
+function sleep(timeMs: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, timeMs))
+}

@@ -1,0 +1,35 @@
+/**
+ * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
+ * get longer, since a restart would only throw their work away.
+ */
+import type { Standing } from '../../conductor/ask.ts'
+import type { Recovery } from '../../contracts/cluster.ts'
+
+const INTERVAL_MS = 250
+/**
+ * Each poll of the cluster may take this long, whatever the declared recovery time is, so that a slow answer still
+ * counts.
+ */
+const QUESTION_MS = 5_000
+
+/**
+ * Polls the cluster at least once, and rejects if a poll rejects. `nowNs` is a monotonic clock that counts from the
+ * start of the run.
+ */
+export async function awaitAvailable(
+  recovery: Recovery,
+  nowNs: () => number,
+  sleep: (timeMs: number) => Promise<unknown>,
+): Promise<Standing> {
+  const { withinMs } = recovery
+  const askedNs = nowNs()
+  const patience = recovery.patience?.()
+  for (;;) {
+    const stuck = await recovery.stuck(QUESTION_MS)
+    const standing = { withinMs, askedNs, nowNs: nowNs(), stuck }
+    if (stuck.length === 0) return standing
+    const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
+    if (!isProgressing && standing.nowNs - askedNs >= withinMs * 1e6) return standing
+    await sleep(INTERVAL_MS)
+  }
+}

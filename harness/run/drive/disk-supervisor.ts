@@ -1,0 +1,134 @@
+/**
+ * Starts the servers again that a disk fault has made exit, as an operator would after repairing the disk. Exiting is the right answer to a
+ * failed sync or a full disk, so it must not count against the system. The simulator has a supervisor of its own.
+ */
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import { HarnessError } from '../../core/errors.ts'
+import type { DiskExit, DiskRecord, DownNode } from '../../core/results/disk-record.ts'
+import type { StuckNode } from '../../core/results/liveness.ts'
+
+/** A server may still be shutting down when its disk works again. An exit within this time after the heal is put down to the fault. */
+const AFTERMATH_NS = 30e9
+/** Damage is not among these steps, because a server that refuses to run on damaged files would refuse again. */
+const EXIT_CAUSES: readonly string[] = ['slow', 'fail-sync', 'fail-read', 'fail-write', 'fill']
+
+export class DiskSupervisor {
+  /** The run must use this cluster, through which the supervisor sees every step. */
+  readonly cluster: AsyncCluster
+  readonly #inner: AsyncCluster
+  readonly #nowNs: () => number
+  readonly #exits: DiskExit[] = []
+  /** The nodes that a fault has stopped on purpose, and that only its own heal may start. */
+  readonly #stopped = new Set<string>()
+  readonly #inForce = new Map<number, readonly string[]>()
+  /** Each healed fault allows one start for each of its nodes, so that a server that keeps crashing stays down and is reported. */
+  readonly #owed = new Map<string, { readonly fault: number; readonly untilNs: number }>()
+  #reviving: Promise<unknown> = Promise.resolve()
+  #notServing: readonly StuckNode[] = []
+  #isUsed = false
+  #isWatching = false
+
+  constructor(inner: AsyncCluster, nowNs: () => number) {
+    const { ports, recovery } = inner
+    this.#inner = inner
+    this.#nowNs = nowNs
+    const stuck = async (deadlineMs: number) => {
+      this.#notServing = (await recovery?.stuck(deadlineMs)) ?? []
+      return this.#notServing
+    }
+    this.cluster = {
+      ...inner,
+      ports: { names: ports.names, perform: (step) => this.#perform(step), measure: (check) => ports.measure(check) },
+      ready: (deadlineMs, limitMs) => this.#ready(deadlineMs, limitMs),
+      ...(recovery && { recovery: { ...recovery, stuck } }),
+    }
+  }
+
+  /** Whether a step has used a disk. */
+  get isUsed(): boolean {
+    return this.#isUsed
+  }
+
+  /** No server is started after this call. */
+  stop(): void {
+    this.#owed.clear()
+  }
+
+  /** Ends the supervision. Returns undefined if no step used a disk. The nodes that are down still lack their log lines. */
+  async finish(): Promise<DiskRecord | undefined> {
+    this.stop()
+    await this.#reviving
+    if (!this.#isUsed) return undefined
+    const down = await Promise.all(
+      this.#inner.nodes.map(async (node): Promise<DownNode[]> => {
+        const state = (await this.#deathOf(node)) ?? this.#notServing.find((each) => each.node === node)?.reason
+        return state === undefined ? [] : [{ node, state, lines: [] }]
+      }),
+    )
+    return { powerLosses: this.#inner.powerLosses?.() ?? [], exits: this.#exits, down: down.flat() }
+  }
+
+  async #perform(step: PortStep): Promise<void> {
+    this.#note(step)
+    await this.#inner.ports.perform(step)
+    if (step.port !== 'disk' || step.do !== 'reset') return
+    const nodes = this.#inForce.get(step.fault) ?? []
+    this.#inForce.delete(step.fault)
+    for (const node of nodes) this.#owed.set(node, { fault: step.fault, untilNs: this.#nowNs() + AFTERMATH_NS })
+    await this.#revive(nodes)
+  }
+
+  #note(step: PortStep): void {
+    this.#isUsed ||= step.port === 'disk' || step.do === 'power'
+    if (step.port === 'process' || step.port === 'shutdown')
+      for (const node of step.nodes) {
+        if (step.do === 'start') this.#stopped.delete(node)
+        else if (step.do !== 'pause' && step.do !== 'resume') this.#stopped.add(node)
+      }
+    if (step.port !== 'disk' || !('fault' in step && 'nodes' in step) || !EXIT_CAUSES.includes(step.do)) return
+    this.#inForce.set(step.fault, [...new Set([...(this.#inForce.get(step.fault) ?? []), ...step.nodes])])
+    // A start that fails here leaves its node down, which the end of the run reports.
+    this.#isWatching ||=
+      this.#inner.watch?.({ on: 'exit' }, ({ node }) => void this.#revive([node]).catch(() => {})) === true
+  }
+
+  /** Calls take turns, so that a caller returns only after an earlier one has started the same node. */
+  #revive(nodes: readonly string[]): Promise<unknown> {
+    const done = this.#reviving.then(() => Promise.all(nodes.map((node) => this.#startIfOwed(node))))
+    this.#reviving = done.catch(() => {})
+    return done
+  }
+
+  async #startIfOwed(node: string): Promise<void> {
+    const owed = this.#owed.get(node)
+    if (owed === undefined || this.#nowNs() > owed.untilNs || this.#stopped.has(node)) return
+    // A fault may stop the node during the measurement.
+    if ((await this.#deathOf(node)) === undefined || this.#stopped.has(node) || !this.#owed.delete(node)) return
+    this.#exits.push({ node, fault: owed.fault })
+    await this.#inner.ports.perform({ port: 'process', do: 'start', nodes: [node] })
+  }
+
+  /** Describes the server if it is dead. */
+  async #deathOf(node: string): Promise<string | undefined> {
+    const { holds, detail } = await this.#inner.ports.measure({ port: 'process', nodes: [node], state: 'dead' })
+    return holds ? String((detail as { readonly [node: string]: unknown } | null)?.[node] ?? 'dead') : undefined
+  }
+
+  /** The wait ends when it sees a dead server, so it begins again if that server was still owed its start. */
+  async #ready(deadlineMs: number, limitMs: number | undefined): Promise<void> {
+    await this.#reviving
+    const exits = this.#exits.length
+    try {
+      await this.#inner.ready(deadlineMs, limitMs)
+      this.#notServing = []
+    } catch (error) {
+      if (!(error instanceof HarnessError) || typeof error.facts['node'] !== 'string') throw error
+      const { node, answer } = error.facts
+      await this.#revive([node])
+      if (error.code === 'NODE_DIED' && this.#exits.length > exits) return this.#ready(deadlineMs, limitMs)
+      this.#notServing = [{ node, reason: answer === undefined ? 'it exited' : `its last answer: ${answer}` }]
+      throw error
+    }
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Executes a run in the simulator, synchronously and deterministically. The conductor decides which operation or fault
+ * comes next, and this driver carries it out and advances the simulation. It yields from time to time only so that the
+ * caller can show progress and be interrupted.
+ */
+
+import type { Host } from '../../conductor/ask.ts'
+import type { Conductor } from '../../conductor/conductor.ts'
+import type { Nemesis } from '../../conductor/nemesis-script.ts'
+import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
+import { SimHost } from '../../conductor/sim-host.ts'
+import type { SimCluster } from '../../contracts/cluster.ts'
+import { InternalError } from '../../core/errors.ts'
+import type { Op } from '../../core/history/op.ts'
+import type { Restarts } from '../judge/effort.ts'
+import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
+
+/** The driver yields after this many events, which take a few milliseconds. */
+const EVENTS_PER_YIELD = 5_000
+
+export type SimDrive = {
+  readonly conductor: Conductor
+  readonly cluster: SimCluster
+  readonly nemesis: Nemesis
+  /** The driver notes here who leads. The nemesis reads it while it waits for a failover. */
+  readonly leaders?: LeaderLog
+  readonly restarts?: Restarts
+  readonly deadlineMs: number
+  readonly record: (ops: readonly Op[]) => void
+  /** This function starts the run's plans, once the main phase has begun. */
+  readonly begin?: ((host: Host) => void) | undefined
+}
+
+/**
+ * Drives the whole run, and returns the observed leaders. A cluster that never became ready gets no operations. Throws
+ * InternalError SIM_STUCK if the simulation runs out of events before the run ends.
+ */
+export function* driveSim(drive: SimDrive): Generator<void, LeaderLog> {
+  const { conductor, cluster } = drive
+  if (cluster.failures?.().some(({ name }) => name === 'never-ready') === true) return new LeaderLog()
+  const { advance } = cluster
+  const driver = new SimDriver(drive)
+  driver.dispatch({ type: 'tick', timeNs: cluster.nowNs() })
+  drive.begin?.(driver.host)
+  for (let events = 1; !conductor.finished; events++) {
+    if (!advance()) throw new InternalError('SIM_STUCK', 'the simulated world stopped before the run was over')
+    if (events % EVENTS_PER_YIELD === 0) yield
+  }
+  return driver.leaders
+}
+
+class SimDriver {
+  readonly leaders: LeaderLog
+  readonly host: SimHost
+  readonly #drive: SimDrive
+  #wakeAtNs = -1
+
+  constructor(drive: SimDrive) {
+    this.#drive = drive
+    this.leaders = drive.leaders ?? new LeaderLog()
+    const { cluster } = drive
+    this.host = new SimHost(
+      cluster,
+      (family, value) => this.dispatch({ type: 'fault', timeNs: cluster.nowNs(), family, value }),
+      (step) => drive.restarts?.note(step),
+    )
+    if (cluster.leader !== undefined) this.#sampleLeader()
+  }
+
+  dispatch(event: ConductorEvent): void {
+    const { ops, commands } = this.#drive.conductor.handle(event)
+    this.#drive.record(ops)
+    for (const command of commands) this.#carryOut(command)
+  }
+
+  #carryOut(command: Command): void {
+    const { cluster, deadlineMs } = this.#drive
+    if (command.type === 'invoke') {
+      const { worker, process, node, request } = command
+      cluster.invoke(node, request, deadlineMs, (completion) =>
+        this.dispatch({ type: 'completed', timeNs: cluster.nowNs(), worker, process, completion }),
+      )
+    } else if (command.type === 'nemesis') {
+      // The end of the action is a separate simulator event, because the commands that started it may still be executing.
+      this.host.spawn(this.#drive.nemesis.run(command.action), () =>
+        cluster.wakeAt(cluster.nowNs(), () => this.dispatch({ type: 'nemesis-done', timeNs: cluster.nowNs() })),
+      )
+    } else if (command.type === 'wake-at') {
+      const { timeNs } = command
+      this.#wakeAtNs = timeNs
+      cluster.wakeAt(timeNs, () => {
+        if (this.#wakeAtNs === timeNs) this.dispatch({ type: 'tick', timeNs: cluster.nowNs() })
+      })
+    }
+  }
+
+  #sampleLeader(): void {
+    const { cluster, conductor } = this.#drive
+    this.leaders.note(cluster.nowNs(), cluster.leader?.())
+    if (!conductor.finished) cluster.wakeAt(cluster.nowNs() + SAMPLE_INTERVAL_NS, () => this.#sampleLeader())
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Defines the phases of a run. Clients and nemesis work side by side, then all faults are healed and the system
+ * recovers, and then the clients make their final reads. All randomness comes from the scenario's seed.
+ */
+
+import { adaptiveGenerator, ticks } from '../../../nemesis/schedule/adaptive-generator.ts'
+import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
+import type { Nemesis } from '../../conductor/nemesis-script.ts'
+import type { Program } from '../../conductor/protocol.ts'
+import { DONE, type Generator } from '../../contracts/generator.ts'
+import type { Workload } from '../../contracts/workload.ts'
+import { mayOnlyRead } from '../../core/history/only-reads.ts'
+import { SETTLE_NS } from '../../core/plan/step.ts'
+import { Random } from '../../core/random.ts'
+import type { Schedule } from '../../core/results/record.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { any } from '../../generator/any.ts'
+import { once } from '../../generator/limit.ts'
+import { restAfterFail } from '../../generator/rest-after-fail.ts'
+import { clients, nemesis } from '../../generator/route.ts'
+import { sequence } from '../../generator/sequence.ts'
+import { spareClient } from '../../generator/spare-client.ts'
+import { rate } from '../../generator/stagger.ts'
+import { earliest, pending } from '../../generator/steps.ts'
+import { timeLimit } from '../../generator/time-limit.ts'
+import { electionOf } from '../judge/election-of.ts'
+import type { LeaderLog } from './leader-log.ts'
+
+/** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
+const REST_AFTER_FAIL_NS = 100_000_000
+
+/** The live parts of a run, on whose state the program depends. */
+export type LiveParts = {
+  readonly plans: { readonly endNs: number } | undefined
+  readonly nemesis: Pick<Nemesis, 'nodesHit' | 'isOut'>
+  readonly leaders: Pick<LeaderLog, 'leaderSince'>
+  /** If true, the faults of the schedule wait for the system. Otherwise they keep their times. */
+  readonly waits: boolean
+}
+
+export function runProgram(
+  scenario: Scenario,
+  workload: Workload,
+  schedule: Schedule,
+  nodes: readonly string[],
+  live?: LiveParts,
+): Program {
+  const { concurrency, seed, settings } = scenario
+  const system = SYSTEMS.find(({ name }) => name === scenario.system)
+  const nodeOf = (worker: number): string => nodes[worker % nodes.length] as string
+  const onlyReads = (worker: number) => system?.onlyReads?.(nodeOf(worker)) === true
+  const election = electionOf(scenario, workload)
+  const context = (name: string) => ({
+    random: Random.stream(seed, name),
+    concurrency,
+    settings,
+    onlyReads,
+    nodes: nodes.length,
+    ...(election && { election }),
+  })
+  const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
+  const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
+  const hasSpare = scenario.pace === 'adaptive' && live !== undefined && Object.keys(workload.schema).some(mayOnlyRead)
+  const followsLeader = system?.followsLeader === true
+  const load =
+    hasSpare && !followsLeader ? spareClient({ nodeOf, isOut: (node) => live.nemesis.isOut(node) }, paced) : paced
+  // The nemesis comes first, so that a fault does not wait for the clients when both are due.
+  const both = any(...faultGenerators(scenario, schedule, nodeOf, live), clients(load))
+  const plans = live?.plans
+  const main = plans === undefined ? timeLimit(scenario.timeMs * 1e6, both) : whilePlansRun(plans, both)
+  // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
+  // must observe that election.
+  const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
+  return {
+    phases: [
+      { phase: 'main', generator: main },
+      { phase: 'recovery', generator: sequence(nemesisOp('heal-all'), ...recover) },
+      { phase: 'final', generator: clients(workload.finalGenerator(context('final'))) },
+    ],
+    schema: workload.schema,
+    concurrency,
+    nodes,
+    ...(followsLeader && { followsLeader }),
+  }
+}
+
+function faultGenerators(
+  { pace, timeMs, faultTime, quietTime, election }: Scenario,
+  schedule: Schedule,
+  nodeOf: (worker: number) => string,
+  live: LiveParts | undefined,
+): readonly Generator[] {
+  const clock = pace === 'adaptive' && schedule.length > 0 ? [ticks] : []
+  if (live?.waits !== true) return [nemesis(nemesisGenerator(schedule)), ...clock]
+  const adaptive = adaptiveGenerator(schedule, {
+    timeNs: timeMs * 1e6,
+    keepsTimes: (faultTime ?? quietTime ?? election?.faultMs) !== undefined,
+    nodeOf,
+    leaderSince: (timeNs) => live.leaders.leaderSince(timeNs),
+    nodesHit: (fault) => live.nemesis.nodesHit(fault),
+  })
+  return [nemesis(adaptive), ...clock]
+}
+
+/** Lasts until the time that the plans give, which may be known only once they have ended, even if the clients run out of work. */
+function whilePlansRun(plans: { readonly endNs: number }, inner: Generator | undefined): Generator {
+  return {
+    next(context) {
+      const { endNs } = plans
+      if (context.timeNs >= endNs) return DONE
+      const step = inner?.next(context) ?? DONE
+      const next = whilePlansRun(plans, step.type === 'done' ? undefined : step.next)
+      if (step.type === 'op') return { ...step, next }
+      // The run ends no sooner than this after the last plan, so a wake-up by then cannot miss the end.
+      const limitNs = Number.isFinite(endNs) ? endNs : context.timeNs + SETTLE_NS
+      return pending(next, earliest(step.type === 'done' ? undefined : step.wakeAtNs, limitNs))
+    },
+    update: (event) => whilePlansRun(plans, inner?.update(event)),
+  }
+}
+
+function nemesisOp(f: 'heal-all' | 'recover'): Generator {
+  const generator: Generator = {
+    next: ({ free }) =>
+      free.includes('nemesis')
+        ? { type: 'op', op: { worker: 'nemesis', f, value: null }, next: generator }
+        : { type: 'pending', next: generator },
+    update: () => generator,
+  }
+  return once(generator)
+}

@@ -1,0 +1,26 @@
+/** Finds the disk faults of real nodes that were in force and yet tested nothing, so that their run cannot be valid. */
+import type { DiskUse } from '../../core/faults/disk-faults.ts'
+import type { FaultSummary } from '../../core/results/record.ts'
+import type { CheckResult } from '../../core/verdict.ts'
+
+/** Returns the reasons for the verdict unknown. One fault may miss by chance, so a family counts only if all its faults did. */
+export function diskDoubts(
+  use: DiskUse | undefined,
+  faults: readonly Pick<FaultSummary, 'fault' | 'type'>[],
+): readonly string[] {
+  if (use === undefined) return []
+  const { folders, isWritten, hits } = use
+  if (!isWritten)
+    return [
+      `no node wrote to ${folders.join(' or ')} after the set-up, so disk faults tested nothing; check that the data lies there`,
+    ]
+  const onCalls = faults.filter(({ fault }) => hits.has(fault))
+  return [...Map.groupBy(onCalls, ({ type }) => type)]
+    .filter(([, family]) => family.every(({ fault }) => hits.get(fault) === 0))
+    .map(([type]) => `no ${type} fault hit a call of a server; try longer faults, and check their files`)
+}
+
+export function diskResults(use: DiskUse | undefined, faults: readonly FaultSummary[]): readonly CheckResult[] {
+  const reason = diskDoubts(use, faults).join('; ')
+  return reason === '' ? [] : [{ checker: 'disk-faults', verdict: 'unknown', reason, anomalies: [], stats: {} }]
+}

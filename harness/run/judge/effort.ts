@@ -1,0 +1,161 @@
+/**
+ * Measures how hard a run tried, and finds the runs that tested too little to be valid. The checker `stats` knows whether each fault
+ * was in force. This file asks whether the faults did anything that could have shown a bug.
+ */
+import { forcesFailover } from '../../../nemesis/schedule/failovers.ts'
+import { largestMinority } from '../../../nemesis/targets.ts'
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import { takesOut } from '../../contracts/takes-out.ts'
+import { type History, NEMESIS } from '../../core/history/history.ts'
+import { isPhaseOp } from '../../core/history/op.ts'
+import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import type { CheckResult } from '../../core/verdict.ts'
+import { faultSummaries } from './summary.ts'
+
+/** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
+const LATE_FAILOVER_NS = 5_000_000_000
+
+/** A system that serves nothing for this long after a heal, and until the run ends, has kept the next fault from coming. */
+const STALLED_NS = 5_000_000_000
+
+/** Counts the servers that were started again after a kill. Faults and plans also start servers that run, which does nothing. */
+export class Restarts {
+  count = 0
+  readonly #dead = new Set<string>()
+
+  note(step: PortStep): void {
+    if (step.port !== 'process') return
+    for (const node of step.nodes) {
+      if (step.do === 'kill' || step.do === 'power') this.#dead.add(node)
+      else if (step.do === 'start' && this.#dead.delete(node)) this.count += 1
+    }
+  }
+}
+
+export type Tried = {
+  readonly scenario: Scenario
+  readonly history: History
+  readonly families: readonly FaultFamily[]
+  /** It is absent if the system cannot name its leader. */
+  readonly leaders: readonly LeaderSeen[] | undefined
+  readonly failsOver: boolean
+  readonly restarts: number
+}
+
+/** A fault that was measured to be in force. */
+type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes'> & {
+  readonly fromNs: number
+  readonly toNs: number
+  readonly takesNodesOut: boolean
+}
+
+/** Returns the run's figures if it had faults, and a result with the verdict unknown if it tested too little. */
+export function effortOf(tried: Tried): { readonly effort?: Effort; readonly results: readonly CheckResult[] } {
+  const { history, leaders, restarts } = tried
+  const spans = spansOf(tried)
+  if (spans.length === 0) return { results: [] }
+  const successes = successesOf(history)
+  const effort = {
+    okUnderFaults: countWithin(successes, spans),
+    ...(leaders && { failovers: failoversOf(leaders, spans) }),
+    restarts,
+  }
+  const reason = [...progressDoubts(tried.scenario, successes, spans), ...failoverDoubts(tried, spans)].join('; ')
+  const unknown: CheckResult = { checker: NEMESIS_CHECKER, verdict: 'unknown', reason, anomalies: [], stats: {} }
+  return { effort, results: reason === '' ? [] : [unknown] }
+}
+
+function spansOf({ history, families }: Tried): readonly Span[] {
+  return faultSummaries(history)
+    .flatMap(({ type, target, nodes, beganNs, phases: { applied, verified, healed } }) => {
+      if (applied === undefined || verified === undefined) return []
+      const takesNodesOut = families.some((family) => family.type === type && takesOut(family)) || type === 'cut'
+      return { type, target, nodes, fromNs: beganNs ?? applied, toNs: healed ?? applied, takesNodesOut }
+    })
+    .sort((a, b) => a.fromNs - b.fromNs)
+}
+
+/** The times at which a successful operation began and ended. */
+type Success = readonly [beganNs: number, endedNs: number]
+
+/** Returns the successes before the final phase, in the order in which they began. */
+function successesOf(history: History): readonly Success[] {
+  const { process, time } = history.columns
+  const isFinal = (op: ReturnType<History['op']>): boolean => isPhaseOp(op) && op.value.phase === 'final'
+  const final = process.findIndex((each, index) => each === NEMESIS && isFinal(history.op(index)))
+  const successes: Success[] = []
+  for (const { invocation, completion, outcome } of history.operations()) {
+    if (outcome === 'ok' && (final === -1 || invocation < final))
+      successes.push([time[invocation] as number, time[completion as number] as number])
+  }
+  return successes
+}
+
+/** Counts the operations that began and ended while one fault was in force. */
+function countWithin(successes: readonly Success[], spans: readonly Span[]): number {
+  let [count, next, untilNs] = [0, 0, -1]
+  for (const [beganNs, endedNs] of successes) {
+    for (let span = spans[next]; span !== undefined && span.fromNs <= beganNs; span = spans[++next])
+      untilNs = Math.max(untilNs, span.toNs)
+    if (endedNs <= untilNs) count += 1
+  }
+  return count
+}
+
+/** Counts the changes of leader that followed a fault on the old leader. A transfer or a rebalancing is no failover. */
+function failoversOf(leaders: readonly LeaderSeen[], spans: readonly Span[]): number {
+  const outUntilNs = new Map<string, number>()
+  let next = 0
+  return leaders.slice(1).filter(({ timeNs }, i) => {
+    for (let span = spans[next]; span !== undefined && span.fromNs <= timeNs; span = spans[++next]) {
+      for (const node of span.takesNodesOut ? span.nodes : [])
+        outUntilNs.set(node, Math.max(outUntilNs.get(node) ?? 0, span.toNs + LATE_FAILOVER_NS))
+    }
+    return timeNs <= (outUntilNs.get((leaders[i] as LeaderSeen).leader) ?? -1)
+  }).length
+}
+
+/** A plan may end with its only fault on purpose, and leave the rest to the final reads. */
+function progressDoubts(
+  { nemeses, timeMs }: Scenario,
+  successes: readonly Success[],
+  spans: readonly Span[],
+): string[] {
+  const lastSuccessNs = successes.at(-1)?.[0] ?? -1
+  const [{ fromNs }] = spans as readonly [Span]
+  const firstHealNs = spans.reduce((first, { toNs }) => Math.min(first, toNs), Number.POSITIVE_INFINITY)
+  // A random fault that is still waiting for the system when the run ends is not in the history.
+  const hasWaited = nemeses.length > 0 && timeMs * 1e6 - firstHealNs >= STALLED_NS
+  const hasLaterFault = hasWaited || spans.some((span) => span.fromNs > firstHealNs)
+  const advice = 'Keep the clients working, and give the system time to recover with a longer --time or --quiet-time'
+  if (lastSuccessNs < fromNs && (nemeses.length > 0 || hasLaterFault))
+    return [`no operation succeeded between the first fault and the final phase. ${advice}`]
+  if (lastSuccessNs < firstHealNs && hasLaterFault)
+    return [`no operation succeeded between the end of the first fault and the final phase. ${advice}`]
+  return []
+}
+
+/** The user who aims at the leader means to test a failover, so a run without one has missed its purpose. */
+function failoverDoubts({ scenario, leaders = [], failsOver }: Tried, spans: readonly Span[]): string[] {
+  const isAsked = ({ type }: Span): boolean =>
+    scenario.nemeses.some(({ family, target }) => family === type && target === 'leader')
+  const leavesMajority = ({ fromNs, toNs }: Span): boolean => {
+    const beside = spans.filter((other) => other.takesNodesOut && other.fromNs <= toNs && other.toNs >= fromNs)
+    return new Set(beside.flatMap(({ nodes }) => nodes)).size <= Math.max(1, largestMinority(scenario.nodes))
+  }
+  const aimed = spans.filter((span) => forcesFailover(span) && isAsked(span))
+  // An election at the start, before the first fault, tested nothing.
+  const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.fromNs ?? 0)).map((seen) => seen.leader)
+  const [leader, ...others] = new Set([...aimed.flatMap(({ nodes }) => nodes), ...later])
+  if (!failsOver || others.length > 0 || !aimed.some(leavesMajority)) return []
+  const longest = aimed.reduce((most, { fromNs, toNs }) => Math.max(most, toNs - fromNs), 0) / 1e9
+  const seconds = Math.max(15, Math.ceil(longest / 5) * 10)
+  const turns = Math.max(2, scenario.nemeses.length)
+  return [
+    `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over. ` +
+      `Let faults outlast the election, for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s` +
+      (scenario.plugins === undefined ? '' : '. If no node ever takes over, put failsOver: false into the definition'),
+  ]
+}

@@ -1,0 +1,31 @@
+/** Reads the nodes' stored Raft logs and related evidence from a run's folder, as input for the checkers. */
+
+import type { RunFacts } from '../../contracts/checker.ts'
+import type { History } from '../../core/history/history.ts'
+import { nodeNames } from '../../core/node-names.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { type EvidenceReader, readEveryLog, readEvidence } from '../store/evidence.ts'
+import { withoutDamage } from './damaged-logs.ts'
+import { faultSummaries } from './summary.ts'
+
+/**
+ * Returns the nodes' Raft logs for the checkers, or an empty object if ordeal cannot decode this system's logs or the
+ * run stored none.
+ */
+export function insideFacts(
+  directory: string,
+  { nodes }: Pick<Scenario, 'nodes'>,
+  reader: EvidenceReader | undefined,
+  history: History,
+): Pick<RunFacts, 'inside'> {
+  if (reader === undefined) return {}
+  const names = nodeNames(nodes)
+  const raft = readEvidence(directory, names, reader)
+  if (raft === undefined) return {}
+  const faults = faultSummaries(history)
+  const every = readEveryLog(directory, names, reader)
+  const logs = every && new Map([...every].map(([name, log]) => [name, withoutDamage(log, faults)]))
+  return {
+    inside: { raft: withoutDamage(raft, faults), ...(logs && { logs }), logged: (request) => reader.logged(request) },
+  }
+}

@@ -1,0 +1,233 @@
+/**
+ * Turns a history and the checkers' results into a record with a verdict, both right after a run and for stored files.
+ * It reads no files and no clock.
+ */
+
+import type { History } from '../../core/history/history.ts'
+import { refuseUnknown } from '../../core/nearest.ts'
+import type { InsideRecord } from '../../core/results/inside-record.ts'
+import { RECORD_FORMAT, type RunRecord } from '../../core/results/record.ts'
+import type { Expectation, Scenario } from '../../core/scenario.ts'
+import { type CheckResult, mergeVerdicts, namesOf, type Verdict } from '../../core/verdict.ts'
+import { availabilityOf, errorClasses } from './availability.ts'
+import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
+import { withLostWrite } from './lost-write.ts'
+import { summarize } from './summary.ts'
+
+/**
+ * The fields of a run's record that come neither from the history nor from the checkers, such as the versions and the
+ * start time.
+ */
+export type RunCircumstances = Pick<
+  RunRecord,
+  | 'versions'
+  | 'startedAt'
+  | 'leftOut'
+  | 'replay'
+  | 'leaderChanges'
+  | 'leaders'
+  | 'effort'
+  | 'liveness'
+  | 'disks'
+  | 'zeroAt'
+  | 'timings'
+  | 'inside'
+  | 'nodeRoles'
+  | 'finalLogs'
+  | 'confirmation'
+  | 'stopped'
+  | 'eventBridge'
+  | 'limitsReached'
+  | 'warnings'
+  | 'steps'
+  | 'links'
+  | 'crashPoints'
+> & {
+  /** The reason why the system did not recover after all faults were healed. It is absent if the system recovered. */
+  readonly notRecovered?: string
+}
+
+/**
+ * Extracts the fields that come neither from the history nor from the checkers, so that a stored run can be judged
+ * again.
+ */
+export function circumstancesOf(record: RunRecord): RunCircumstances {
+  const {
+    versions,
+    startedAt,
+    leftOut,
+    replay,
+    leaderChanges,
+    leaders,
+    effort,
+    liveness,
+    disks,
+    zeroAt,
+    timings,
+    inside,
+    nodeRoles,
+    finalLogs,
+    confirmation,
+    stopped,
+    eventBridge,
+    limitsReached,
+    warnings,
+    steps,
+    links,
+    crashPoints,
+  } = record
+  const notRecovered = record.results.find(({ checker }) => checker === RECOVERY)?.reason?.replace(NOT_LIVE, '')
+  return {
+    versions,
+    startedAt,
+    leftOut,
+    replay,
+    ...(leaderChanges === undefined ? {} : { leaderChanges }),
+    ...(leaders === undefined ? {} : { leaders }),
+    ...(effort === undefined ? {} : { effort }),
+    ...(liveness === undefined ? {} : { liveness }),
+    ...(disks === undefined ? {} : { disks }),
+    ...(zeroAt === undefined ? {} : { zeroAt }),
+    ...(timings === undefined ? {} : { timings }),
+    ...(inside === undefined ? {} : { inside }),
+    ...(nodeRoles === undefined ? {} : { nodeRoles }),
+    ...(finalLogs === undefined ? {} : { finalLogs }),
+    ...(confirmation === undefined ? {} : { confirmation }),
+    ...(stopped === undefined ? {} : { stopped }),
+    ...(eventBridge === undefined ? {} : { eventBridge }),
+    ...(limitsReached === undefined ? {} : { limitsReached }),
+    ...(warnings === undefined ? {} : { warnings }),
+    ...(steps === undefined ? {} : { steps }),
+    ...(links === undefined ? {} : { links }),
+    ...(crashPoints === undefined ? {} : { crashPoints }),
+    ...(notRecovered === undefined ? {} : { notRecovered }),
+  }
+}
+
+/**
+ * Returns the extra check results for a stored run that is judged again. A history that was cut off adds one with the
+ * verdict unknown. Results that only the live run could produce, such as a crashed node, are copied from the old
+ * record, unless the user chose only `some` checkers. A disk that died is always copied.
+ */
+export function seenByTheRun(
+  checked: readonly CheckResult[],
+  history: History,
+  record: RunRecord | undefined,
+  some: boolean,
+): readonly CheckResult[] {
+  const why = whyCutOff(history, record)
+  const asked = new Set([...checked.map(({ checker }) => checker), RECOVERY, ...(why === undefined ? [] : [HISTORY])])
+  const seen = (record?.results ?? []).filter(({ checker }) => (some ? checker === LOST_DISK : !asked.has(checker)))
+  if (why === undefined) return seen
+  const reason = `the history was cut off: ${why}`
+  return [...seen, { checker: HISTORY, verdict: 'unknown', reason, anomalies: [], stats: {} }]
+}
+
+/**
+ * Returns the reason why the history is incomplete, or undefined if it is whole. A whole history has no pending
+ * operations, and at least as many operations as its record counts.
+ */
+export function whyCutOff(history: History, record: RunRecord | undefined): string | undefined {
+  let [operations, open] = [0, 0]
+  for (const { completion } of history.operations()) {
+    operations += 1
+    if (completion === undefined) open += 1
+  }
+  if (open > 0) return `${open} operations were still under way at its end`
+  const { ok, fail, info } = record?.counts.all ?? { ok: 0, fail: 0, info: 0 }
+  const recorded = ok + fail + info
+  return operations < recorded ? `it has ${operations} of the ${recorded} operations of the run` : undefined
+}
+
+const HISTORY = 'history'
+const RECOVERY = 'recovery'
+const NOT_LIVE = 'not live after the final heal: '
+
+const CIRCUMSTANCES: { readonly [name in keyof RunCircumstances]-?: 1 } = {
+  versions: 1,
+  startedAt: 1,
+  leftOut: 1,
+  replay: 1,
+  leaderChanges: 1,
+  leaders: 1,
+  effort: 1,
+  liveness: 1,
+  disks: 1,
+  zeroAt: 1,
+  timings: 1,
+  inside: 1,
+  nodeRoles: 1,
+  finalLogs: 1,
+  confirmation: 1,
+  stopped: 1,
+  eventBridge: 1,
+  limitsReached: 1,
+  warnings: 1,
+  steps: 1,
+  links: 1,
+  crashPoints: 1,
+  notRecovered: 1,
+}
+
+export function judge(
+  scenario: Scenario,
+  history: History,
+  checked: readonly CheckResult[],
+  given: RunCircumstances,
+): RunRecord {
+  refuseUnknown('judge()', given, CIRCUMSTANCES)
+  const { notRecovered, ...circumstances } = given
+  const named = withLostWrite(unknownIfDiskLost(checked), given.inside?.lostWrite)
+  const results = notRecovered === undefined ? named : [...named, notLive(notRecovered)]
+  const counting = results.filter(({ verdict }) => verdict !== 'not-applicable')
+  const verdict = mergeVerdicts(counting.map((result) => result.verdict as Verdict))
+  const summary = summarize(history)
+  const availability = availabilityOf(history, summary.faults, scenario.concurrency, summary.durationNs)
+  const errors = errorClasses(history)
+  return {
+    format: RECORD_FORMAT,
+    scenario,
+    ...circumstances,
+    ...summary,
+    ...(availability.length === 0 ? {} : { availability }),
+    ...(errors.length === 0 ? {} : { errors }),
+    verdict,
+    reasons: [
+      // List the resource limits that nodes hit. They change no verdict, because a correct system survives a node that
+      // runs out of memory.
+      ...(circumstances.limitsReached ?? []),
+      ...counting.flatMap(({ checker, verdict, reason }) =>
+        verdict === 'unknown' ? [`${checker}: ${reason ?? 'unknown'}`] : [],
+      ),
+      ...(counting.length === 0 ? results.map(({ checker, reason }) => `${checker} does not apply: ${reason}`) : []),
+    ],
+    results,
+    ...(scenario.expect === undefined ? {} : { expectationMet: meets(scenario.expect, verdict, results) }),
+  }
+}
+
+/** Adds what happened inside the nodes to a record. That may make the name of an anomaly more exact, but keeps the verdict. */
+export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
+  const { expect } = record.scenario
+  const results = withLostWrite(record.results, inside.lostWrite)
+  return { ...record, results, ...(expect && { expectationMet: meets(expect, record.verdict, results) }), inside }
+}
+
+/**
+ * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
+ */
+function notLive(reason: string): CheckResult {
+  return {
+    checker: RECOVERY,
+    verdict: 'unknown',
+    reason: `${NOT_LIVE}${reason}`,
+    anomalies: [],
+    stats: {},
+  }
+}
+
+function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
+  if (verdict !== expected.verdict) return false
+  const names = results.flatMap(({ anomalies }) => anomalies.flatMap(namesOf))
+  return expected.anomaly === undefined || names.includes(expected.anomaly)
+}

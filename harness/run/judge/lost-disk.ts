@@ -1,0 +1,36 @@
+/** Gives a run whose disk has died the verdict unknown. */
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { EnvironmentError } from '../../core/errors.ts'
+import type { CheckResult } from '../../core/verdict.ts'
+
+export const LOST_DISK = 'disks'
+
+/** A death is noticed late, and until then the servers answer from a broken disk. So no violation of such a run counts. */
+export function unknownIfDiskLost(results: readonly CheckResult[]): readonly CheckResult[] {
+  if (!results.some(({ checker }) => checker === LOST_DISK)) return results
+  const reason = 'what it found may come from the file system that died'
+  return results.map((result) =>
+    result.verdict === 'invalid'
+      ? { checker: result.checker, verdict: 'unknown', reason, anomalies: [], stats: result.stats }
+      : result,
+  )
+}
+
+/** Returns the result for a run that `error` has ended, if a node's file system has died. Otherwise it throws that error. */
+export async function lostDiskResult(
+  cluster: Pick<AsyncCluster, 'lost' | 'syncDisks'>,
+  error: unknown,
+): Promise<CheckResult> {
+  if (!(error instanceof EnvironmentError)) throw error
+  // A step may have failed on the dead disk before anything noticed the death. A sync asks every disk.
+  if (cluster.lost?.aborted === false) await cluster.syncDisks?.().catch(() => {})
+  const lost: unknown = cluster.lost?.reason
+  if (!(lost instanceof EnvironmentError) || lost.code !== 'DISK_LOST') throw error
+  return {
+    checker: LOST_DISK,
+    verdict: 'unknown',
+    reason: `the run ended early: ${lost.message}`,
+    anomalies: [],
+    stats: {},
+  }
+}

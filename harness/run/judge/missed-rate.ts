@@ -1,0 +1,36 @@
+import { type History, NEMESIS } from '../../core/history/history.ts'
+import { isPhaseOp } from '../../core/history/op.ts'
+import type { Scenario } from '../../core/scenario.ts'
+
+/** A run that reaches this share of the requested rate gets no warning, since faults always cost some of the rate. */
+const ENOUGH = 0.8
+/** With fewer operations than this, the measured rate is mostly chance. */
+const OPERATIONS_MIN = 100
+
+/**
+ * Returns a warning if the clients started clearly fewer operations per second than requested. That happens with a slow
+ * system or few clients, because each client waits for its answer.
+ */
+export function missedRate({ rate, concurrency }: Scenario, history: History): readonly string[] {
+  const { process, type, time } = history.columns
+  let begun = 0
+  let index = 0
+  for (; index < history.length; index++) {
+    if (process[index] !== NEMESIS) begun += type[index] === 0 ? 1 : 0
+    else if (isEndOfMain(history, index)) break
+  }
+  const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9
+  const wanted = rate * seconds
+  if (wanted < OPERATIONS_MIN || begun >= ENOUGH * wanted) return []
+  const reached = Number((begun / seconds).toPrecision(3))
+  const share = Math.floor(100 * (1 - begun / wanted))
+  const clients = concurrency === 1 ? 'the client' : `${concurrency} clients`
+  return [
+    `${share}% of the requested load: ${clients} waited for answers, and sent ${reached} operations per second instead of ${rate}`,
+  ]
+}
+
+function isEndOfMain(history: History, index: number): boolean {
+  const op = history.op(index)
+  return isPhaseOp(op) && op.value.phase !== 'main'
+}

@@ -1,0 +1,71 @@
+/**
+ * Summarizes a history: the counts of ok, fail and info for each type of operation, and when each fault was applied,
+ * verified and healed.
+ */
+import { readAppliedDetail } from '../../core/faults/applied-detail.ts'
+import type { FaultPhase } from '../../core/faults/fault.ts'
+import { type History, NEMESIS } from '../../core/history/history.ts'
+import { isFaultOp } from '../../core/history/op.ts'
+import type { Json } from '../../core/json.ts'
+import type { FaultSummary, OpCounts } from '../../core/results/record.ts'
+
+export type HistorySummary = {
+  readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }
+  readonly faults: readonly FaultSummary[]
+  /** The time of the last op, in nanoseconds since the start of the run. */
+  readonly durationNs: number
+}
+
+export function summarize(history: History): HistorySummary {
+  const byFunction = new Map<string, { ok: number; fail: number; info: number }>()
+  const { f, functions } = history.columns
+  for (const { invocation, outcome } of history.operations()) {
+    const name = functions[f[invocation] as number] as string
+    const counts = byFunction.get(name) ?? { ok: 0, fail: 0, info: 0 }
+    counts[outcome] += 1
+    byFunction.set(name, counts)
+  }
+  const all = { ok: 0, fail: 0, info: 0 }
+  for (const counts of byFunction.values()) {
+    for (const outcome of ['ok', 'fail', 'info'] as const) all[outcome] += counts[outcome]
+  }
+  return {
+    counts: { all, byFunction: Object.fromEntries([...byFunction].sort(([a], [b]) => (a < b ? -1 : 1))) },
+    faults: faultSummaries(history),
+    durationNs: history.length === 0 ? 0 : (history.columns.time[history.length - 1] as number),
+  }
+}
+
+export function faultSummaries(history: History): readonly FaultSummary[] {
+  type Growing = Omit<FaultSummary, 'phases'> & { readonly phases: { [phase in FaultPhase]?: number } }
+  const faults = new Map<number, Growing>()
+  for (let index = 0; index < history.length; index++) {
+    if (history.columns.process[index] !== NEMESIS) continue
+    const op = history.op(index)
+    if (!isFaultOp(op)) continue
+    const { fault, phase, target, nodes, detail } = op.value
+    const known = faults.get(fault)
+    // Keep the measurement that verified or contradicted the fault, or the reason why it was skipped. The details of
+    // its other ops become fields of their own.
+    const shownDetail: Json =
+      phase === 'verified' || phase === 'impugned' || phase === 'skipped' ? detail : (known?.detail ?? null)
+    const phases = { ...known?.phases, [phase]: op.time }
+    faults.set(fault, {
+      ...known,
+      fault,
+      type: op.f,
+      target,
+      nodes: nodes.length > 0 ? nodes : (known?.nodes ?? []),
+      phases,
+      detail: shownDetail,
+      ...(phase === 'planned' && parametersOf(detail)),
+      ...(phase === 'applied' && readAppliedDetail(detail)),
+    })
+  }
+  return [...faults.values()]
+}
+
+function parametersOf(detail: Json): Pick<FaultSummary, 'parameters'> {
+  const isMapping = typeof detail === 'object' && detail !== null && !Array.isArray(detail)
+  return isMapping && Object.keys(detail).length > 0 ? { parameters: detail as { readonly [name: string]: Json } } : {}
+}

@@ -1,0 +1,261 @@
+/**
+ * Stores evidence from inside the nodes in a run's folder, after the last client is closed, and reads it back for
+ * judging.
+ *
+ *     evidence/NODE/          a copy of the node's Raft log, or the log events of a simulated node
+ *     evidence/NODE/copies/   the copies that a script took while it ran, each in a folder of its name
+ *     evidence/about.json     { atRest, problems: { NODE: why its log could not be copied }, stateHashes }
+ *     evidence/trace.json     the messages between the nodes that a proxy saw, timed from the run's start
+ *     packages.txt            the names and versions of the packages in the images
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { RaftLogReader } from '../../contracts/raft-log-reader.ts'
+import type { CopyLogs } from '../../contracts/script-runtime.ts'
+import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import type { Json } from '../../core/json.ts'
+import type { MemberLog, RaftEvidence, StateHash } from '../../core/raft/evidence.ts'
+import type { LogPlace, RaftLogEvent } from '../../core/raft/log.ts'
+import type { Trace } from '../../core/raft/message.ts'
+import { writeRaftLog } from './raft-log.ts'
+import { sharingRequests } from './shared-requests.ts'
+import type { RunStore } from './store.ts'
+
+const FOLDER = 'evidence'
+const ABOUT = join(FOLDER, 'about.json')
+const TRACE = join(FOLDER, 'trace.json')
+const PACKAGES = 'packages.txt'
+
+/**
+ * All logs together may hold this many events: about 400 MB if most entries are on three nodes. A log beyond the limit
+ * counts as unreadable, and the run is still judged.
+ */
+const EVENTS_MAX = 2_000_000
+const TOO_MANY = `more than ${EVENTS_MAX} events in all logs`
+
+type About = {
+  readonly atRest: boolean
+  readonly problems: { readonly [node: string]: string }
+  readonly stateHashes?: readonly StateHash[]
+}
+
+/**
+ * Asks the nodes for their states, kills them, and copies their logs into the run's folder. `clientsClosed` is true if
+ * no request can still reach the cluster. `startNs` is the run's start on the machine's monotonic clock. Returns a line
+ * for each piece of evidence that it could not collect, instead of throwing.
+ */
+export async function collectEvidence(
+  cluster: AsyncCluster,
+  store: RunStore,
+  clientsClosed: boolean,
+  startNs: number,
+): Promise<readonly string[]> {
+  const leftOut: string[] = []
+  const orNothing = async <Value>(what: string, ask: (() => Promise<Value>) | undefined): Promise<Value | undefined> =>
+    ask?.().catch((error: unknown) => {
+      leftOut.push(`${what}: ${error instanceof Error ? error.message : String(error)}`)
+      return undefined
+    })
+  const stateHashes = await orNothing('digests of states', () => hashesAtRest(cluster))
+  const trace = await orNothing('trace of messages', cluster.messages?.trace.bind(cluster.messages))
+  const packages = await orNothing('list of packages', cluster.packages?.bind(cluster))
+  if (packages !== undefined) store.writeText(PACKAGES, packages)
+  const { saveRaftLogs } = cluster
+  const problems = await orNothing(
+    'Raft logs',
+    saveRaftLogs === undefined ? undefined : () => saveRaftLogs.call(cluster, store.path(FOLDER)),
+  )
+  if (trace !== undefined) store.writeText(TRACE, JSON.stringify(since(trace, startNs)))
+  if (problems === undefined && stateHashes === undefined) return leftOut
+  const about: About = {
+    atRest: clientsClosed && problems !== undefined,
+    problems: problems ?? {},
+    ...(stateHashes === undefined ? {} : { stateHashes }),
+  }
+  store.writeJson(ABOUT, about as unknown as Json)
+  return [...leftOut, ...Object.entries(about.problems).map(([node, why]) => `Raft log of ${node}: ${why}`)]
+}
+
+/** Nodes that are still applying entries are polled at this interval, at most REST_LOOKS times. */
+const REST_POLL_MS = 100
+const REST_LOOKS = 20
+
+/**
+ * Returns the nodes' state hashes once all nodes answer and have applied the same index, or undefined if that never
+ * happens. If their revisions differ, it asks again a few times, in case a write arrived in between.
+ */
+async function hashesAtRest(cluster: AsyncCluster): Promise<readonly StateHash[] | undefined> {
+  if (cluster.stateHashes === undefined) return undefined
+  let hashes: readonly StateHash[] | undefined
+  for (let look = 1; look <= REST_LOOKS; look++) {
+    const statuses = (await cluster.status?.()) ?? []
+    const applied = new Set(statuses.map(({ appliedIndex }) => appliedIndex))
+    if (statuses.length === cluster.nodes.length && applied.size === 1) {
+      hashes = await cluster.stateHashes()
+      const revisions = new Set(hashes.map(({ latestRevision }) => latestRevision))
+      if (revisions.size === 1 || look >= REST_LOOKS / 5) return hashes
+    }
+    await new Promise((resolve) => setTimeout(resolve, REST_POLL_MS))
+  }
+  return hashes
+}
+
+function since(trace: Trace, startNs: number): Trace {
+  return { ...trace, records: trace.records.map((record) => ({ ...record, timeNs: record.timeNs - startNs })) }
+}
+
+/**
+ * Stores the evidence of a simulated cluster in the same files. Each log is stored as its events (raft-log.ts).
+ */
+export function storeEvidence({ members, trace, stateHashes, atRest }: RaftEvidence, store: RunStore): void {
+  for (const { node, events } of members) writeRaftLog(store, join(FOLDER, node), events)
+  if (trace !== undefined) store.writeText(TRACE, JSON.stringify(trace))
+  const problems = members.flatMap(({ node, problem }) => (problem === undefined ? [] : [[node, problem] as const]))
+  const about: About = {
+    atRest,
+    problems: Object.fromEntries(problems),
+    ...(stateHashes === undefined ? {} : { stateHashes }),
+  }
+  store.writeJson(ABOUT, about as unknown as Json)
+}
+
+/** The system-specific functions that decode a node's stored Raft log, and say how a client's write appears in it. */
+export type EvidenceReader = Pick<RaftLogReader, 'read' | 'logged' | 'logs'>
+
+/**
+ * Reads a run's evidence, or returns undefined if it has none. A corrupt log is reported as a problem, not thrown. On a
+ * system with many logs, the result has the members of `log`, or no members if no log is named.
+ */
+export function readEvidence(
+  directory: string,
+  nodes: readonly string[],
+  reader: EvidenceReader,
+  log?: string,
+  eventsMax = EVENTS_MAX,
+): RaftEvidence | undefined {
+  if (!existsSync(join(directory, ABOUT))) return undefined
+  const about = JSON.parse(readFileSync(join(directory, ABOUT), 'utf8')) as About
+  let room = eventsMax
+  const share = sharingRequests()
+  const members = (reader.logs !== undefined && log === undefined ? [] : nodes).map((node): MemberLog => {
+    const problem = about.problems[node]
+    if (problem !== undefined) return { node, events: [], problem }
+    const member = readMember(node, () => reader.read(join(directory, FOLDER, node), log), room)
+    room = log === undefined ? room - member.events.length : roomAfter(room, member)
+    return share(member)
+  })
+  const trace = existsSync(join(directory, TRACE))
+    ? (JSON.parse(readFileSync(join(directory, TRACE), 'utf8')) as Trace)
+    : undefined
+  return {
+    members,
+    ...(trace === undefined ? {} : { trace }),
+    ...(about.stateHashes === undefined ? {} : { stateHashes: about.stateHashes }),
+    atRest: about.atRest,
+  }
+}
+
+/** Reads every log of a system that has many, or returns undefined for any other system. */
+export function readEveryLog(
+  directory: string,
+  nodes: readonly string[],
+  reader: EvidenceReader,
+): ReadonlyMap<string, RaftEvidence> | undefined {
+  if (reader.logs === undefined) return undefined
+  const folders = nodes.map((node) => join(directory, FOLDER, node)).filter((folder) => existsSync(folder))
+  const logs = new Map<string, RaftEvidence>()
+  let room = EVENTS_MAX
+  for (const name of new Set(folders.flatMap((folder) => logsIn(folder, reader)))) {
+    const log = readEvidence(directory, nodes, reader, name, room)
+    if (log === undefined) continue
+    room = log.members.reduce(roomAfter, room)
+    logs.set(name, log)
+  }
+  return logs
+}
+
+/** A folder that cannot be listed names no logs. Reading the other nodes' logs from it then reports its problem. */
+function logsIn(folder: string, reader: EvidenceReader): readonly string[] {
+  try {
+    return reader.logs?.(folder) ?? []
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error
+    return []
+  }
+}
+
+/** An overflow leaves no room, or else each of a broker's further logs might be decoded up to the limit in vain. */
+function roomAfter(room: number, { events, problem }: MemberLog): number {
+  return problem === TOO_MANY ? 0 : room - events.length
+}
+
+/** Returns the function that takes a script's copies, or undefined if the cluster's logs cannot be copied or read. */
+export function logCopier(
+  cluster: AsyncCluster,
+  store: RunStore,
+  reader: EvidenceReader | undefined,
+): CopyLogs | undefined {
+  if (cluster.copyRaftLog === undefined || reader === undefined) return undefined
+  return ({ name, log, nodes }) =>
+    Promise.all(
+      nodes.map(async (node): Promise<MemberLog> => {
+        if (!cluster.nodes.includes(node)) return { node, events: [], problem: 'the cluster has no such node' }
+        const folder = store.path(join(FOLDER, node, folderOfCopy(name)))
+        const remove = () => rmSync(folder, { recursive: true, force: true })
+        remove()
+        try {
+          await cluster.copyRaftLog?.(node, folder)
+        } catch (error) {
+          // Half a copy would look like a log that lacks entries.
+          remove()
+          return { node, events: [], problem: messageOf(error) }
+        }
+        return readCopyOf(store.directory, node, reader, name, log)
+      }),
+    )
+}
+
+/** Reads one log from the copy that a script took under this name. Nodes that were not copied are left out. */
+export function readCopy(
+  directory: string,
+  nodes: readonly string[],
+  reader: EvidenceReader,
+  name: string,
+  log: string,
+): RaftEvidence {
+  const copied = nodes.filter((node) => existsSync(join(directory, FOLDER, node, folderOfCopy(name))))
+  return { members: copied.map((node) => readCopyOf(directory, node, reader, name, log)), atRest: false }
+}
+
+function folderOfCopy(name: string): string {
+  return `copies/${name.replaceAll(/[^\w-]|^$/g, '-')}`
+}
+
+/** The places in the result are relative to the node's folder, like those of the final copy. */
+function readCopyOf(directory: string, node: string, reader: EvidenceReader, name: string, log: string): MemberLog {
+  const folder = folderOfCopy(name)
+  const within = ({ file, offset }: LogPlace): LogPlace => ({ file: `${folder}/${file}`, offset })
+  const member = readMember(node, () => reader.read(join(directory, FOLDER, node, folder), log), EVENTS_MAX)
+  const events = member.events.map((event) => ({
+    ...event,
+    place: within(event.place),
+    ...(event.type === 'truncation' && { oldPlace: within(event.oldPlace) }),
+  }))
+  return { ...member, events }
+}
+
+function readMember(node: string, read: () => Iterable<RaftLogEvent>, room: number): MemberLog {
+  if (room <= 0) return { node, events: [], problem: TOO_MANY }
+  const events: RaftLogEvent[] = []
+  try {
+    for (const event of read()) {
+      if (events.length >= room) return { node, events: [], problem: TOO_MANY }
+      events.push(event)
+    }
+    return { node, events }
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error
+    return { node, events: [], problem: error.message }
+  }
+}

@@ -1,0 +1,29 @@
+/** Saves the memory of requests that several members have in their logs, which nearly all requests are. */
+import type { MemberLog } from '../../core/raft/evidence.ts'
+import type { LogRequest } from '../../core/raft/log.ts'
+
+/** Returns a function to call with each member of one log. Its result refers to an earlier member's request wherever that is equal. */
+export function sharingRequests(): (member: MemberLog) => MemberLog {
+  const known = new Map<number, LogRequest>()
+  return (member) => ({
+    ...member,
+    events: member.events.map((event) => {
+      if (event.type !== 'entry' || event.request === undefined) return event
+      const request = known.get(event.index)
+      if (request !== undefined && areEqual(request, event.request)) return { ...event, request }
+      known.set(event.index, event.request)
+      return event
+    }),
+  })
+}
+
+function areEqual(a: LogRequest, b: LogRequest): boolean {
+  return (
+    a.kind === b.kind &&
+    a.conditional === b.conditional &&
+    a.once === b.once &&
+    a.producer === b.producer &&
+    a.writes.length === b.writes.length &&
+    a.writes.every(({ key, value }, i) => key === b.writes[i]?.key && value === b.writes[i]?.value)
+  )
+}

@@ -1,0 +1,135 @@
+/**
+ * Reads a server's output over all its restarts, which the engine keeps with the container. The log is saved once at
+ * the end, since a followed log stream ends with the process and the pieces would have to be joined.
+ */
+import { createWriteStream } from 'node:fs'
+import { mkdir } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { stripVTControlCharacters } from 'node:util'
+import type Docker from 'dockerode'
+import { traitsOf } from '../engine/engine.ts'
+import { logFrames } from './log-frames.ts'
+
+/**
+ * Returns a log configuration that keeps the server's whole output in one file. Any option not set here would come from
+ * the engine's daemon.json, which may rotate logs or drop lines when the server prints fast.
+ */
+export function logConfig(logBytes: number) {
+  const config = {
+    // limit-watch.ts ends the run when the log reaches its limit. This larger cap matters only if the run was killed.
+    // It has headroom because JSON and timestamps make short lines several times as long.
+    'max-size': String(logBytes * 8),
+    'max-file': '1',
+    compress: 'false',
+    mode: 'blocking',
+  }
+  return { Type: 'json-file', Config: config }
+}
+
+/**
+ * Streams the container's log to a file, with the engine's timestamp on each line and without colour codes. `since`, in Unix seconds, skips
+ * earlier output. The flag 'a' appends to the file.
+ */
+export async function saveContainerLog(
+  container: Docker.Container,
+  file: string,
+  since?: number,
+  flags: 'w' | 'a' = 'w',
+): Promise<void> {
+  await mkdir(dirname(file), { recursive: true })
+  const stream = await openLog(container, { timestamps: true, ...(since !== undefined && { since: String(since) }) })
+  await pipeline(
+    Readable.from(withoutColours(payloads(stream)), { objectMode: false }),
+    createWriteStream(file, { flags }), // The pipeline passes backpressure on to the engine.
+  )
+}
+
+/** Returns the last lines of the container's log, oldest first. */
+export async function lastLogLines(container: Docker.Container, count: number): Promise<readonly string[]> {
+  const parts: Uint8Array[] = []
+  for await (const { bytes } of logFrames(await openLog(container, { tail: count }))) parts.push(bytes)
+  return stripVTControlCharacters(Buffer.concat(parts).toString('utf8'))
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(-count)
+}
+
+/** The engine scans a log from its beginning for a time, so in a log of more bytes than this only the last lines are read. */
+const SCANNED_BYTES_MAX = 16 * 2 ** 20
+const MISSED_LINES_MAX = 1_000
+
+/**
+ * Streams a running server's output until it exits, starting at the line with the timestamp `sinceLine`. The log had `bytes` at that
+ * line. A server may print thousands of lines before the stream is open, and they count too.
+ */
+export function followLog(
+  container: Docker.Container,
+  sinceLine: string | undefined,
+  bytes: number,
+): Promise<Readable> {
+  const [seconds = '', fraction = '0'] = sinceLine?.slice(0, -1).split('.') ?? []
+  const since = sinceLine === undefined ? {} : { since: `${Date.parse(`${seconds}Z`) / 1_000}.${fraction}` }
+  const tail = bytes > SCANNED_BYTES_MAX ? { tail: MISSED_LINES_MAX } : {}
+  return openLog(container, { timestamps: true, follow: true, ...tail, ...since })
+}
+
+/** The engine would scan a long log from its beginning for a time, so only this many of the last lines are searched. */
+const SEARCHED_LINES_MAX = 10_000
+
+/** Streams a server's output from this time on the engine's clock, until the server exits or the signal aborts. */
+export function followLogSince(container: Docker.Container, sinceMs: number, signal: AbortSignal): Promise<Readable> {
+  const since = (sinceMs / 1_000).toFixed(3)
+  // In a tail, Podman 4 joins the pieces of a line in the wrong order, and to the wrong line.
+  const tail = traitsOf(container)?.isPodman === true ? {} : { tail: SEARCHED_LINES_MAX }
+  return openLog(container, { timestamps: true, follow: true, since, ...tail }, signal)
+}
+
+async function* payloads(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const { bytes } of logFrames(stream)) yield bytes
+}
+
+/** Matches a colour code, or the start of one at the end of the text. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: A colour code begins with the escape character.
+const COLOUR = /\x1b(?:\[[\d;]{0,40}(?:m|$)|$)/g
+
+/** Removes colour codes, also those that are split between two chunks. All other bytes stay as they are. */
+export async function* withoutColours(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let begun = ''
+  for await (const chunk of chunks) {
+    const text = begun + Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1')
+    begun = ''
+    const plain = text.replace(COLOUR, (code) => {
+      if (!code.endsWith('m')) begun = code
+      return ''
+    })
+    yield Buffer.from(plain, 'latin1')
+  }
+  yield Buffer.from(begun, 'latin1')
+}
+
+/** Opens the log as a stream. dockerode's container.logs() would collect a log that is not followed in memory. */
+function openLog(
+  container: Docker.Container,
+  options: {
+    readonly timestamps?: boolean
+    readonly tail?: number
+    readonly follow?: boolean
+    /** The start time in Unix seconds, with up to nine fractional digits. */
+    readonly since?: string
+  },
+  abortSignal?: AbortSignal,
+): Promise<Readable> {
+  const request = {
+    path: `/containers/${container.id}/logs?`,
+    method: 'GET',
+    isStream: true,
+    abortSignal,
+    statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
+    options: { stdout: true, stderr: true, ...options },
+  }
+  return new Promise((resolve, reject) => {
+    container.modem.dial(request, (error: unknown, stream: Readable) => (error ? reject(error) : resolve(stream)))
+  })
+}

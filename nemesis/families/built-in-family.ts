@@ -1,0 +1,26 @@
+/** The type of the fault families that ordeal ships. */
+import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
+import type { Json } from '../../harness/core/json.ts'
+
+/**
+ * Systems promise their guarantees under whole groups of families (systems/fault-groups.ts), so a new family of a group is covered
+ * by these promises at once.
+ * - `crash`: nodes die or freeze, and their disks keep everything.
+ * - `partition`: links between nodes are cut.
+ * - `bad-links`: links between nodes are slow or lossy, which TCP survives.
+ * - `clients`: the connections between clients and nodes fail.
+ * - `slow-node`: nodes are short of a resource, but work correctly.
+ * - `wall-clock`: the wall clocks of nodes are wrong.
+ * - `none`: a system that tolerates the family must name it in its promises.ts.
+ */
+export type FaultGroup = 'crash' | 'partition' | 'bad-links' | 'clients' | 'slow-node' | 'wall-clock' | 'none'
+
+export type BuiltInFamily = FaultFamily & {
+  readonly group: FaultGroup
+  /** The draws and the defaults for plans that replace the family's own on containers (real-files.ts). */
+  readonly onRealFiles?: Pick<FaultFamily, 'plan' | 'planDefaults'>
+  /** The parameters and values that only real files allow, so that `plan` never draws them. Each has examples. */
+  readonly moreParameters?: { readonly [name: string]: readonly Json[] }
+  /** The reason why the simulator cannot inject the family, although it has the ports. */
+  readonly whyNotSimulated?: string
+}

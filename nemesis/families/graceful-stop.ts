@@ -1,0 +1,25 @@
+/**
+ * The fault `graceful-stop` asks servers to shut down, as an operator or Kubernetes does, and later restarts them on their
+ * data. A server then runs code that a kill never reaches: it hands over its leadership, and closes its files.
+ */
+
+import { TARGETS } from '../../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
+
+export const gracefulStop: BuiltInFamily = {
+  type: 'graceful-stop',
+  summary: 'asks server processes to shut down (SIGTERM) and restarts them on their data',
+  group: 'crash',
+  effects: ['stops-node'],
+  sentence: '{nodes} {was} shutting down or stopped',
+  needs: ['shutdown', 'process'],
+  targets: TARGETS,
+  plan: (_random, target) => ({ type: 'graceful-stop', target, parameters: {} }),
+  // The kill ends a paused server. It also tells those who keep track of dead nodes, such as an upgrade, that these are down.
+  apply: ({ hit }) => [
+    { port: 'shutdown', do: 'request', nodes: hit },
+    { port: 'process', do: 'kill', nodes: hit },
+  ],
+  verify: ({ hit }) => [{ port: 'shutdown', nodes: hit }],
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+}

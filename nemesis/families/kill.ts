@@ -1,0 +1,25 @@
+/**
+ * The fault `kill` ends the server's process on some nodes as SIGKILL does, and later restarts it on its data. Data
+ * that the server had handed to the kernel survives.
+ */
+
+import { TARGETS } from '../../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
+
+export const kill: BuiltInFamily = {
+  type: 'kill',
+  summary: 'kills server processes (SIGKILL) and restarts them on their data',
+  group: 'crash',
+  effects: ['stops-node'],
+  sentence: '{nodes} {was} killed',
+  isInstant: true,
+  needs: ['process'],
+  targets: TARGETS,
+  plan: (_random, target) => ({ type: 'kill', target, parameters: {} }),
+  moreParameters: { reset: [false, true] },
+  apply: ({ hit, fault }) => [
+    { port: 'process', do: 'kill', nodes: hit, ...(fault.parameters['reset'] === true && { reset: true }) },
+  ],
+  verify: ({ hit }) => [{ port: 'process', nodes: hit, state: 'dead' }],
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+}

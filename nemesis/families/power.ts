@@ -1,0 +1,40 @@
+/**
+ * The fault `power` cuts the power of some nodes. Their processes end, unsynced data is lost, and they later restart on the rest. The
+ * simulator always draws how much is lost. On containers all of it is, unless the fault is `torn`.
+ */
+
+import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
+import { TARGETS } from '../../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
+import { choiceParameter } from './parameters.ts'
+import { drawSeed, seedOf } from './real-files.ts'
+
+export const power: BuiltInFamily = {
+  type: 'power',
+  summary: 'kills server processes, drops their unsynced data or a part of it, and restarts them on the rest',
+  group: 'none',
+  effects: ['stops-node'],
+  sentence: 'Power failed on {nodes}',
+  isInstant: true,
+  needs: ['process', 'disk'],
+  targets: TARGETS,
+  plan: (_random, target) => ({ type: 'power', target, parameters: {} }),
+  onRealFiles: {
+    plan(random, target) {
+      const torn = random.integer(1, 3) === 1
+      return { type: 'power', target, parameters: { torn, seed: torn ? drawSeed(random) : 0 } }
+    },
+    planDefaults: (given) => (given['torn'] === true ? {} : { torn: false, seed: 0 }),
+  },
+  moreParameters: { torn: [false, true], seed: [1] },
+  apply: (applied) => [{ port: 'process', do: 'power', nodes: applied.hit, fault: applied.id, ...tearOf(applied) }],
+  verify: ({ id, hit }) => [{ port: 'process', nodes: hit, state: 'dead', powerLoss: id }],
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+}
+
+function tearOf(applied: AppliedFault): { readonly tornSeed?: number } {
+  const { fault } = applied
+  return 'torn' in fault.parameters && choiceParameter(fault, 'torn', [false, true])
+    ? { tornSeed: seedOf(applied) }
+    : {}
+}

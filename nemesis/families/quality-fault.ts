@@ -1,0 +1,69 @@
+/**
+ * The code that the families that degrade links share. Their parameters give the quality of the links, and they affect
+ * the same links that a partition of the hit nodes would cut.
+ */
+
+import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
+import type { Fault, Grudge } from '../../harness/core/faults/fault.ts'
+import type { LinkQuality } from '../../harness/core/faults/link-quality.ts'
+import { DIRECTIONS, isolate, separate } from './grudge.ts'
+import { choiceParameter, integerParameter } from './parameters.ts'
+
+const MILLION = 1_000_000
+/** The longest packet delay is one minute. */
+const DELAY_US_MAX = 60_000_000
+
+export const GOOD: LinkQuality = {
+  lossPpm: 0,
+  duplicatePpm: 0,
+  reorderPpm: 0,
+  reorderUs: 0,
+  delayUs: 0,
+  clogged: false,
+}
+
+/** Jepsen reorders this share of the packets, by up to this time. */
+export const REORDERING = { reorderPpm: 200_000, reorderUs: 50_000 }
+
+/** The shared part of the families whose parameters are a direction and a link quality. */
+export const QUALITY_FAULT = {
+  needs: ['quality'],
+  minNodes: 2,
+  planDefaults: (given) => qualityDefaults(given),
+  apply: (applied) => [
+    { port: 'quality', do: 'set', fault: applied.id, links: linksOf(applied), quality: qualityOf(applied) },
+  ],
+  verify: (applied) => [{ port: 'quality', links: linksOf(applied), quality: qualityOf(applied) }],
+  heal: ({ id }) => [{ port: 'quality', do: 'reset', fault: id }],
+} satisfies Partial<FaultFamily>
+
+/** A step that names some kinds of degradation gets only those. One that names none gets a mix that the seed draws. */
+export function qualityDefaults(given: Fault['parameters'], good: LinkQuality = GOOD): Fault['parameters'] {
+  if (Object.keys(given).every((name) => name === 'direction')) return { direction: 'both' }
+  // Reordering needs both a share of the packets and a time for which they are held back.
+  const isReordering = Boolean(given['reorderPpm'] || given['reorderUs'])
+  return { direction: 'both', ...good, ...(isReordering && REORDERING) }
+}
+
+function qualityOf({ fault }: AppliedFault): LinkQuality {
+  const ppm = (name: string) => integerParameter(fault, name, 0, MILLION)
+  const us = (name: string) => integerParameter(fault, name, 0, DELAY_US_MAX)
+  return {
+    lossPpm: ppm('lossPpm'),
+    duplicatePpm: ppm('duplicatePpm'),
+    reorderPpm: ppm('reorderPpm'),
+    reorderUs: us('reorderUs'),
+    delayUs: us('delayUs'),
+    clogged: choiceParameter(fault, 'clogged', [true, false]),
+    ...(fault.parameters['jitterUs'] === undefined ? {} : { jitterUs: us('jitterUs') }),
+  }
+}
+
+/**
+ * Returns the links between the hit nodes and the others, in the fault's direction. If all nodes are hit, it returns
+ * every link.
+ */
+export function linksOf({ fault, hit, nodes }: AppliedFault): Grudge {
+  const direction = choiceParameter(fault, 'direction', DIRECTIONS)
+  return hit.length === nodes.length ? separate(nodes.map((node) => [node])) : isolate(hit, nodes, direction)
+}

@@ -1,0 +1,50 @@
+/**
+ * Real files allow more disk faults than the simulator's disks do. A family draws those in a separate function, so that the seeds of the
+ * simulator keep their faults.
+ */
+import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
+import { whySimulatorLacks } from '../../harness/core/faults/disk-faults.ts'
+import type { Fault } from '../../harness/core/faults/fault.ts'
+import type { Random } from '../../harness/core/random.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
+import { integerParameter, textParameter } from './parameters.ts'
+
+type Family = FaultFamily & Partial<BuiltInFamily>
+
+const SEED_MAX = 2 ** 31 - 1
+
+/** An example of the parameter `files`, which no family draws. */
+export const FILES = { files: ['*.wal'] } as const
+
+/** Returns the family with the draws and defaults that it has in this runtime. */
+export function familyOn(runtime: 'sim' | 'containers', family: Family): FaultFamily {
+  return runtime === 'sim' || family.onRealFiles === undefined ? family : { ...family, ...family.onRealFiles }
+}
+
+/** Returns why the simulator cannot inject any fault of the family, although it has the ports. */
+export function whyNeverSimulated(family: Family): string | undefined {
+  return family.whyNotSimulated
+}
+
+/** Returns why the simulator cannot inject this fault, or undefined if it can. */
+export function whyNotSimulated(family: Family, applied: AppliedFault): string | undefined {
+  const steps = family.apply(applied).filter((step) => 'port' in step && step.port === 'disk')
+  const ignored = Object.keys(family.moreParameters ?? {}).find(
+    (name) => name !== 'mishap' && name in applied.fault.parameters,
+  )
+  if (ignored !== undefined) return `'${ignored}' needs real files, which simulated nodes do not have`
+  return steps.map(whySimulatorLacks).find((why) => why !== undefined)
+}
+
+export function drawSeed(random: Random): number {
+  return random.integer(1, 999_999)
+}
+
+/** A fault without a seed, such as one of a schedule that a user wrote, takes its own number. */
+export function seedOf({ id, fault }: AppliedFault): number {
+  return 'seed' in fault.parameters ? integerParameter(fault, 'seed', 0, SEED_MAX) : id
+}
+
+export function filesOf(fault: Fault): { readonly files?: string } {
+  return 'files' in fault.parameters ? { files: textParameter(fault, 'files') } : {}
+}

@@ -1,0 +1,101 @@
+/**
+ * Faults that kill and restart servers several times in a row, or one node after another.
+ *
+ *     restart-storm      n1  up [dead] up [dead] up [dead ...until healed]     the gaps are short and random
+ *     rolling-restart    n1  up [dead] up ........................up
+ *                        n2  up ......... [dead] up ..............up          each waits until all nodes answer
+ *                        n3  up .................... [dead ...until healed]
+ *
+ * Every kill and restart is measured, and the last kill stays in force until the fault is healed. A storm imitates a
+ * supervisor that restarts a crashing server. A rolling restart imitates an impatient operator, who kills
+ * each server instead of stopping it gracefully.
+ */
+
+import type { FaultStep } from '../../harness/contracts/nemesis.ts'
+import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { Random } from '../../harness/core/random.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
+import { integerParameter } from './parameters.ts'
+
+const ROUNDS = [2, 3, 4] as const
+const DOWN_MS = [0, 50, 200] as const
+const UP_MS = [20, 100, 500] as const
+/** The longest gap between a kill and a start, or the reverse, is one minute. */
+const GAP_MS_MAX = 60_000
+const ROUNDS_MAX = 100
+
+const ORDERS = 2 ** 32
+/** The time that a restarted node gets to answer before the next node is killed. etcd takes about one second. */
+const READY_MS = 5_000
+
+export const restartStorm: BuiltInFamily = {
+  type: 'restart-storm',
+  summary: 'kills and restarts server processes several times in a row',
+  group: 'crash',
+  effects: ['stops-node'],
+  needs: ['process'],
+  targets: TARGETS,
+  plan: (random, target) => ({
+    type: 'restart-storm',
+    target,
+    parameters: { rounds: random.pick(ROUNDS), downMs: random.pick(DOWN_MS), upMs: random.pick(UP_MS) },
+  }),
+  apply({ fault, hit }) {
+    const rounds = integerParameter(fault, 'rounds', 1, ROUNDS_MAX)
+    const downMs = integerParameter(fault, 'downMs', 0, GAP_MS_MAX)
+    const upMs = integerParameter(fault, 'upMs', 0, GAP_MS_MAX)
+    const round = [...restart(hit, downMs), { do: 'wait', ms: upMs } as const]
+    return [...Array.from({ length: rounds }, () => round).flat(), kill(hit)]
+  },
+  verify: ({ hit }) => [{ port: 'process', nodes: hit, state: 'dead' }],
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+}
+
+export const rollingRestart: BuiltInFamily = {
+  type: 'rolling-restart',
+  summary: 'kills and restarts one server process after another, and waits until all nodes answer before the next',
+  group: 'crash',
+  effects: ['stops-node'],
+  needs: ['process'],
+  targets: ['all'],
+  minNodes: 2,
+  plan: (random, target) => ({
+    type: 'rolling-restart',
+    target,
+    parameters: { order: random.integer(0, ORDERS - 1), downMs: random.pick(DOWN_MS) },
+  }),
+  apply({ fault, hit }) {
+    const downMs = integerParameter(fault, 'downMs', 0, GAP_MS_MAX)
+    const order = orderOf(integerParameter(fault, 'order', 0, ORDERS - 1), hit)
+    const turns = order.slice(0, -1).map((node) => [...restart([node], downMs), READY])
+    return [...turns.flat(), kill(order.slice(-1))]
+  },
+  verify({ fault, hit }) {
+    const order = orderOf(integerParameter(fault, 'order', 0, ORDERS - 1), hit)
+    return [
+      { port: 'process', nodes: order.slice(-1), state: 'dead' },
+      { port: 'process', nodes: order.slice(0, -1), state: 'running' },
+    ]
+  },
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+}
+
+const READY: FaultStep = { do: 'await-ready', withinMs: READY_MS }
+
+function restart(nodes: readonly string[], downMs: number): readonly FaultStep[] {
+  return [
+    kill(nodes),
+    { do: 'measure', check: { port: 'process', nodes, state: 'dead' } },
+    { do: 'wait', ms: downMs },
+    { port: 'process', do: 'start', nodes },
+    { do: 'measure', check: { port: 'process', nodes, state: 'running' } },
+  ]
+}
+
+function kill(nodes: readonly string[]): FaultStep {
+  return { port: 'process', do: 'kill', nodes }
+}
+
+function orderOf(order: number, hit: readonly string[]): readonly string[] {
+  return Random.stream(order, 'order').shuffle(hit)
+}

@@ -1,0 +1,171 @@
+/**
+ * Executes a schedule at the pace of the system. The first fault waits until the workload has succeeded, a fault on the leader lasts
+ * until another node leads, and the next fault waits until the system works again. Each wait postpones all that follows.
+ *
+ *     planned    ...[kill leader]...[partition]...[kill]...
+ *     executed   ...[kill leader      ]......[partition]...[ki
+ *                                  ^ new leader  ^ all nodes serve again
+ *
+ * A family that never had a turn would make the run unknown. So waits end early, and later faults come faster, if that is the only way
+ * to give every family its first turn.
+ */
+import type { Context, Generator, GeneratorEvent, Step } from '../../harness/contracts/generator.ts'
+import { isRole, type PlannedFault } from '../../harness/core/faults/fault.ts'
+import { onlyReads } from '../../harness/core/history/only-reads.ts'
+import type { Schedule } from '../../harness/core/results/record.ts'
+import { type Moment, momentsOf } from './nemesis-generator.ts'
+
+/**
+ * Faults begin and end only at multiples of this time, at which the conductor always wakes up (`ticks`). Its timers then do not depend
+ * on what a fault waited for, so that a written plan, which has only the times, repeats a simulated run exactly.
+ */
+const TICK_NS = 10_000_000
+/** The old leader stays out for this long after its successor is seen, so that the two histories can diverge. */
+const AFTER_FAILOVER_NS = 2_000_000_000
+/** A system that has recovered gets this long without faults. */
+const AFTER_RECOVERY_NS = 1_000_000_000
+/** A fault on a role waits this long for a system that works to name its leader. */
+const LEADER_WAIT_NS = 5_000_000_000
+/** The first turns of the families may shrink to this share of their planned times. */
+const FASTEST = 0.5
+
+export type AdaptiveRun = {
+  readonly timeNs: number
+  /** If true, the user chose the times, and they never shrink. */
+  readonly keepsTimes: boolean
+  /** Returns the node that this worker calls. */
+  nodeOf(worker: number): string
+  /** Returns the leader if one was seen after this time. */
+  leaderSince(timeNs: number): string | undefined
+  /** Returns the nodes that this fault of the schedule has hit, or undefined if it is not in force. */
+  nodesHit(fault: number): readonly string[] | undefined
+}
+
+type Plan = AdaptiveRun & {
+  readonly moments: readonly Moment[]
+  /** The planned time by which every family has finished one fault. */
+  readonly firstTurnsNs: number
+}
+
+type State = {
+  readonly position: number
+  /** The time at which the previous moment really came. */
+  readonly lastNs: number
+  /** The time of the next moment. It is absent until that moment has nothing left to wait for. */
+  readonly dueNs?: number | undefined
+  /** The time at which the nemesis last finished an action. The next three fields describe the time since then. */
+  readonly sinceNs: number
+  readonly serving: readonly string[]
+  /** A read may come from a node that is cut off, so it shows that the system works only in a workload that writes nothing. */
+  readonly writes: 'none' | 'tried' | 'succeeded'
+  readonly recoveredNs?: number | undefined
+  /** This many nodes must serve again after a fault. It is a number, because in some systems only the leader serves. */
+  readonly usualNodes?: number | undefined
+}
+
+/** It must run beside `ticks`, which wakes it. */
+export function adaptiveGenerator(schedule: Schedule, run: AdaptiveRun): Generator {
+  const firstTurns = [...Map.groupBy(schedule, ({ fault }) => fault.type).values()].flatMap((all) => all.slice(0, 1))
+  const firstTurnsNs = Math.max(0, ...firstTurns.map(({ atNs, durationNs }) => Math.min(atNs + durationNs, run.timeNs)))
+  const plan = { ...run, moments: momentsOf(schedule), firstTurnsNs }
+  return new Adaptive(plan, { position: 0, lastNs: 0, sinceNs: 0, serving: [], writes: 'none' })
+}
+
+export const ticks: Generator = {
+  next: ({ timeNs }) => ({ type: 'pending', wakeAtNs: nextTick(timeNs), next: ticks }),
+  update: () => ticks,
+}
+
+function nextTick(timeNs: number): number {
+  return (Math.floor(timeNs / TICK_NS) + 1) * TICK_NS
+}
+
+class Adaptive implements Generator {
+  readonly #plan: Plan
+  readonly #state: State
+
+  constructor(plan: Plan, state: State) {
+    this.#plan = plan
+    this.#state = state
+  }
+
+  next({ timeNs, free }: Context): Step {
+    const { position, dueNs, serving, usualNodes } = this.#state
+    const moment = this.#plan.moments[position]
+    if (moment === undefined) return { type: 'done' }
+    if (!free.includes('nemesis') || timeNs < (dueNs ?? 0)) return { type: 'pending', next: this }
+    if (dueNs === undefined) {
+      const readyNs = this.#readyNs(moment, timeNs)
+      if (readyNs === undefined) return { type: 'pending', next: this }
+      const tickNs = Math.max(Math.round(readyNs / TICK_NS) * TICK_NS, nextTick(timeNs))
+      return { type: 'pending', next: this.#with({ dueNs: tickNs }) }
+    }
+    // A node that did not come back in time may never do so, and must not hold up every later fault.
+    const nodes = this.#awaitsRecovery()
+      ? Math.min(usualNodes ?? serving.length, Math.max(1, serving.length))
+      : usualNodes
+    const next = this.#with({ position: position + 1, lastNs: dueNs, dueNs: undefined, usualNodes: nodes })
+    return { type: 'op', op: { worker: 'nemesis', f: moment.f, value: moment.planned.id }, next }
+  }
+
+  update(event: GeneratorEvent): Generator {
+    const { type, worker, timeNs } = event
+    if (worker === 'nemesis')
+      return this.#with({ sinceNs: timeNs, serving: [], writes: 'none', recoveredNs: undefined })
+    const state = this.#state
+    const node = this.#plan.nodeOf(worker)
+    const serving = type !== 'ok' || state.serving.includes(node) ? state.serving : [...state.serving, node]
+    const writes =
+      state.writes === 'succeeded' || onlyReads(event) ? state.writes : type === 'ok' ? 'succeeded' : 'tried'
+    if (serving === state.serving && writes === state.writes) return this
+    const isRecovered = writes !== 'tried' && serving.length >= (state.usualNodes ?? 1)
+    // A read that came before the first write may have set the time of the next fault too early.
+    if (!isRecovered && state.recoveredNs !== undefined && this.#awaitsRecovery())
+      return this.#with({ serving, writes, recoveredNs: undefined, dueNs: undefined })
+    return this.#with({ serving, writes, recoveredNs: isRecovered ? (state.recoveredNs ?? timeNs) : undefined })
+  }
+
+  #awaitsRecovery(): boolean {
+    const { position } = this.#state
+    const moment = this.#plan.moments[position]
+    return position === 0 || (moment?.f === 'apply' && moment.planned.awaitsRecoveryNs !== undefined)
+  }
+
+  #with(change: Partial<State>): Generator {
+    return new Adaptive(this.#plan, { ...this.#state, ...change })
+  }
+
+  /** Returns the time at which the moment should come, or undefined if it still has to wait for the system. */
+  #readyNs({ f, atNs, planned }: Moment, nowNs: number): number | undefined {
+    const { moments, timeNs, firstTurnsNs, keepsTimes } = this.#plan
+    const { position, lastNs, recoveredNs } = this.#state
+    const beforeNs = moments[position - 1]?.atNs ?? 0
+    const isHurried = !keepsTimes && beforeNs < firstTurnsNs
+    const gapNs = (atNs - beforeNs) * (isHurried ? Math.min(1, (timeNs - lastNs) / (firstTurnsNs - beforeNs)) : 1)
+    const plannedNs = lastNs + gapNs
+    if (position === 0 && recoveredNs === undefined) return undefined
+    const waitNs = position === 0 ? timeNs : f === 'apply' ? planned.awaitsRecoveryNs : planned.awaitsFailoverNs
+    if (waitNs === undefined) return plannedNs
+    const neededNs = (firstTurnsNs - atNs) * (keepsTimes ? 1 : FASTEST)
+    const latestNs = Math.min(plannedNs + waitNs, neededNs > 0 ? timeNs - neededNs : Number.POSITIVE_INFINITY)
+    const wantedNs = f === 'apply' ? this.#afterRecovery(planned, gapNs, nowNs) : this.#afterFailover(planned, nowNs)
+    if (wantedNs === undefined && nowNs < Math.max(plannedNs, latestNs)) return undefined
+    return Math.max(plannedNs, Math.min(wantedNs ?? nowNs, latestNs))
+  }
+
+  #afterRecovery({ fault }: PlannedFault, gapNs: number, nowNs: number): number | undefined {
+    const { sinceNs, recoveredNs } = this.#state
+    if (recoveredNs === undefined) return undefined
+    const lacksLeader = isRole(fault.target) && this.#plan.leaderSince(sinceNs) === undefined
+    if (lacksLeader && nowNs < recoveredNs + LEADER_WAIT_NS) return undefined
+    return recoveredNs + Math.min(AFTER_RECOVERY_NS, gapNs / 2)
+  }
+
+  #afterFailover({ id, durationNs }: PlannedFault, nowNs: number): number | undefined {
+    const hit = this.#plan.nodesHit(id)
+    if (hit === undefined) return nowNs
+    const leader = this.#plan.leaderSince(this.#state.sinceNs)
+    if (leader === undefined || hit.includes(leader)) return undefined
+    return nowNs + Math.min(AFTER_FAILOVER_NS, durationNs / 2)
+  }
+}

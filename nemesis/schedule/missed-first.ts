@@ -1,0 +1,38 @@
+/**
+ * Mends a rotation in which some families never took effect. That has three causes: another fault of the window had taken the leader
+ * out, another fault had left no node that may be hit, or waits for the system used up the time. None of them applies to a fault that
+ * comes first and alone.
+ *
+ *     drawn     ..[kill]..[power + members]..[pause]..
+ *     mended    ..[members]..[kill]..[power]..[pause].
+ */
+import type { PlannedFault } from '../../harness/core/faults/fault.ts'
+import type { Schedule } from '../../harness/core/results/record.ts'
+import { withWaits } from './failovers.ts'
+
+/** The other faults may shrink to this share of their times. A run that lacks more room than that is simply too short. */
+const SHORTEST = 0.5
+
+/**
+ * Moves the first fault of each missed family to the start, where it gets a window of its own, and compresses the other faults into
+ * the time that is left. Returns undefined if there is no room for that.
+ */
+export function withMissedFirst(drawn: Schedule, missed: readonly string[], timeNs: number): Schedule | undefined {
+  const moved = missed.flatMap((type) => drawn.find(({ fault }) => fault.type === type) ?? [])
+  const quietNs = drawn[0]?.atNs ?? 0
+  const faults: PlannedFault[] = []
+  let startNs = 0
+  for (const planned of moved) {
+    faults.push({ ...planned, atNs: startNs + quietNs })
+    startNs += quietNs + planned.durationNs
+  }
+  const share = 1 - startNs / timeNs
+  if (share < SHORTEST) return undefined
+  for (const planned of drawn.filter((each) => !moved.includes(each))) {
+    const [atNs, durationNs] = [Math.floor(planned.atNs * share), Math.floor(planned.durationNs * share)]
+    faults.push({ ...planned, atNs: startNs + atNs, durationNs })
+  }
+  // A fault that used to begin a window may now be elsewhere, so the waits for recovery are assigned anew.
+  const numbered = faults.map(({ awaitsRecoveryNs: _, ...planned }, id) => ({ ...planned, id }))
+  return withWaits(numbered, { forFailover: false, forRecovery: true })
+}

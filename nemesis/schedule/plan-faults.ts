@@ -1,0 +1,69 @@
+/**
+ * Plans the fault schedule of a scenario. Each family runs at its own pace (schedule.ts), unless the scenario has an
+ * intensity, which makes random subsets of the families take turns (rotation.ts).
+ */
+import { Random } from '../../harness/core/random.ts'
+import type { Schedule } from '../../harness/core/results/record.ts'
+import type { Scenario, TimeRange } from '../../harness/core/scenario.ts'
+import { SHORTEST_AIMED_RUN_MS, withFirstCutBothWays, withFollowerFirst, withWaits } from './failovers.ts'
+import { planLongFaults } from './long-faults.ts'
+import type { Span } from './pace.ts'
+import { planRotation } from './rotation.ts'
+import { type FaultRequest, planSchedule } from './schedule.ts'
+
+export type LeaderFacts = {
+  /** True if the system can report its leader. */
+  readonly hasLeader: boolean
+  /** True if another node takes over from a leader that is out. */
+  readonly failsOver?: boolean
+  /** The length that a fault needs to end a lease (see long-faults.ts). */
+  readonly faultMs?: number | undefined
+}
+
+/** Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit, and RUN_TOO_SHORT if the chosen times leave a family no turn. */
+export function planFaults(scenario: Scenario, requests: readonly FaultRequest[], leader: LeaderFacts): Schedule {
+  const { nodes, timeMs, seed, intensity, beyondPromises, pace, faultTime, quietTime } = scenario
+  const { hasLeader, failsOver = false, faultMs } = leader
+  const awaitsFailovers = pace === 'adaptive' && failsOver
+  const plan = {
+    random: Random.stream(seed, 'schedule'),
+    requests,
+    cluster: { nodes, hasLeader },
+    timeNs: timeMs * 1e6,
+    chosen: { ...(faultTime && { fault: spanOf(faultTime) }), ...(quietTime && { quiet: spanOf(quietTime) }) },
+    aimsAtFailovers: awaitsFailovers && timeMs >= SHORTEST_AIMED_RUN_MS,
+  }
+  const drawn =
+    faultMs !== undefined
+      ? planLongFaults(plan, faultMs * 1e6)
+      : intensity === undefined
+        ? planSchedule(plan)
+        : planRotation({ ...plan, intensity, isLimited: beyondPromises !== true })
+  const isShort = awaitsFailovers && !plan.aimsAtFailovers
+  const begun = isShort ? withFollowerFirst(drawn, requests, plan.random.stream('follower')) : drawn
+  const schedule = withRoles(awaitsFailovers ? withFirstCutBothWays(begun) : begun, requests)
+  return withWaits(schedule, {
+    forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined,
+    forRecovery: pace === 'adaptive' && quietTime === undefined,
+  })
+}
+
+function spanOf({ minMs, maxMs }: TimeRange): Span {
+  return { minNs: minMs * 1e6, maxNs: maxMs * 1e6 }
+}
+
+/**
+ * Restricts each planned fault to the kind of node that the user requested, such as the role `worker` in `kill:worker`.
+ * Times and random draws do not change. If several requests match a fault's family and target, they take turns.
+ */
+function withRoles(schedule: Schedule, requests: readonly FaultRequest[]): Schedule {
+  const turns = new Map<string, number>()
+  return schedule.map((planned) => {
+    const { type, target } = planned.fault
+    const fitting = requests.filter(({ family, target: wanted = target }) => family.type === type && wanted === target)
+    const turn = turns.get(`${type} ${target}`) ?? 0
+    turns.set(`${type} ${target}`, turn + 1)
+    const role = fitting[turn % fitting.length]?.role
+    return role === undefined ? planned : { ...planned, fault: { ...planned.fault, role } }
+  })
+}

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest'
+import type { InForce } from '../../../../harness/conductor/nemesis-script.ts'
+import type { Target } from '../../../../harness/core/faults/fault.ts'
+import { Random } from '../../../../harness/core/random.ts'
+import type { Scenario } from '../../../../harness/core/scenario.ts'
+import { resolveTargets } from '../../../../harness/run/drive/resolve-targets.ts'
+import { scenarioFromOptions } from '../../../../harness/scenario/scenario-options.ts'
+import { clientCut } from '../../../../nemesis/families/client-links.ts'
+import { clock } from '../../../../nemesis/families/clock.ts'
+import { kill } from '../../../../nemesis/families/kill.ts'
+import { partition } from '../../../../nemesis/families/partition.ts'
+import { resolveTarget } from '../../../../nemesis/targets.ts'
+
+const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
+const FAMILIES = [kill, partition, clock, clientCut]
+const planned = (type: string, target: Target) => ({ type, target, parameters: { direction: 'both' } })
+const killed = (...hit: readonly string[]): InForce => ({
+  family: kill,
+  hit,
+  planned: { id: 0, atNs: 0, durationNs: 1, fault: planned('kill', 'minority') },
+})
+
+/**
+ * Chooses nodes for a fault's target, such as `minority`, a hundred times while the given faults are active. Returns
+ * every node that was chosen.
+ */
+function hits(
+  scenario: Scenario,
+  type: string,
+  target: Target,
+  inForce: readonly InForce[],
+  role?: string,
+): readonly string[] {
+  const resolve = resolveTargets(scenario, NODES, FAMILIES)
+  const fault = { ...planned(type, target), ...(role !== undefined && { role }) }
+  const all = Array.from({ length: 100 }, () => resolve(fault, 'n5', 1, inForce) ?? [])
+  return [...new Set(all.flat())].sort()
+}
+
+describe('the choice of nodes for a fault', () => {
+  const inTurn = scenarioFromOptions({ nemesis: 'all', nodes: '5' }, 1)
+  const beyond = scenarioFromOptions({ nemesis: 'all', nodes: '5', beyondPromises: true }, 1)
+  const named = scenarioFromOptions({ nemesis: 'partition', nodes: '5' }, 1)
+  const out = [killed('n1', 'n2')]
+
+  it('keeps disabling faults within one minority, and aims other faults at the remaining nodes', () => {
+    expect(hits(inTurn, 'partition', 'one', out)).toEqual(['n1', 'n2'])
+    expect(hits(inTurn, 'clock', 'one', out)).toEqual(['n3', 'n4', 'n5'])
+    expect(hits(inTurn, 'partition', 'one', [])).toEqual(NODES)
+  })
+
+  it('is not restricted with --beyond-promises', () => {
+    expect(hits(beyond, 'partition', 'one', out)).toEqual(NODES)
+  })
+
+  it('stays within the named role, and picks followers only from the role of the leader', () => {
+    const roles = ['worker', 'worker', 'store', 'store', 'store'].map((role) => ({ role }))
+    for (const scenario of [named, inTurn, beyond]) {
+      expect(hits({ ...scenario, roles }, 'kill', 'one', [], 'worker')).toEqual(['n1', 'n2'])
+      expect(hits({ ...scenario, roles }, 'clock', 'one', [], 'worker')).toEqual(['n1', 'n2'])
+      expect(hits({ ...scenario, roles }, 'kill', 'follower', [])).toEqual(['n3', 'n4'])
+      expect(hits({ ...scenario, roles }, 'kill', 'all', [])).toEqual(NODES)
+    }
+    const limited = { ...inTurn, roles }
+    expect(hits(limited, 'kill', 'one', [killed('n3', 'n4')], 'worker')).toEqual(['n1', 'n2'])
+    expect(hits(limited, 'partition', 'one', [killed('n3')])).toEqual(['n1', 'n2', 'n3'])
+    expect(hits(limited, 'kill', 'one', [killed('n1', 'n2')], 'store')).toEqual(['n3', 'n4', 'n5'])
+    expect(hits(limited, 'kill', 'one', [killed('n1', 'n2', 'n3')], 'store')).toEqual(['n3'])
+  })
+
+  it('is restricted to nodes that clients call, if the fault disturbs client traffic', () => {
+    const roles = NODES.map((_, i) => (i < 2 ? { role: 'worker', clients: false as const } : { role: 'store' }))
+    for (const scenario of [named, inTurn]) {
+      expect(hits({ ...scenario, roles }, 'client-cut', 'one', [])).toEqual(['n3', 'n4', 'n5'])
+      expect(hits({ ...scenario, roles }, 'kill', 'one', [])).toEqual(NODES)
+    }
+  })
+
+  it('ignores the active faults if the run has only one fault family', () => {
+    const resolve = resolveTargets(named, NODES, FAMILIES)
+    const random = Random.stream(1, 'targets')
+    for (const target of ['one', 'minority', 'majority', 'leader', 'all', 'one'] as const)
+      expect(resolve(planned('partition', target), 'n5', 1, out)).toEqual(resolveTarget(target, NODES, 'n5', random))
+  })
+})

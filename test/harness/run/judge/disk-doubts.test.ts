@@ -1,0 +1,30 @@
+import { describe, expect, it } from 'vitest'
+import { diskDoubts } from '../../../../harness/run/judge/disk-doubts.ts'
+import { circumstancesOf, judge, seenByTheRun } from '../../../../harness/run/judge/judge.ts'
+import { lostMessageRun } from '../../../support/sample-lives.ts'
+
+describe('disk faults have tested nothing', () => {
+  const faults = ['disk', 'disk', 'full-disk', 'power'].map((type, fault) => ({ fault, type }))
+  const doubts = (isWritten, ...hits) =>
+    diskDoubts({ folders: ['/wrong'], isWritten, hits: new Map(hits.entries()) }, faults)
+
+  it('if no node wrote to a data folder', () => {
+    expect(doubts(false)).toEqual([expect.stringContaining('/wrong')])
+    expect(doubts(true)).toEqual([])
+  })
+
+  it('if no fault of a family hit a call, but not if only one of them missed', () => {
+    expect(doubts(true, 0, 0, 3)).toEqual([expect.stringMatching(/^no disk fault hit a call/)])
+    expect(doubts(true, 0, 1, 3)).toEqual([])
+  })
+})
+
+it('a run whose disk has died is unknown whatever its history shows, also when it is checked again', () => {
+  const { record, history } = lostMessageRun()
+  const judged = (results) => judge(record.scenario, history, results, circumstancesOf(record))
+  expect(judged(record.results).verdict).toBe('invalid')
+  const lost = judged([...record.results, { checker: 'disks', verdict: 'unknown', anomalies: [], stats: {} }])
+  expect([lost.verdict, lost.results.flatMap(({ anomalies }) => anomalies)]).toEqual(['unknown', []])
+  for (const some of [false, true])
+    expect(judged([...record.results, ...seenByTheRun(record.results, history, lost, some)]).verdict).toBe('unknown')
+})

@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest'
+import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
+import { effortOf, Restarts } from '../../../../harness/run/judge/effort.ts'
+import { FAULT_FAMILIES } from '../../../../nemesis/index.ts'
+import { SCENARIO } from '../../../support/simulate.ts'
+
+const S = 1e9
+
+/** Faults are [family, target, nodes, from, to], and successes [from, to], in seconds. The final phase begins at 100 s. */
+function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses = [{ family: 'kill' }] }) {
+  const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
+  const ops = [
+    ...faults.flatMap(([f, target, nodes, from, to], fault) =>
+      Object.entries({ applied: from, verified: from, healed: to }).map(([phase, at]) =>
+        ofNemesis(at, f, { fault, phase, target, nodes, detail: null }),
+      ),
+    ),
+    ofNemesis(100, 'phase', { phase: 'final' }),
+    ...[...successes, [101, 102]].flatMap((times, process) =>
+      times.map((at, i) => ({ time: at * S, process, type: i === 0 ? 'invoke' : 'ok', f: 'write', value: 1 })),
+    ),
+  ]
+  const builder = new HistoryBuilder()
+  for (const [index, op] of ops.sort((a, b) => a.time - b.time).entries()) builder.add({ index, ...op })
+  const { effort, results } = effortOf({
+    scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses },
+    history: builder.finish(),
+    families: FAULT_FAMILIES,
+    leaders: leaders.map(([at, leader]) => ({ timeNs: at * S, leader })),
+    failsOver: true,
+    restarts: 0,
+  })
+  return { ...effort, doubt: results[0]?.reason }
+}
+
+const kill = (from, to, target = 'one', node = 'n1') => ['kill', target, [node], from, to]
+
+describe('the figures', () => {
+  it('count an operation once, and only if a fault was in force for all of it', () => {
+    const successes = [
+      [9, 11],
+      [13, 14],
+      [19, 21],
+      [30, 31],
+    ]
+    expect(tried({ faults: [kill(10, 20), kill(12, 15)], successes }).okUnderFaults).toBe(1)
+  })
+
+  it('count a change of leader as a failover only after a fault that took the old leader out', () => {
+    const faults = [kill(10, 15), ['clock', 'one', ['n2'], 20, 25], kill(30, 35, 'one', 'n2')]
+    const leaders = [
+      [0, 'n1'],
+      [12, 'n2'],
+      [22, 'n3'],
+      [32, 'n1'],
+      [40, 'n2'],
+    ]
+    expect(tried({ faults, leaders }).failovers).toBe(1)
+  })
+
+  it('count no restart of a server that was running', () => {
+    const restarts = new Restarts()
+    for (const [verb, ...nodes] of [
+      ['kill', 'n1'],
+      ['kill', 'n1'],
+      ['start', 'n1', 'n2'],
+      ['start', 'n1'],
+    ])
+      restarts.note({ port: 'process', do: verb, nodes })
+    expect(restarts.count).toBe(1)
+  })
+})
+
+describe('a run tested too little', () => {
+  it('if nothing succeeded after its first random fault', () => {
+    expect(tried({ faults: [kill(10, 15)], successes: [[9, 11]] }).doubt).toContain('between the first fault and')
+    expect(tried({ faults: [kill(10, 15)], successes: [[16, 17]] }).doubt).toBeUndefined()
+  })
+
+  it('if the next fault waited in vain for a success', () => {
+    const run = { faults: [kill(10, 15)], successes: [[11, 12]] }
+    expect(tried(run).doubt).toContain('the end of the first fault')
+    expect(tried({ ...run, faults: [kill(10, 97)] }).doubt).toBeUndefined()
+  })
+
+  it('if nothing succeeded between the faults of a plan, but not if the plan has only one', () => {
+    const plan = { successes: [[11, 12]], nemeses: [] }
+    expect(tried({ ...plan, faults: [kill(10, 15), kill(20, 25)] }).doubt).toContain('the end of the first fault')
+    expect(tried({ ...plan, faults: [kill(13, 15)] }).doubt).toBeUndefined()
+  })
+
+  it('if the leader was aimed at and stayed, unless another fault took the majority away', () => {
+    const nemeses = [{ family: 'kill', target: 'leader' }]
+    const faults = [kill(10, 15, 'leader')]
+    expect(tried({ nemeses, faults }).doubt).toContain('n1 was taken out for up to 5.0 s')
+    expect(
+      tried({
+        nemeses,
+        faults,
+        leaders: [
+          [0, 'n2'],
+          [1, 'n1'],
+        ],
+      }).doubt,
+    ).toContain('no failover')
+    expect(
+      tried({
+        nemeses,
+        faults,
+        leaders: [
+          [0, 'n1'],
+          [16, 'n2'],
+        ],
+      }).doubt,
+    ).toBeUndefined()
+    expect(tried({ nemeses, faults: [...faults, ['pause', 'one', ['n2'], 11, 14]] }).doubt).toBeUndefined()
+  })
+})
