@@ -23,6 +23,11 @@ export function isPlanFile(path: string): boolean {
   return /\.(ya?ml|jsonc?)$/i.test(path)
 }
 
+/** Returns true if an item of `--nemesis` is a plan's own text, such as `[{ kill: leader, for: 2s }]`. */
+export function isInline(item: string): boolean {
+  return /^\s*[[{]/.test(item)
+}
+
 /** Reads a plan whose own families, if it has any, are already loaded. */
 export function loadPlanFile(path: string, own: readonly FaultFamily[] = []): FaultPlan {
   return parsePlanText(readPlanText(path), path).read(own)

@@ -15,12 +15,12 @@ import type { PlanRequest } from '../core/scenario.ts'
 import { parseData } from '../plugins/data-file.ts'
 import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
 import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
-import { isPlanFile, type ParsedPlan, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
+import { isInline, isPlanFile, type ParsedPlan, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
-import { requireTrustedCode, requireTrustedInside } from '../plugins/trust.ts'
+import { requireTrustedCode } from '../plugins/trust.ts'
 import { isRun } from '../run/store/store.ts'
 import { UNDRAWN } from './aimed-nemesis.ts'
-import { freeName, INLINE, isInline, placesOfItem, valueOfItem } from './nemesis-items.ts'
+import { freeName, INLINE, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
 /** The plans, by the item of `--nemesis` that names each. */
@@ -38,7 +38,7 @@ export type LoadedFaults = {
 export type LoadOptions = {
   /** The folder of a stored run, whose copies are loaded in place of the files that the items name. */
   readonly folder?: string | undefined
-  /** The folder of a scenario.json that is run by itself. Its plans may execute files in it only if a run kept them. */
+  /** The folder of a scenario file that is run by itself. Its plans may execute only what that folder's signature covers. */
   readonly around?: string | undefined
   /** The files that the stored run's random families come from. */
   readonly randomFiles?: readonly string[]
@@ -113,13 +113,12 @@ class Loader {
     this.files = new FaultFiles(this.keptCode)
   }
 
-  /** Executes these files. If a plan in the folder of a run asks for them, they must be code that this machine kept there. */
-  async loadCode(paths: readonly string[], folder = this.#options.folder): Promise<void> {
-    const { around, trustPlugins } = this.#options
-    for (const file of trustPlugins ? [] : paths.map((path) => this.files.fileOf(path))) {
-      if (folder !== undefined) requireTrustedCode(folder, file)
-      if (around !== undefined) requireTrustedInside(around, file)
-    }
+  /** Executes these files. If a stored plan asks for them, a run on this machine must have signed them in its folder. */
+  async loadCode(paths: readonly string[], run?: string): Promise<void> {
+    const { folder, around, trustPlugins } = this.#options
+    const directory = folder ?? around ?? run
+    if (directory !== undefined && !trustPlugins)
+      for (const path of paths) requireTrustedCode(directory, path, this.files.fileOf(path))
     await this.files.load(paths)
   }
 
@@ -154,8 +153,7 @@ class Loader {
     const text = readPlanText(path)
     const parsed = parsePlanText(text, shipped === undefined ? from : `${from}.yaml`)
     // The families of a stored copy are loaded already, under the paths that its run noted.
-    if (!this.#keptPlans.has(from))
-      await this.loadCode(familyPaths(parsed, from), this.#options.folder ?? runAround(path))
+    if (!this.#keptPlans.has(from)) await this.loadCode(familyPaths(parsed, from), runAround(path))
     return { plan: parsed.read(this.files.families), from, file: { from, files: [{ path: resolve(path), text }] } }
   }
 }

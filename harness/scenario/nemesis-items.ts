@@ -2,11 +2,13 @@
  * Splits the text of `--nemesis` into its items, and turns the plans that a suite or a program gives as values into such
  * items. All later code therefore sees one text, which also serves in replay commands and in the identity of a suite.
  */
+
 import { createHash } from 'node:crypto'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { messageOf } from '../core/errors.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import type { PlaceOf } from '../core/plan/written.ts'
+import { isInline } from '../plugins/plan-file.ts'
 
 /** The name that places and errors have in place of a file. */
 export const INLINE = 'inline plan'
@@ -27,11 +29,6 @@ export function itemsOf(text: string): readonly string[] {
       depth += Number('[{'.includes(token)) - Number(']}'.includes(token))
   }
   return [...items, text.slice(start)].map((item) => item.trim())
-}
-
-/** Returns true if the item is a plan's own text, such as `[{ kill: leader, for: 2s }]`. */
-export function isInline(item: string): boolean {
-  return /^\s*[[{]/.test(item)
 }
 
 /** The results of `plan()` that a program has given. They contain code, so an item can only refer to them. */

@@ -9,7 +9,7 @@ import { registerAttached } from '../plugins/attached-system.ts'
 import { usersFamilies } from '../plugins/load-nemeses.ts'
 import { loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
-import { requireTrust, requireTrustedFile, requireTrustedInside } from '../plugins/trust.ts'
+import { mayPinImages, requireTrust } from '../plugins/trust.ts'
 import { inFile, readScenario } from '../run/store/reader.ts'
 import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store/store.ts'
 import { lengthOfPlans } from './check-plans.ts'
@@ -39,7 +39,7 @@ export function isPlanEdited(directory: string): boolean {
 }
 
 /**
- * Unless `trustPlugins` is set, it refuses to execute code that came from another machine. It calls `onMessage` if the
+ * Unless `trustPlugins` is set, it refuses the code, images and targets that no run on this machine signed. It calls `onMessage` if the
  * faults come from a file that differs from the scenario. A caller that brings its own faults turns `obeysEdits` off.
  */
 export async function planStoredRun(
@@ -51,13 +51,11 @@ export async function planStoredRun(
   refuseOtherKinds(path)
   const folder = isRun(path) ? path : undefined
   const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
-  const stored = readScenario(file)
-  if (!trustPlugins) folder === undefined ? requireTrustedFile(file, stored) : requireTrust(folder)
+  const stored = trustPlugins ? readScenario(file) : trustedScenario(path, file, onMessage)
   const hasValue = stored.plans?.some(({ from }) => from === undefined) === true
   if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
   if (folder === undefined && basename(file) === SCENARIO_FILE && existsSync(join(dirname(file), SCHEDULE_FILE)))
     onMessage(`the seed draws the faults anew; to execute the stored ones: ordeal run ${quoted(dirname(file))}`)
-  if (folder !== undefined && !trustPlugins) refuseUnkeptCode(folder, stored)
   if (folder !== undefined && existsSync(join(folder, SHRUNK_FILE)))
     onMessage(`${SHRUNK_FILE} is not read; to run an edit of it, use the command in its comment`)
   // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
@@ -76,7 +74,7 @@ export async function planStoredRun(
   const randomFiles = nemeses.flatMap(({ from }) => from ?? [])
   const verbFiles = plans.flatMap(({ families = [] }) => families)
   const items = plans.flatMap(({ from }) => from ?? [])
-  const around = folder === undefined && basename(file) === SCENARIO_FILE ? dirname(file) : undefined
+  const around = folder === undefined ? dirname(file) : undefined
   const faults = await loadFaults(items, { folder, around, randomFiles, verbFiles, trustPlugins })
   const own = usersFamilies(faults.own)
   const faultPlans = [...faults.plans.values()].map(({ plan }) => plan)
@@ -90,13 +88,17 @@ export async function planStoredRun(
   return { ...runPlanOf(obeyed, faults, plugins), schedule }
 }
 
-/** A scenario could otherwise have a file executed that lies in its folder, but outside the signed code. */
-function refuseUnkeptCode(folder: string, { plugins = [], nemeses }: Scenario): void {
-  const named = { plugins, nemeses: nemeses.flatMap(({ from }) => from ?? []) }
-  for (const kind of ['plugins', 'nemeses'] as const) {
-    const kept = codeKeptIn(folder, kind)
-    for (const path of named[kind]) requireTrustedInside(folder, kept.get(path) ?? path)
-  }
+/** Reads the scenario of `path`, which is a folder or the file itself. Digests from elsewhere give way to the usual images. */
+function trustedScenario(path: string, file: string, onMessage: (line: string) => void): Scenario {
+  const scenario = readScenario(file)
+  const directory = dirname(file)
+  requireTrust({ directory, loadsCopies: path !== file }, scenario, path)
+  if (mayPinImages(directory, scenario)) return scenario
+  onMessage(
+    `no run on this machine signed ${path}, so it gets the usual images; --trust-plugins uses those that it names`,
+  )
+  const { sameImages: _, ...unpinned } = scenario
+  return unpinned
 }
 
 /** The written plan holds all faults of its run, the random ones too, and the run's length. */

@@ -46,7 +46,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'global randomness',
     pattern: /\bMath\.random|\bcrypto\.random|randomBytes\(/,
-    but: ['harness/scenario/random-seed.ts', 'harness/runtime/start.ts', 'harness/plugins/trust.ts'],
+    but: ['harness/scenario/random-seed.ts', 'harness/runtime/start.ts', 'harness/plugins/signature.ts'],
   },
   {
     what: 'the environment',

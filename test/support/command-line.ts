@@ -5,8 +5,9 @@ import { checkerNamed } from '../../checkers/index.ts'
 import type { CheckOptions } from '../../harness/cli/commands/check-options.ts'
 import { createProgram } from '../../harness/cli/program/program.ts'
 import { isPluginPath } from '../../harness/plugins/import-plugin.ts'
+import { isInline } from '../../harness/plugins/plan-file.ts'
 import { loadFaults } from '../../harness/scenario/load-faults.ts'
-import { isInline, itemsOf } from '../../harness/scenario/nemesis-items.ts'
+import { itemsOf } from '../../harness/scenario/nemesis-items.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 
 /** Returns the `ordeal ...` commands in a text, one per line, without the prompt, `npx`, `npm run` and comments. */

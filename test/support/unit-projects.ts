@@ -21,6 +21,7 @@ const OWN_PROCESS = [
   'test/harness/plugins/roles.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.
+  'test/harness/cli/received-folders.slow.test.ts',
   'test/harness/runtime/docker/engine/engine-context.test.ts',
   'test/harness/runtime/docker/engine/engine.test.ts',
   // It measures the heap after full garbage collections.

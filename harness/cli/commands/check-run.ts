@@ -20,7 +20,7 @@ import { judgeAgain, storedRecord } from '../../execute/stored-run.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { codeKeptIn } from '../../plugins/plugin-files.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
-import { isTrusted, requireTrust } from '../../plugins/trust.ts'
+import { requireTrust, untrustedDemands } from '../../plugins/trust.ts'
 import { isScriptRun, readAttempt } from '../../run/directed/attempt-files.ts'
 import { readHistoryFile, readRun, type StoredRun } from '../../run/store/reader.ts'
 import { HISTORY_FILE, isRun } from '../../run/store/store.ts'
@@ -69,7 +69,7 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
   // With --isolation, refuse a run whose workload comes from an untrusted plugin. Judging at another level must execute
   // that plugin.
   if (options.isolation !== undefined && options.trustPlugins !== true && !isKnownWorkload(scenario.workload))
-    requireTrust(directory)
+    requireTrust({ directory, loadsCopies: true }, { plugins: scenario.plugins })
   const canJudge =
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
   // Validate the checker names only now, because a plugin of the run may define them.
@@ -107,12 +107,12 @@ function atLevel(run: StoredRun, { isolation, checker }: CheckOptions): StoredRu
 }
 
 /** Loads the plugins stored in a run's folder. If they are not trusted, it prints a note and returns false. */
-async function loadKept(directory: string, plugins: readonly string[] = [], trustPlugins = false): Promise<boolean> {
-  if (!trustPlugins && !isTrusted(directory)) {
-    printMessage(
-      'note: this is the stored record: the run was made elsewhere, and judging it again would execute its plugins.',
-    )
-    printMessage('  Read the files in its folder plugins; --trust-plugins executes them.')
+async function loadKept(directory: string, plugins: string[] = [], trustPlugins = false): Promise<boolean> {
+  const demands = trustPlugins ? [] : untrustedDemands({ directory, loadsCopies: true }, { plugins })
+  if (demands.length > 0) {
+    printMessage('note: this is the stored record, because no run on this machine signed the folder. Judging it would:')
+    for (const demand of demands) printMessage(`  ${demand}`)
+    printMessage('Read these first. To allow them, add --trust-plugins.')
     return false
   }
   await loadPlugins(plugins, codeKeptIn(directory, 'plugins'))
@@ -130,7 +130,7 @@ async function checkAttempt(directory: string, options: CheckOptions): Promise<n
       hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
     })
   const { plan } = readAttempt(directory)
-  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins, options.trustPlugins)
+  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins?.slice(), options.trustPlugins)
   const { record } = judgeStored(directory)
   const colour = coloursOn(process.stdout)
   if (json === true) print(`${JSON.stringify(record)}\n`)

@@ -67,7 +67,7 @@ function addShrink(program: Command, ended: Ended): void {
     .option('--time <duration>', 'stop after this time, with the best so far (default: 15m; simulated: 60s)')
     .option('--anomaly <name>', 'anomaly to keep, if the run shows several (default: the first in its report)')
     .option('--out <folder>', 'where the result is kept', 'runs')
-    .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
+    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
     .option('--json', 'print the result as JSON; for a case, the record of the smallest run')
     .action(async (run, options) => ended(await (await import('../commands/shrink.ts')).shrink(run, options)))
   addMachineOptions(command)

@@ -112,7 +112,7 @@ function addOutcome(command: Command): void {
     .option('--confirm <times>', 're-run an invalid scenario this many times, on fresh clusters (default: 0)')
     .option('--name <name>', 'name of the folder of the run')
     .option('--out <folder>', 'where runs are kept', 'runs')
-    .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
+    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
     .option('--verbose', 'also print the witness, or all figures')
     .option('--json', 'print the record as JSON')
 }

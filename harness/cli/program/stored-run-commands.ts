@@ -32,7 +32,7 @@ export function addCheck(program: Command, ended: Ended): void {
       'stop the search after this time, such as 30s (default: 50s for a file, unless --steps is given)',
     )
     .option('--no-validate', 'skip re-validating the linearization that was found')
-    .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
+    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
     .option('--report <file>', 'for a history of another tool, also write this HTML page')
     .option('--verbose', 'for a run, also print the witness and all figures')
     .option('--json', 'print the record as JSON')

@@ -64,7 +64,7 @@ export function addBisect(program: Command, ended: Ended): void {
     .option('--set <name=value>', 'setting of the system; repeatable', collect)
     .option('--plugin <file>', 'file with parts of your own; repeatable', collect)
     .option('--stop-on-violation', 'stop each run at its first linearizability violation')
-    .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
+    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
     .option('--out <folder>', 'where runs are kept', 'runs')
     .option('--json', 'print the searches as JSON')
     .action(async (subjects, options) => ended(await (await import('../commands/bisect.ts')).bisect(subjects, options)))

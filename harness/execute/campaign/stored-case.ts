@@ -18,6 +18,7 @@ import type { Json } from '../../core/json.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
+import { keepSigned } from '../../plugins/signature.ts'
 import { withInside } from '../../run/judge/judge.ts'
 import { storeFailures } from '../../run/store/failures.ts'
 import { readParsed } from '../../run/store/reader.ts'
@@ -50,6 +51,7 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
     store.writeJson(RESULT_FILE, run.result as unknown as Json)
     store.writeText(PRINTS_FILE, encodePrints(prints.all))
     storeFailures(store, run.cluster.failures())
+    keepSigned(store, { plugins: [] })
   } finally {
     store.close()
   }

@@ -9,9 +9,8 @@ import type { Json } from '../../core/json.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptTimings } from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { RunStore } from '../store/store.ts'
+import { type RunStore, SCRIPT_FILE } from '../store/store.ts'
 
-const PLAN_FILE = 'script.json'
 const ATTEMPT_FILE = 'play.json'
 
 /**
@@ -36,7 +35,7 @@ export type AttemptFacts = {
 }
 
 export function writePlan(store: RunStore, plan: AttemptSpec): void {
-  store.writeJson(PLAN_FILE, plan as unknown as Json)
+  store.writeJson(SCRIPT_FILE, plan as unknown as Json)
 }
 
 export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: ScriptNotes): void {
@@ -45,7 +44,7 @@ export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: Script
 
 /** Returns true if the folder holds an attempt of a directed scenario. */
 export function isScriptRun(directory: string): boolean {
-  return existsSync(join(directory, PLAN_FILE))
+  return existsSync(join(directory, SCRIPT_FILE))
 }
 
 export type StoredAttempt = {
@@ -59,8 +58,8 @@ export type StoredAttempt = {
  */
 export function readAttempt(directory: string): StoredAttempt {
   if (!isScriptRun(directory))
-    throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${PLAN_FILE}`, { facts: { directory } })
-  const plan = readJson(directory, PLAN_FILE) as AttemptSpec
+    throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, { facts: { directory } })
+  const plan = readJson(directory, SCRIPT_FILE) as AttemptSpec
   if (plan.format !== SCRIPT_RECORD_FORMAT)
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
       facts: { directory },

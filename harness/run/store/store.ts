@@ -26,6 +26,8 @@ import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
+/** An attempt of a directed scenario has this file in place of scenario.json. */
+export const SCRIPT_FILE = 'script.json'
 export const SCHEDULE_FILE = 'schedule.json'
 export const PLAN_FILE = 'plan.yaml'
 export const SHRUNK_FILE = 'shrunk.yaml'

@@ -24,6 +24,7 @@ describe('ordeal bundle', () => {
     const { files, readme } = await bundled(folder, `${folder}.tar.gz`)
     expect(files).toEqual([
       'README.txt',
+      'code-signature.txt',
       'history.jsonl',
       'junit.xml',
       'plan.sha256',

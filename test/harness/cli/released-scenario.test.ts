@@ -31,7 +31,8 @@ const STORED = {
 it('runs a stored scenario with the defaults of settings that were added later', async () => {
   const file = join(temporaryFolder(), 'scenario.json')
   writeFileSync(file, JSON.stringify(STORED))
-  const { scenario } = await planStoredRun(file, false)
+  // It names an image, so it needs trust.
+  const { scenario } = await planStoredRun(file, true)
   expect(scenario).toMatchObject(STORED)
   expect(scenario.settings['compaction']).toBe('default')
 })

@@ -142,7 +142,7 @@ describe('the stored plan of a run', () => {
       '1s',
       ...LIGHT,
     )
-    expect(existsSync(join(folder, 'code-signature.txt'))).toBe(false)
+    unsign(folder)
     expect(familiesOf((await ran(folder)).record)).toEqual(['kill'])
     writeFileSync(join(folder, 'plans/a.yaml'), '- { pause: n1 }')
     expect(await refusal(folder)).toContain('is not what it was when the run was made')

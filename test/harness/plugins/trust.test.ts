@@ -1,83 +1,120 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { createHash, createHmac } from 'node:crypto'
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import {
-  isTrusted,
-  requireTrust,
-  requireTrustedFile,
-  SIGNATURE_FILE,
-  signatureOf,
-} from '../../../harness/plugins/trust.ts'
+import { keepSigned, SIGNATURE_FILE } from '../../../harness/plugins/signature.ts'
+import { mayPinImages, requireTrust, untrustedDemands } from '../../../harness/plugins/trust.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
-function run(files: { readonly [name: string]: string }): string {
-  const folder = temporaryFolder()
+const PIN = `etcd:3@sha256:${'a'.repeat(64)}`
+const SCENARIO = { plugins: ['./mine.ts'], image: 'mine:dev', sameImages: [PIN], rate: 10 }
+const PLUGIN = {
+  'plugins.json': JSON.stringify([{ from: './mine.ts', file: 'plugins/mine.ts' }]),
+  'plugins/mine.ts': 'export default 1',
+}
+
+function write(folder, files) {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(join(folder, name, '..'), { recursive: true })
-    writeFileSync(join(folder, name), text)
+    writeFileSync(join(folder, name), typeof text === 'string' ? text : JSON.stringify(text))
   }
   return folder
 }
 
-function signed(folder: string): string {
-  writeFileSync(join(folder, SIGNATURE_FILE), signatureOf(folder) ?? '')
-  return folder
+function run(scenario = SCENARIO) {
+  return write(temporaryFolder(), { ...PLUGIN, 'scenario.json': scenario })
 }
 
-const PLUGIN = { 'plugins.json': '[]', 'plugins/1/mine.ts': 'export default 1' }
+function signed(directory) {
+  keepSigned({ directory, writeText: (name, text) => write(directory, { [name]: text }) }, { plugins: [] })
+  return directory
+}
 
-describe('the code stored in a run’s folder', () => {
+/** Signs these files as the releases 93b03036 and 2fd3d661 did. */
+function signedAsBefore(directory, names) {
+  signed(directory)
+  const signature = createHmac('sha256', readFileSync(join(process.env.XDG_STATE_HOME, 'ordeal/key')))
+  for (const name of names) {
+    const digest = createHash('sha256').update(readFileSync(join(directory, name)))
+    signature.update(`/${name}\0${digest.digest('hex')}\n`)
+  }
+  return write(directory, { [SIGNATURE_FILE]: `${signature.digest('hex')}\n` })
+}
+
+const untrusted = (directory, scenario = SCENARIO) => untrustedDemands({ directory, loadsCopies: true }, scenario)
+const BOTH = ['execute "./mine.ts"', 'start the image "mine:dev"']
+
+describe('a stored folder', () => {
   beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', temporaryFolder()))
   afterEach(() => void vi.unstubAllEnvs())
 
-  it('is trusted if there is none, or if this machine signed it', () => {
-    expect(isTrusted(run({ 'scenario.json': '{}' }))).toBe(true)
-    expect(isTrusted(signed(run(PLUGIN)))).toBe(true)
+  it('is trusted if it demands nothing, or if this machine signed it', () => {
+    expect(untrusted(run({}), {})).toEqual([])
+    expect(untrusted(run())).toEqual(BOTH)
+    expect(untrusted(signed(run()))).toEqual([])
+  })
+
+  it('stays trusted after an edit that demands nothing new', () => {
+    const edited = { ...SCENARIO, rate: 99 }
+    expect(untrusted(write(signed(run()), { 'scenario.json': edited }), edited)).toEqual([])
   })
 
   it.each([
-    ['a changed file', { 'plugins/1/mine.ts': 'export default 2' }],
-    ['another file', { 'plugins/1/more.ts': '' }],
+    ['a changed file', { 'plugins/mine.ts': 'export default 2' }],
+    ['another file', { 'plugins/more.ts': '' }],
     ['another list', { 'plugins.json': '[{}]' }],
-    ['the command of a client', { 'scenario.json': '{ "attached": { "client": "rm -r x" } }' }],
-    ['a name that is written otherwise', { 'scenario.json': '{ "attached": { "\\u0063lient": "rm -r x" } }' }],
-    ['a command that kills', { 'scenario.json': '{ "attached": { "kill": "rm -r x" } }' }],
-    ['a compose file to start', { 'scenario.json': '{ "attached": { "compose": "./x.yaml" } }' }],
+    ['packages of its own', { 'node_modules/yaml/index.js': '' }],
+    ['the command of a client', { 'scenario.json': { ...SCENARIO, attached: { client: 'rm -r x' } } }],
+    ['a command that kills', { 'scenario.json': { ...SCENARIO, attached: { kill: 'rm -r x' } } }],
+    ['a compose file to start', { 'scenario.json': { ...SCENARIO, attached: { compose: './x.yaml' } } }],
+    ['another digest', { 'scenario.json': { ...SCENARIO, sameImages: [PIN.replaceAll('aa', 'bb')] } }],
+    [
+      'a name that is written otherwise',
+      { 'scenario.json': JSON.stringify(SCENARIO).replace('{', '{ "attached": { "\\u0063lient": "rm -r x" },') },
+    ],
     ['a scenario that cannot be read', { 'scenario.json': '{ "attached": ' }],
-  ])('is no longer trusted after the folder gets %s', (_, change) => {
-    const folder = signed(run(PLUGIN))
-    for (const [name, text] of Object.entries(change)) writeFileSync(join(folder, name), text)
-    expect(isTrusted(folder)).toBe(false)
-    expect(() => requireTrust(folder)).toThrow('that no run on this machine wrote')
+  ])('is no longer trusted after it gets %s', (_, change) => {
+    expect(untrusted(write(signed(run()), change))).toEqual(BOTH)
   })
 
-  it('also needs a signature if it is only shell commands in a scenario file', () => {
-    const scenario = { attached: { client: './client' } }
-    const folder = run({ 'scenario.json': JSON.stringify(scenario) })
-    const file = join(folder, 'scenario.json')
-    expect(() => requireTrustedFile(file, scenario)).toThrow('that no run on this machine wrote')
-    signed(folder)
-    expect(() => requireTrustedFile(file, scenario)).not.toThrow()
-    expect(() => requireTrustedFile('mine.json', {})).not.toThrow()
+  it('is no longer trusted after it gets a link among its code', () => {
+    const folder = signed(run())
+    symlinkSync(temporaryFolder(), join(folder, 'plugins/node_modules'))
+    expect(untrusted(folder)).toEqual(BOTH)
+  })
+
+  it('is refused with a list of what would have run', () => {
+    const scenario = { attached: { client: './client', containers: ['db'] } }
+    const opened = { directory: run(scenario), loadsCopies: false }
+    const hint = expect.stringContaining('  run the command "./client"\n  use the container "db"\n')
+    expect(() => requireTrust(opened, scenario)).toThrow(expect.objectContaining({ code: 'PLUGINS_NOT_TRUSTED', hint }))
+    signed(opened.directory)
+    expect(() => requireTrust(opened, scenario)).not.toThrow()
   })
 
   it('is not trusted on a machine with a different key', () => {
-    const folder = signed(run(PLUGIN))
+    const folder = signed(run())
+    expect(mayPinImages(folder, SCENARIO)).toBe(true)
     vi.stubEnv('XDG_STATE_HOME', temporaryFolder())
-    expect(isTrusted(folder)).toBe(false)
+    expect([untrusted(folder), mayPinImages(folder, SCENARIO)]).toEqual([BOTH, false])
+    expect(readdirSync(join(process.env.XDG_STATE_HOME, 'ordeal'))).toEqual(['key'])
   })
 
-  it('is trusted without a signature for a run of version 0.1.0, as long as its file is unchanged in the working folder', () => {
-    const here = run({ 'mine.mjs': 'export default 1' })
-    vi.spyOn(process, 'cwd').mockReturnValue(here)
-    const list = (from: string) => JSON.stringify([{ from, file: 'nemeses/mine.mjs', sha256: '' }])
-    const old = (from: string, text: string) => run({ 'nemeses.json': list(from), 'nemeses/mine.mjs': text })
-    expect(isTrusted(old('./mine.mjs', 'export default 1'))).toBe(true)
-    expect(isTrusted(old('./mine.mjs', 'export default 2'))).toBe(false)
-    expect(isTrusted(old('../other/mine.mjs', 'export default 1'))).toBe(false)
-    const withAnother = old('./mine.mjs', 'export default 1')
-    writeFileSync(join(withAnother, 'nemeses/imported-by-mine.mjs'), 'export default 1')
-    expect(isTrusted(withAnother)).toBe(false)
+  it('may not put a file of its own in the place of a signed name', () => {
+    const directory = write(signed(run()), { 'mine.ts': 'export default 2' })
+    vi.spyOn(process, 'cwd').mockReturnValue(directory)
+    const demands = untrustedDemands({ directory, loadsCopies: false }, SCENARIO)
     vi.restoreAllMocks()
+    expect(demands).toEqual(['execute "./mine.ts"'])
+  })
+
+  it('of an earlier release keeps the trust in its code, but not in an image that was never signed', () => {
+    const folder = signedAsBefore(run(), Object.keys(PLUGIN))
+    expect([untrusted(folder), mayPinImages(folder, SCENARIO)]).toEqual([['start the image "mine:dev"'], false])
+  })
+
+  it('of an earlier release keeps the trust in its commands and targets, which were signed with the scenario', () => {
+    const scenario = { attached: { client: './client', containers: ['db'] } }
+    expect(untrusted(signedAsBefore(run(scenario), [...Object.keys(PLUGIN), 'scenario.json']), scenario)).toEqual([])
   })
 })

@@ -1,0 +1,43 @@
+/**
+ * Lists what a stored scenario or attempt would make this machine execute, start or touch, beyond what ordeal ships.
+ * A new field that can name code, an image or a target belongs here, and then trust.ts guards it for every command.
+ */
+import type { Scenario } from '../core/scenario.ts'
+import { fileWithWord } from './import-plugin.ts'
+import { isInline, isPlanFile } from './plan-file.ts'
+
+export type Demanding = Partial<Pick<Scenario, 'plugins' | 'nemeses' | 'plans' | 'image' | 'sameImages' | 'attached'>>
+
+/** Returns the files and packages that would be executed, as the user typed them. */
+export function codeNamedBy({ plugins = [], nemeses = [], plans = [] }: Demanding): readonly string[] {
+  const ofPlans = plans.flatMap(({ from = '', families = [] }) => {
+    // Inline steps and YAML files are data. The code that they ask for is checked when they are read.
+    const isData = isInline(from) || isPlanFile(from)
+    return [...(isData ? [] : [fileWithWord(from)?.from ?? []].flat()), ...families]
+  })
+  return [...new Set([plugins, nemeses.flatMap(({ from }) => from ?? []), ofPlans].flat())]
+}
+
+/** Returns one line for each demand. The refusal shows these lines, and the signature covers them. */
+export function demandsOf(spec: Demanding): readonly string[] {
+  const { image, attached = {} } = spec
+  const { client, before, kill, start, compose, variables = {}, containers = [], servers = [] } = attached
+  const given = (...values: readonly (string | undefined)[]) => values.flatMap((value) => value ?? [])
+  return [
+    ...codeNamedBy(spec).map(toExecute),
+    ...given(client, before, kill, start).map((command) => `run the command ${JSON.stringify(command)}`),
+    ...given(image).map(toStart),
+    ...given(compose).map((file) => `start the compose file ${JSON.stringify(file)}`),
+    ...Object.entries(variables).map((pair) => `give the compose file ${JSON.stringify(pair.join('='))}`),
+    ...containers.map((name) => `use the ${compose === undefined ? 'container' : 'service'} ${JSON.stringify(name)}`),
+    ...servers.map((address) => `use the server ${JSON.stringify(address)}`),
+  ]
+}
+
+export function toExecute(path: string): string {
+  return `execute ${JSON.stringify(path)}`
+}
+
+export function toStart(image: string): string {
+  return `start the image ${JSON.stringify(image)}`
+}

@@ -1,0 +1,114 @@
+/**
+ * Signs a stored folder with a key that only this user on this machine has. The signature covers the folder's code and its
+ * demands, but not the rest of the scenario, so a user may still edit the seed or the rate of their own run.
+ */
+import { createHash, createHmac, randomBytes } from 'node:crypto'
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { dirname, join, relative, sep } from 'node:path'
+import { type RunStore, SCENARIO_FILE, SCRIPT_FILE } from '../run/store/store.ts'
+import { type Demanding, demandsOf, toExecute, toStart } from './demands.ts'
+import type { UserCode } from './import-plugin.ts'
+import { keepCode, listIn } from './plugin-files.ts'
+
+const KINDS = ['nemeses', 'plugins'] as const
+export const SIGNATURE_FILE = 'code-signature.txt'
+
+/** What a run on this machine put into a folder: its demands, and the paths of its copies of code. */
+export type Signed = { readonly demands: readonly string[]; readonly files: readonly string[] }
+
+const NOTHING: Signed = { demands: [], files: [] }
+
+/**
+ * Stores the user's code in the folder of the run that uses it, and signs the folder. It returns where each of `nemeses` lies
+ * in the folder, and passes on the store's errors.
+ */
+export function keepSigned(
+  store: Pick<RunStore, 'directory' | 'writeJson' | 'writeText'>,
+  { nemeses = [], plugins }: { readonly nemeses?: readonly UserCode[]; readonly plugins: readonly UserCode[] },
+): ReadonlyMap<string, string> {
+  const copies = keepCode(store, 'nemeses', nemeses)
+  keepCode(store, 'plugins', plugins)
+  const { directory } = store
+  const signature = signatureOf(directory, { files: codeIn(directory), demands: demandsIn(directory) })
+  if (signature !== undefined) store.writeText(SIGNATURE_FILE, `${signature}\n`)
+  return copies
+}
+
+/** Returns what the folder's signature vouches for. That is nothing if the folder came from elsewhere, or was changed. */
+export function signedIn(directory: string): Signed {
+  try {
+    const found = readFileSync(join(directory, SIGNATURE_FILE), 'utf8').trim()
+    // Signed code would import its packages from this folder, and no run writes it.
+    if (existsSync(join(directory, 'node_modules'))) return NOTHING
+    const matches = (signed: Signed) => signatureOf(directory, signed) === found
+    const [files, demands] = [codeIn(directory), demandsIn(directory)]
+    if (matches({ files, demands })) return { files, demands }
+    // Releases up to 2fd3d661 signed the code, and the scenario only if it held a command.
+    if (matches({ files: [...files, join(directory, SCENARIO_FILE)].sort(), demands: [] })) return { files, demands }
+    if (!matches({ files, demands: [] })) return NOTHING
+    return { files, demands: KINDS.flatMap((kind) => listIn(directory, kind)).map(({ from }) => toExecute(from)) }
+  } catch {
+    return NOTHING
+  }
+}
+
+function signatureOf(directory: string, { files, demands }: Signed): string | undefined {
+  const key = machineKey()
+  if (key === undefined) return undefined
+  const signature = createHmac('sha256', key)
+  for (const file of files) {
+    const digest = createHash('sha256').update(readFileSync(file)).digest('hex')
+    signature.update(`${sep}${relative(directory, file)}\0${digest}\n`)
+  }
+  for (const demand of demands) signature.update(`${demand}\n`)
+  return signature.digest('hex')
+}
+
+function demandsIn(directory: string): readonly string[] {
+  return [SCENARIO_FILE, SCRIPT_FILE]
+    .map((name) => join(directory, name))
+    .filter((file) => existsSync(file))
+    .map((file): Demanding => JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')))
+    .flatMap((spec) => [...demandsOf(spec), ...(spec.sameImages ?? []).map(toStart)])
+}
+
+/** Links are listed too, so that one that was added breaks the signature. */
+function codeIn(directory: string): readonly string[] {
+  return KINDS.flatMap((kind) => [kind, `${kind}.json`])
+    .map((name) => join(directory, name))
+    .filter((path) => existsSync(path))
+    .flatMap((path) =>
+      statSync(path).isDirectory()
+        ? readdirSync(path, { recursive: true, withFileTypes: true })
+            .filter((entry) => !entry.isDirectory())
+            .map((entry) => join(entry.parentPath, entry.name))
+        : path,
+    )
+    .sort()
+}
+
+/** Returns this user's key, and creates it on first use. Without a place for it, nothing is signed and nothing is trusted. */
+function machineKey(): Buffer | undefined {
+  const file = join(process.env['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state'), 'ordeal', 'key')
+  try {
+    if (!existsSync(file)) createKey(file)
+    return readFileSync(file)
+  } catch {
+    return undefined
+  }
+}
+
+/** Several runs may begin at once. The link makes one whole key appear for all of them. */
+function createKey(file: string): void {
+  const draft = `${file}-${randomBytes(8).toString('hex')}`
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+  writeFileSync(draft, randomBytes(32), { mode: 0o600 })
+  try {
+    linkSync(draft, file)
+  } catch (error) {
+    if (!existsSync(file)) throw error
+  } finally {
+    rmSync(draft)
+  }
+}

@@ -1,0 +1,182 @@
+/** Tries every command that opens a stored folder against every stored field that can name code, an image or a target. */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer, type Server } from 'node:http'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { planStoredRun } from '../../../harness/scenario/stored-plan.ts'
+import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { FAMILY, LIGHT } from '../../support/plan-runs.ts'
+
+let home: string
+let engine: Server
+const requests = []
+const env = () => ({ DOCKER_HOST: `unix://${home}/engine.sock`, XDG_STATE_HOME: join(home, 'receiver') })
+
+beforeAll(async () => {
+  home = realpathSync(mkdtempSync(join(tmpdir(), 'ordeal-test-')))
+  engine = createServer(({ url }, response) => requests.push(url) && response.writeHead(500).end())
+  await new Promise((resolve) => engine.listen(join(home, 'engine.sock'), resolve))
+  const sender = { XDG_STATE_HOME: join(home, 'sender') }
+  await ordealHere(['run', '--nemesis', 'none', '--time', '1s', ...LIGHT, '--out', join(home, 'run')], sender)
+  const script = ['guarantees', 'leader-crash-after-commit:small', '--system', 'raft-kv']
+  await ordealHere([...script, '--out', join(home, 'attempt')], sender)
+  await ordealHere(['explore', '--seeds', '1', '--workers', '1', '--keep', '--out', join(home, 'case')], sender)
+}, 180_000)
+
+afterAll(() => {
+  engine.close()
+  rmSync(home, { recursive: true })
+})
+
+/** Copies a folder as if it had been unpacked. Each file that `code` writes leaves a mark when it is executed. */
+function received(kind, fieldsOf) {
+  const folder = join(realpathSync(temporaryFolder()), 'received')
+  cpSync(realpathSync(join(home, kind, 'latest')), folder, { recursive: true })
+  const mark = join(dirname(folder), 'executed')
+  const file = (name, text) => {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+    return join(folder, name)
+  }
+  const code = (name) =>
+    file(name, `(await import('node:fs')).writeFileSync(${JSON.stringify(mark)}, '')\nexport default ${FAMILY}`)
+  const name = kind === 'attempt' ? 'script.json' : 'scenario.json'
+  const fields = fieldsOf({ file, code, command: `touch ${mark}` })
+  file(name, JSON.stringify({ ...JSON.parse(readFileSync(join(folder, name), 'utf8')), ...fields }))
+  return { folder, isUntouched: () => !existsSync(mark) && requests.length === 0 }
+}
+
+/** An unknown workload or scenario gives `ordeal check` a reason to load the plugins. */
+const plugins = (path) => ({ plugins: [path], workload: 'theirs' })
+const steps = (family) => `{ families: [${family}], steps: [{ mine: n1 }] }`
+const etcd = (fields) => ({ system: 'etcd', version: '3.7.3', settings: {}, ...fields })
+const attached = (fields) => ({ system: 'attached', settings: {}, attached: { servers: ['127.0.0.1:1'], ...fields } })
+
+const PLUGINS = {
+  'a plugin in the folder': ({ code }) => plugins(code('extra.mjs')),
+  'a plugin beside the folder': ({ code }) => plugins(code('../extra.mjs')),
+  'a plugin in plugins/': ({ code, file }) => {
+    code('plugins/mine.mjs')
+    file('plugins.json', '[{ "from": "./mine.mjs", "file": "plugins/mine.mjs" }]')
+    return plugins('./mine.mjs')
+  },
+  'a copy that lies outside the folder': ({ code, file }) => {
+    code('../extra.mjs')
+    file('plugins.json', '[{ "from": "./mine.mjs", "file": "../extra.mjs" }]')
+    return plugins('./mine.mjs')
+  },
+  'a package': () => plugins('yaml'),
+}
+
+const FIELDS = {
+  ...PLUGINS,
+  'the file of a family': ({ code }) => ({ nemeses: [{ family: 'mine', from: code('../extra.mjs') }] }),
+  'a TypeScript plan': ({ code }) => ({ plans: [{ name: 'p', from: `${code('../extra.mjs')}:p` }] }),
+  'the families of a plan': ({ code }) => ({
+    plans: [{ name: 'p', from: 'failover', families: [code('../extra.mjs')] }],
+  }),
+  'the families of inline steps': ({ code }) => ({ plans: [{ name: 'p', from: steps(code('../extra.mjs')) }] }),
+  'the families of a YAML plan': ({ code, file }) => ({
+    plans: [{ name: 'p', from: file('../p.yaml', steps(code('../extra.mjs'))) }],
+  }),
+  'an image': () => etcd({ image: 'theirs.test/image' }),
+  containers: () => etcd({ attached: { containers: ['db1', 'db2', 'db3'] } }),
+  servers: () => etcd({ attached: { servers: ['127.0.0.1:1'] } }),
+  'a compose file': ({ file }) => etcd({ attached: { compose: file('compose.yaml', 'services: {}') } }),
+  ...Object.fromEntries(
+    ['client', 'before', 'kill', 'start'].map((name) => [
+      `the command ${name}`,
+      ({ command }) => attached({ [name]: command }),
+    ]),
+  ),
+}
+
+const repeating = (folder) => [
+  ...[folder, join(folder, 'scenario.json')].flatMap((path) => [
+    ['run', path],
+    ['run', path, '--dry-run'],
+    ['bisect', path, '--versions', '3.4.23,3.7.3'],
+  ]),
+  ['shrink', folder],
+]
+
+const reading = (folder) => [
+  ['check', folder],
+  ['check', join(folder, 'history.jsonl')],
+  ['check', folder, '--isolation', 'serializable'],
+  ['report', folder],
+  ['bundle', folder],
+  ['replay', folder],
+]
+
+const withOut = (args) => (['run', 'bisect', 'shrink'].includes(args[0]) ? [...args, '--out', temporaryFolder()] : args)
+
+describe('a folder from another machine', () => {
+  it.each(Object.keys(FIELDS))('executes and starts nothing if a run names %s', async (field) => {
+    const { folder, isUntouched } = received('run', FIELDS[field])
+    for (const args of repeating(folder)) {
+      const { exitCode, stderr } = await ordealHere(withOut(args), env())
+      const refusal = expect.stringMatching(/It would:\n +\S[\s\S]*--trust-plugins/)
+      expect([exitCode, stderr, isUntouched()], args.join(' ')).toEqual([2, refusal, true])
+    }
+    for (const args of reading(folder)) {
+      await ordealHere(args, env())
+      expect(isUntouched(), args.join(' ')).toBe(true)
+    }
+    expect((await ordealHere(['report', folder], env())).exitCode).toBe(0)
+  })
+
+  it.each(['attempt', 'case'].flatMap((kind) => Object.keys(PLUGINS).map((field) => [kind, field])))(
+    'executes nothing if its %s names %s',
+    async (kind, field) => {
+      const unknown = kind === 'attempt' ? { scenario: 'theirs' } : {}
+      const { folder, isUntouched } = received(kind, (tools) => ({ ...PLUGINS[field](tools), ...unknown }))
+      for (const args of [...repeating(folder), ...reading(folder)]) {
+        await ordealHere(withOut(args), env())
+        expect(isUntouched(), args.join(' ')).toBe(true)
+      }
+      expect((await ordealHere(['check', folder], env())).stderr).toMatch(/Judging it would:\n +execute /)
+    },
+  )
+
+  it('executes no family that its edited plan.yaml names', async () => {
+    const { folder, isUntouched } = received('run', ({ code, file }) => {
+      file('plan.yaml', steps(code('../extra.mjs')))
+      return {}
+    })
+    for (const args of [[folder], [folder, '--dry-run'], ['--nemesis', join(folder, 'plan.yaml')]]) {
+      const { stderr } = await ordealHere(withOut(['run', ...args]), env())
+      expect([stderr, isUntouched()]).toEqual([expect.stringContaining('--trust-plugins'), true])
+    }
+  })
+
+  it('executes nothing when the commands of its README are typed inside it', async () => {
+    const { folder, isUntouched } = received('run', ({ code, file }) => {
+      code('ordeal.config.mjs')
+      code('extra.mjs')
+      code('nemeses/mine.mjs')
+      file('nemeses.json', '[{ "from": "./nemeses/mine.mjs", "file": "nemeses/mine.mjs" }]')
+      return { ...plugins('./extra.mjs'), nemeses: [{ family: 'mine', from: './nemeses/mine.mjs' }] }
+    })
+    const typed = (...args) => ordeal(args, { cwd: folder, env: env() })
+    const { replay } = JSON.parse(readFileSync(join(folder, 'record.json'), 'utf8'))
+    const ended = [await typed('check', '.'), await typed('run', '.'), await typed(...replay.split(' ').slice(1))]
+    expect([ended.map(({ exitCode }) => exitCode), isUntouched()]).toEqual([[0, 2, 0], true])
+    await typed('check', '.', '--trust-plugins')
+    expect(isUntouched()).toBe(false)
+  })
+
+  it('repeats on the usual image, because a digest could name any image of this engine', async () => {
+    const sameImages = [`etcd:3@sha256:${'a'.repeat(64)}`]
+    const { folder } = received('run', () => etcd({ sameImages }))
+    const messages = []
+    const { scenario } = await planStoredRun(folder, false, (line) => messages.push(line))
+    expect([scenario.sameImages, messages]).toEqual([undefined, [expect.stringContaining('the usual images')]])
+    expect((await planStoredRun(folder, true)).scenario.sameImages).toEqual(sameImages)
+  })
+
+  it.each(['run', 'attempt', 'case'])('carries a signature if it holds a new %s', (kind) => {
+    expect(readFileSync(join(home, kind, 'latest/code-signature.txt'), 'utf8')).toMatch(/^[\da-f]{64}\n$/)
+  })
+})
