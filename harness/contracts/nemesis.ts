@@ -80,6 +80,11 @@ export type FaultFamily = {
    * of "from TIME to TIME".
    */
   readonly isInstant?: true
+  /**
+   * Set this if the family silences a node. Its random faults then prefer the leader, and last until another node leads. On real
+   * clusters they wait even without it, but in the simulator they do not, so that pinned seeds keep their histories.
+   */
+  readonly awaitsFailover?: true
   /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
   /**

@@ -170,6 +170,7 @@ const familySchema = v.looseObject({
   effects: v.optional(v.array(v.picklist(FAULT_EFFECTS))),
   sentence: v.optional(nonEmpty),
   isInstant: v.optional(v.literal(true)),
+  awaitsFailover: v.optional(v.literal(true)),
   plan: func,
   planLasting: v.optional(func),
   planDefaults: v.optional(func),

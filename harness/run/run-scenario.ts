@@ -37,7 +37,7 @@ import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
 import { eventBridgeDoubts, eventBridgeRecord, type StandInEnd, StandInRun, whyUnfinished } from './eventbridge.ts'
 import { diskResults } from './judge/disk-doubts.ts'
-import { effortOf } from './judge/effort.ts'
+import { drawnFaults, effortOf } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { insideFacts } from './judge/inside.ts'
 import { judge, type RunCircumstances } from './judge/judge.ts'
@@ -151,8 +151,8 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   const leaders = driven.leaders.with(plans?.leaders ?? [])
   storeFailures(store, failures)
   const { hasLeader, failsOver } = leaderFactsOf(scenario, workload, parts.runtime.hasLeader)
-  const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts.count }
-  const { effort, results: doubts } = effortOf({ scenario, history, families: parts.families, failsOver, ...seen })
+  const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts }
+  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ...seen })
   const results = [
     ...failureRows(failures),
     ...checked,
@@ -210,7 +210,9 @@ function storePlan(
     [...plans.log.steps, ...rememberedSteps(faultSummaries(history), scheduled)].sort((a, b) => a.beganNs - b.beganNs)
   const exactly = { ...(steps && { steps }), ...(runtime.kind === 'sim' && { scheduled }), timeNs: plans?.endNs }
   const comment = planComment(scenario, runtime.kind === 'sim')
-  store.writeText(PLAN_FILE, planText(writtenPlan(history, scenario, exactly), { comment, families: familyFiles }))
+  const drawn = drawnFaults(parts)
+  const written = { ...writtenPlan(history, scenario, exactly), ...(drawn.length > 0 && { drawn }) }
+  store.writeText(PLAN_FILE, planText(written, { comment, families: familyFiles }))
   return steps
 }
 

@@ -5,12 +5,14 @@
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { takesOut } from '../../harness/contracts/takes-out.ts'
 import type { Fault, Target } from '../../harness/core/faults/fault.ts'
+import { nodeNames } from '../../harness/core/node-names.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
+import { silencesLeader } from '../silences.ts'
 import type { FaultRequest } from './schedule.ts'
 
-/** These families silence a node for as long as they last. Under the others, a leader may rightly remain the leader. */
-const FAMILIES: readonly string[] = ['kill', 'pause', 'partition', 'graceful-stop']
+/** Seeds of earlier releases aim these families at failovers. The list is frozen, and other families set `awaitsFailover`. */
+const RELEASED: readonly string[] = ['kill', 'pause', 'partition', 'graceful-stop']
 
 /** A fault on the leader may last this much longer than planned. MongoDB elects after 10 s, and Patroni after 30 s. */
 const FAILOVER_WAIT_NS = 30_000_000_000
@@ -20,8 +22,26 @@ const RECOVERY_WAIT_NS = 20_000_000_000
 /** A shorter run would spend all its time on one election, and no operation would succeed after it. */
 export const SHORTEST_AIMED_RUN_MS = 5_000
 
-export function forcesFailover({ type, target }: { readonly type: string; readonly target: string }): boolean {
-  return target === 'leader' && FAMILIES.includes(type)
+function asksForFailovers({ type, awaitsFailover }: FaultFamily): boolean {
+  return awaitsFailover === true || RELEASED.includes(type)
+}
+
+/** Returns the family of a fault that should last until another node leads. */
+export type FailoverFamily = (fault: Fault) => FaultFamily | undefined
+
+/** On a real cluster, every fault that silences the leader waits. In the simulator, that would change the histories of pinned seeds. */
+export function failoverFamilies(
+  requests: readonly FaultRequest[],
+  nodeCount: number,
+  isReal: boolean,
+): FailoverFamily {
+  const nodes = nodeNames(nodeCount)
+  return (fault) => {
+    const family = requests.find((request) => request.family.type === fault.type)?.family
+    if (family === undefined || fault.target !== 'leader') return undefined
+    const waits = asksForFailovers(family) || (isReal && silencesLeader(family, fault, nodes[0] as string, nodes))
+    return waits ? family : undefined
+  }
 }
 
 /** Returns true if the family can force a failover, and the user has left its target open or asked only for the leader. */
@@ -31,7 +51,7 @@ export function mayAimAtLeader(
   requests: readonly FaultRequest[],
 ): boolean {
   const isOpen = requests.some((request) => request.family === family && request.target === undefined)
-  return targets.some((target) => forcesFailover({ type: family.type, target })) && (isOpen || targets.length === 1)
+  return asksForFailovers(family) && targets.includes('leader') && (isOpen || targets.length === 1)
 }
 
 /**
@@ -43,7 +63,7 @@ export function isLeadersTurn(turn: number, families: number): boolean {
 }
 
 /** Says which waits a schedule gets. A time that the user chose is kept, and so gets none. */
-export type Waits = { readonly forFailover: boolean; readonly forRecovery: boolean }
+export type Waits = { readonly forFailover?: FailoverFamily | undefined; readonly forRecovery: boolean }
 
 /** Marks the faults that last until another node leads, and those that wait until the system works again. */
 export function withWaits(schedule: Schedule, { forFailover, forRecovery }: Waits): Schedule {
@@ -54,15 +74,19 @@ export function withWaits(schedule: Schedule, { forFailover, forRecovery }: Wait
     return {
       ...planned,
       ...(forRecovery && followsQuiet && { awaitsRecoveryNs: RECOVERY_WAIT_NS }),
-      ...(forFailover && forcesFailover(planned.fault) && { awaitsFailoverNs: FAILOVER_WAIT_NS }),
+      ...(forFailover?.(planned.fault) && { awaitsFailoverNs: FAILOVER_WAIT_NS }),
     }
   })
 }
 
-/** Cuts the first partition of the leader in both directions. A leader that is cut off one way may never be replaced. */
-export function withFirstCutBothWays(schedule: Schedule): Schedule {
-  const first = schedule.find(({ fault }) => fault.type === 'partition' && forcesFailover(fault))
-  const bothWays = (fault: Fault): Fault => ({ ...fault, parameters: { ...fault.parameters, direction: 'both' } })
+/** Gives the first cut of the leader its family's defaults, which are both directions. A leader that is cut off one way may never be replaced. */
+export function withFirstCutBothWays(schedule: Schedule, familyOf: FailoverFamily): Schedule {
+  const defaultsOf = (fault: Fault): Fault['parameters'] | undefined => {
+    const family = familyOf(fault)
+    return family?.needs.includes('links') === true ? family.planDefaults?.({}) : undefined
+  }
+  const first = schedule.find(({ fault }) => defaultsOf(fault) !== undefined)
+  const bothWays = (fault: Fault): Fault => ({ ...fault, parameters: { ...fault.parameters, ...defaultsOf(fault) } })
   return schedule.map((planned) => (planned === first ? { ...planned, fault: bothWays(planned.fault) } : planned))
 }
 

@@ -34,5 +34,5 @@ export function withMissedFirst(drawn: Schedule, missed: readonly string[], time
   }
   // A fault that used to begin a window may now be elsewhere, so the waits for recovery are assigned anew.
   const numbered = faults.map(({ awaitsRecoveryNs: _, ...planned }, id) => ({ ...planned, id }))
-  return withWaits(numbered, { forFailover: false, forRecovery: true })
+  return withWaits(numbered, { forRecovery: true })
 }

@@ -5,7 +5,13 @@
 import { Random } from '../../harness/core/random.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import type { Scenario, TimeRange } from '../../harness/core/scenario.ts'
-import { SHORTEST_AIMED_RUN_MS, withFirstCutBothWays, withFollowerFirst, withWaits } from './failovers.ts'
+import {
+  failoverFamilies,
+  SHORTEST_AIMED_RUN_MS,
+  withFirstCutBothWays,
+  withFollowerFirst,
+  withWaits,
+} from './failovers.ts'
 import { planLongFaults } from './long-faults.ts'
 import type { Span } from './pace.ts'
 import { planRotation } from './rotation.ts'
@@ -16,6 +22,8 @@ export type LeaderFacts = {
   readonly hasLeader: boolean
   /** True if another node takes over from a leader that is out. */
   readonly failsOver?: boolean
+  /** True unless the system is simulated. */
+  readonly isReal?: boolean
   /** The length that a fault needs to end a lease (see long-faults.ts). */
   readonly faultMs?: number | undefined
 }
@@ -23,7 +31,7 @@ export type LeaderFacts = {
 /** Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit, and RUN_TOO_SHORT if the chosen times leave a family no turn. */
 export function planFaults(scenario: Scenario, requests: readonly FaultRequest[], leader: LeaderFacts): Schedule {
   const { nodes, timeMs, seed, intensity, beyondPromises, pace, faultTime, quietTime } = scenario
-  const { hasLeader, failsOver = false, faultMs } = leader
+  const { hasLeader, failsOver = false, isReal = false, faultMs } = leader
   const awaitsFailovers = pace === 'adaptive' && failsOver
   const plan = {
     random: Random.stream(seed, 'schedule'),
@@ -41,9 +49,10 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
         : planRotation({ ...plan, intensity, isLimited: beyondPromises !== true })
   const isShort = awaitsFailovers && !plan.aimsAtFailovers
   const begun = isShort ? withFollowerFirst(drawn, requests, plan.random.stream('follower')) : drawn
-  const schedule = withRoles(awaitsFailovers ? withFirstCutBothWays(begun) : begun, requests)
+  const familyOf = failoverFamilies(requests, nodes, isReal)
+  const schedule = withRoles(awaitsFailovers ? withFirstCutBothWays(begun, familyOf) : begun, requests)
   return withWaits(schedule, {
-    forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined,
+    forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined ? familyOf : undefined,
     forRecovery: pace === 'adaptive' && quietTime === undefined,
   })
 }

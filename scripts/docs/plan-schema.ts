@@ -205,6 +205,7 @@ function planSchema(): Schema {
     time: TIME,
     tolerance: TIME,
     families: oneOrList({ type: 'string' }),
+    drawn: oneOrList({ type: 'string' }),
     steps: anyOf(anySteps, ref('step')),
     parallel: anyOf(anySteps, ref('step')),
   })

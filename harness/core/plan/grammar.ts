@@ -5,6 +5,8 @@ export const PLAN_KEYS = {
   time: 'The length of the main phase, unless --time gives another.',
   tolerance: 'How late a step may begin before the run is unknown.',
   families: 'Files with your own fault families, relative to the plan.',
+  drawn:
+    'The random faults of the run that wrote the plan, such as pause:leader. The plan must test as much as they had to.',
   steps: 'Steps that run in sequence.',
   parallel: 'Steps that run side by side. An item may be a list, which runs in sequence.',
 } as const

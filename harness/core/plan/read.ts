@@ -37,6 +37,9 @@ export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, pl
     ...plan.optional('summary', 'summary', (summary) => summary.text().trim()),
     ...plan.optional('time', 'timeNs', (time) => time.positiveTime()),
     ...plan.optional('tolerance', 'toleranceNs', (time) => time.time()),
+    ...plan.optional('drawn', 'drawn', (drawn) =>
+      drawn.items().map((item) => item.text('a fault, such as pause:leader')),
+    ),
     body:
       verb === 'steps' ? bodyIn(steps, vocabulary) : [{ action: groupIn(steps, verb, vocabulary), ...placed(steps) }],
   }

@@ -143,6 +143,8 @@ export type FaultPlan = {
   /** The length of the main phase, unless `--time` gives another. */
   readonly timeNs?: number
   readonly toleranceNs?: number
+  /** What `--nemesis` drew at random in the run that wrote the plan, each as `FAMILY`, or as `FAMILY:leader` if it aimed there. */
+  readonly drawn?: readonly string[]
   /** Families that the plan needs although a rehearsal does not meet them, because they are in a branch of a TypeScript plan. */
   readonly uses?: readonly string[]
   /**

@@ -20,6 +20,7 @@ export function planText(plan: FaultPlan, { comment, families = [] }: PlanTextOp
     summary: plan.summary,
     time: time(plan.timeNs),
     tolerance: time(plan.toleranceNs),
+    drawn: plan.drawn,
     families: families.length === 0 ? undefined : families,
   })
   const [first, second] = stepsOf(plan.body)

@@ -15,7 +15,7 @@ export type AsyncHosting = {
   readonly cluster: Pick<AsyncCluster, 'nodes' | 'ports' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic'>
   nowNs(): number
   readonly record: RecordFault
-  performed?(step: PortStep): void
+  performed?(step: PortStep, beganNs: number): void
   /** It gets the error of a task that failed. */
   fail(error: unknown): void
 }
@@ -87,10 +87,12 @@ export class AsyncHost implements Host {
       case 'ready':
       case 'election':
         return this.#ready(ask.ask === 'ready' ? ask.withinMs : undefined)
-      case 'perform':
+      case 'perform': {
+        const beganNs = this.#hosting.nowNs()
         await cluster.ports.perform(ask.step)
-        this.#hosting.performed?.(ask.step)
+        this.#hosting.performed?.(ask.step, beganNs)
         return {}
+      }
       case 'record':
         record(ask.family, ask.value)
         return {}

@@ -88,7 +88,7 @@ class AsyncDriver {
       cluster: drive.cluster,
       nowNs: drive.nowNs,
       record: (family, value) => this.#dispatch({ type: 'fault', family, value }),
-      performed: (step) => drive.restarts?.note(step),
+      performed: (step, beganNs) => drive.restarts?.note(step, beganNs),
       fail: (error) => this.#end(error),
     })
     const { promise, resolve, reject } = Promise.withResolvers<void>()

@@ -62,7 +62,7 @@ class SimDriver {
     this.host = new SimHost(
       cluster,
       (family, value) => this.dispatch({ type: 'fault', timeNs: cluster.nowNs(), family, value }),
-      (step) => drive.restarts?.note(step),
+      (step) => drive.restarts?.note(step, cluster.nowNs()),
     )
     if (cluster.leader !== undefined) this.#sampleLeader()
   }

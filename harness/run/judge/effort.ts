@@ -2,13 +2,18 @@
  * Measures how hard a run tried, and finds the runs that tested too little to be valid. The checker `stats` knows whether each fault
  * was in force. This file asks whether the faults did anything that could have shown a bug.
  */
-import { forcesFailover } from '../../../nemesis/schedule/failovers.ts'
+
+import { cut } from '../../../nemesis/families/cut.ts'
+import { silencesLeader } from '../../../nemesis/silences.ts'
 import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
+import { lowerBound } from '../../core/lower-bound.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
+import type { FaultPlan } from '../../core/plan/step.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import type { CheckResult } from '../../core/verdict.ts'
@@ -20,17 +25,30 @@ const LATE_FAILOVER_NS = 5_000_000_000
 /** A system that serves nothing for this long after a heal, and until the run ends, has kept the next fault from coming. */
 const STALLED_NS = 5_000_000_000
 
-/** Counts the servers that were started again after a kill. Faults and plans also start servers that run, which does nothing. */
+/** Notes the servers that were started again after a kill. Faults and plans also start servers that run, which does nothing. */
 export class Restarts {
   count = 0
   readonly #dead = new Set<string>()
+  readonly #times = new Map<string, number[]>()
 
-  note(step: PortStep): void {
+  /** `beganNs` is the time at which the step began. */
+  note(step: PortStep, beganNs: number): void {
     if (step.port !== 'process') return
     for (const node of step.nodes) {
       if (step.do === 'kill' || step.do === 'power') this.#dead.add(node)
-      else if (step.do === 'start' && this.#dead.delete(node)) this.count += 1
+      else if (step.do === 'start' && this.#dead.delete(node)) {
+        this.count += 1
+        const times = this.#times.get(node) ?? []
+        times.push(beganNs)
+        this.#times.set(node, times)
+      }
     }
+  }
+
+  /** Returns the time at which the last of these nodes was started again after `timeNs`, or infinity if one never was. */
+  allStartedNs(nodes: readonly string[], timeNs: number): number {
+    const firstAfter = (times: readonly number[] = []) => times[lowerBound(times, timeNs + 1)]
+    return nodes.reduce((last, node) => Math.max(last, firstAfter(this.#times.get(node)) ?? Infinity), 0)
   }
 }
 
@@ -41,13 +59,25 @@ export type Tried = {
   /** It is absent if the system cannot name its leader. */
   readonly leaders: readonly LeaderSeen[] | undefined
   readonly failsOver: boolean
-  readonly restarts: number
+  readonly restarts: Restarts
+  readonly plans?: { readonly plans: readonly FaultPlan[] } | undefined
+}
+
+/**
+ * Returns the families that the run draws at random, as `FAMILY` or `FAMILY:leader`. They decide how much it must test. The plan that
+ * a run writes keeps them, so that the same history gets the same verdict.
+ */
+export function drawnFaults({ scenario, plans }: Pick<Tried, 'scenario' | 'plans'>): readonly string[] {
+  const requested = scenario.nemeses.map(({ family, target }) => (target === 'leader' ? `${family}:leader` : family))
+  return [...new Set([...requested, ...(plans?.plans.flatMap(({ drawn = [] }) => drawn) ?? [])])]
 }
 
 /** A fault that was measured to be in force. */
-type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes'> & {
+type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'chosen'> & {
   readonly fromNs: number
   readonly toNs: number
+  /** A server may answer long before its heal is recorded, so successes count only until its restart begins. */
+  readonly countsUntilNs: number
   readonly takesNodesOut: boolean
 }
 
@@ -60,19 +90,22 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
   const effort = {
     okUnderFaults: countWithin(successes, spans),
     ...(leaders && { failovers: failoversOf(leaders, spans) }),
-    restarts,
+    restarts: restarts.count,
   }
-  const reason = [...progressDoubts(tried.scenario, successes, spans), ...failoverDoubts(tried, spans)].join('; ')
+  const reason = [...progressDoubts(tried, successes, spans), ...failoverDoubts(tried, spans)].join('; ')
   const unknown: CheckResult = { checker: NEMESIS_CHECKER, verdict: 'unknown', reason, anomalies: [], stats: {} }
   return { effort, results: reason === '' ? [] : [unknown] }
 }
 
-function spansOf({ history, families }: Tried): readonly Span[] {
+function spansOf({ history, families, restarts }: Tried): readonly Span[] {
   return faultSummaries(history)
-    .flatMap(({ type, target, nodes, beganNs, phases: { applied, verified, healed } }) => {
+    .flatMap(({ beganNs, phases: { applied, verified, healed }, ...fault }) => {
       if (applied === undefined || verified === undefined) return []
-      const takesNodesOut = families.some((family) => family.type === type && takesOut(family)) || type === 'cut'
-      return { type, target, nodes, fromNs: beganNs ?? applied, toNs: healed ?? applied, takesNodesOut }
+      const family = [...families, cut].find(({ type }) => type === fault.type)
+      const takesNodesOut = family !== undefined && takesOut(family)
+      const toNs = healed ?? applied
+      const restartNs = family?.needs.includes('process') ? restarts.allStartedNs(fault.nodes, applied) : toNs
+      return { ...fault, fromNs: beganNs ?? applied, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
     })
     .sort((a, b) => a.fromNs - b.fromNs)
 }
@@ -98,7 +131,7 @@ function countWithin(successes: readonly Success[], spans: readonly Span[]): num
   let [count, next, untilNs] = [0, 0, -1]
   for (const [beganNs, endedNs] of successes) {
     for (let span = spans[next]; span !== undefined && span.fromNs <= beganNs; span = spans[++next])
-      untilNs = Math.max(untilNs, span.toNs)
+      untilNs = Math.max(untilNs, span.countsUntilNs)
     if (endedNs <= untilNs) count += 1
   }
   return count
@@ -118,19 +151,16 @@ function failoversOf(leaders: readonly LeaderSeen[], spans: readonly Span[]): nu
 }
 
 /** A plan may end with its only fault on purpose, and leave the rest to the final reads. */
-function progressDoubts(
-  { nemeses, timeMs }: Scenario,
-  successes: readonly Success[],
-  spans: readonly Span[],
-): string[] {
+function progressDoubts(tried: Tried, successes: readonly Success[], spans: readonly Span[]): string[] {
+  const isDrawn = drawnFaults(tried).length > 0
   const lastSuccessNs = successes.at(-1)?.[0] ?? -1
   const [{ fromNs }] = spans as readonly [Span]
   const firstHealNs = spans.reduce((first, { toNs }) => Math.min(first, toNs), Number.POSITIVE_INFINITY)
   // A random fault that is still waiting for the system when the run ends is not in the history.
-  const hasWaited = nemeses.length > 0 && timeMs * 1e6 - firstHealNs >= STALLED_NS
+  const hasWaited = isDrawn && tried.scenario.timeMs * 1e6 - firstHealNs >= STALLED_NS
   const hasLaterFault = hasWaited || spans.some((span) => span.fromNs > firstHealNs)
   const advice = 'Keep the clients working, and give the system time to recover with a longer --time or --quiet-time'
-  if (lastSuccessNs < fromNs && (nemeses.length > 0 || hasLaterFault))
+  if (lastSuccessNs < fromNs && (isDrawn || hasLaterFault))
     return [`no operation succeeded between the first fault and the final phase. ${advice}`]
   if (lastSuccessNs < firstHealNs && hasLaterFault)
     return [`no operation succeeded between the end of the first fault and the final phase. ${advice}`]
@@ -138,24 +168,35 @@ function progressDoubts(
 }
 
 /** The user who aims at the leader means to test a failover, so a run without one has missed its purpose. */
-function failoverDoubts({ scenario, leaders = [], failsOver }: Tried, spans: readonly Span[]): string[] {
-  const isAsked = ({ type }: Span): boolean =>
-    scenario.nemeses.some(({ family, target }) => family === type && target === 'leader')
+function failoverDoubts(tried: Tried, spans: readonly Span[]): string[] {
+  const { scenario, families, leaders = [], failsOver } = tried
+  const drawn = drawnFaults(tried)
+  const nodes = nodesOfScenario(scenario)
+  const aimed = spans.flatMap((span) => {
+    const { type, parameters = {} } = span
+    const [leader] = span.chosen ?? span.nodes
+    const family = families.find((each) => each.type === type)
+    if (span.target !== 'leader' || !drawn.includes(`${type}:leader`) || !family || !leader) return []
+    return silencesLeader(family, { type, target: 'leader', parameters }, leader, nodes) ? { ...span, leader } : []
+  })
   const leavesMajority = ({ fromNs, toNs }: Span): boolean => {
     const beside = spans.filter((other) => other.takesNodesOut && other.fromNs <= toNs && other.toNs >= fromNs)
-    return new Set(beside.flatMap(({ nodes }) => nodes)).size <= Math.max(1, largestMinority(scenario.nodes))
+    return new Set(beside.flatMap((other) => other.nodes)).size <= Math.max(1, largestMinority(scenario.nodes))
   }
-  const aimed = spans.filter((span) => forcesFailover(span) && isAsked(span))
   // An election at the start, before the first fault, tested nothing.
   const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.fromNs ?? 0)).map((seen) => seen.leader)
-  const [leader, ...others] = new Set([...aimed.flatMap(({ nodes }) => nodes), ...later])
+  const [leader, ...others] = new Set([...aimed.map((span) => span.leader), ...later])
   if (!failsOver || others.length > 0 || !aimed.some(leavesMajority)) return []
   const longest = aimed.reduce((most, { fromNs, toNs }) => Math.max(most, toNs - fromNs), 0) / 1e9
   const seconds = Math.max(15, Math.ceil(longest / 5) * 10)
   const turns = Math.max(2, scenario.nemeses.length)
+  const advice =
+    scenario.nemeses.length === 0
+      ? 'with a longer `for`. If the plan need not force a failover, delete its line `drawn`'
+      : `for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s`
   return [
     `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over. ` +
-      `Let faults outlast the election, for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s` +
+      `Let faults outlast the election, ${advice}` +
       (scenario.plugins === undefined ? '' : '. If no node ever takes over, put failsOver: false into the definition'),
   ]
 }

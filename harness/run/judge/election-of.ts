@@ -22,5 +22,5 @@ export function leaderFactsOf(scenario: Scenario, workload: Workload, reportsLea
   const hasLeader = reportsLeader || hasHolders
   const system = SYSTEMS.find(({ name }) => name === scenario.system)
   const failsOver = hasLeader && (system?.failsOver?.(scenario) ?? scenario.nodes >= 3)
-  return { hasLeader, hasHolders, failsOver, faultMs }
+  return { hasLeader, hasHolders, failsOver, faultMs, isReal: system?.runtime === 'containers' }
 }

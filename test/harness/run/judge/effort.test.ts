@@ -7,7 +7,7 @@ import { SCENARIO } from '../../../support/simulate.ts'
 const S = 1e9
 
 /** Faults are [family, target, nodes, from, to], and successes [from, to], in seconds. The final phase begins at 100 s. */
-function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses = [{ family: 'kill' }] }) {
+function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses = [{ family: 'kill' }], ...more }) {
   const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
   const ops = [
     ...faults.flatMap(([f, target, nodes, from, to], fault) =>
@@ -28,7 +28,8 @@ function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses 
     families: FAULT_FAMILIES,
     leaders: leaders.map(([at, leader]) => ({ timeNs: at * S, leader })),
     failsOver: true,
-    restarts: 0,
+    restarts: new Restarts(),
+    ...more,
   })
   return { ...effort, doubt: results[0]?.reason }
 }
@@ -58,6 +59,19 @@ describe('the figures', () => {
     expect(tried({ faults, leaders }).failovers).toBe(1)
   })
 
+  it('count no success after a killed server began to start, although its heal was recorded later', () => {
+    const restarts = new Restarts()
+    restarts.note({ port: 'process', do: 'kill', nodes: ['n1'] }, 10 * S)
+    restarts.note({ port: 'process', do: 'start', nodes: ['n1'] }, 15 * S)
+    const successes = [
+      [13, 14],
+      [16, 17],
+    ]
+    expect(tried({ faults: [kill(10, 20)], successes, restarts }).okUnderFaults).toBe(1)
+    const faults = [kill(10, 20), ['partition', 'one', ['n1'], 12, 20]]
+    expect(tried({ faults, successes, restarts }).okUnderFaults).toBe(2)
+  })
+
   it('count no restart of a server that was running', () => {
     const restarts = new Restarts()
     for (const [verb, ...nodes] of [
@@ -66,7 +80,7 @@ describe('the figures', () => {
       ['start', 'n1', 'n2'],
       ['start', 'n1'],
     ])
-      restarts.note({ port: 'process', do: verb, nodes })
+      restarts.note({ port: 'process', do: verb, nodes }, 0)
     expect(restarts.count).toBe(1)
   })
 })
