@@ -43,7 +43,7 @@ export async function consume(
   const end = await within(leftMs(), Promise.race([receiver.end, lost.then((): End => 'lost')]), 'deadline' as const)
   receiver.stop()
   if (end === 'crashed') connection.drop()
-  else if (end !== 'lost') await giveBack(connection, channel, mustCancel(end, settings) ? start.tag : undefined, endMs)
+  else if (end !== 'lost') await giveBack(connection, channel, mustCancel(settings) ? start.tag : undefined, endMs)
   receiver.close()
   return { deliveries: receiver.deliveries, ended: end }
 }
@@ -65,13 +65,13 @@ async function begin(
 }
 
 /**
- * A consumer may have fallen idle because the queue's leader is cut off. basic.cancel would then block the broker's
- * channel for net_ticktime + 5 s (rabbit_fifo_client, `cancel_checkout`), and the channel would hold its messages for
- * that long, even after its connection has closed. So an idle consumer only closes its channel, unless a delivery that
- * crosses the close could be lost: with automatic acknowledgements, or with a delivery limit.
+ * basic.cancel can make the broker hold a consumer's messages, which then cannot be judged. If the queue's leader is cut
+ * off, it blocks the channel for net_ticktime + 5 s (rabbit_fifo_client, `cancel_checkout`). If the consumer's node dies
+ * before the channel has closed, rabbit_fifo does not requeue them when that node returns. So a consumer only closes its
+ * channel, unless a delivery that crosses the close could be lost: with automatic acknowledgements, or with a delivery limit.
  */
-function mustCancel(end: End, settings: Settings): boolean {
-  return end !== 'idle' || setting(settings, 'ack') === 'auto' || setting(settings, 'delivery-limit') !== 'none'
+function mustCancel(settings: Settings): boolean {
+  return setting(settings, 'ack') === 'auto' || setting(settings, 'delivery-limit') !== 'none'
 }
 
 /**

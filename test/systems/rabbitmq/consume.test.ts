@@ -138,12 +138,15 @@ describe('a RabbitMQ consume', () => {
   })
 
   it('records deliveries until the server confirms its cancellation, and none after that', async () => {
-    const { consume, close } = await client((received, peer) => {
-      const { method, channel } = received
-      if (method === 'BasicCancel') deliver(peer, channel, 2, 6)
-      if (method === 'ChannelClose') deliver(peer, channel, 3, 7)
-      return consuming(() => deliver(peer, channel, 1, 5))(received, peer)
-    })
+    const { consume, close } = await client(
+      (received, peer) => {
+        const { method, channel } = received
+        if (method === 'BasicCancel') deliver(peer, channel, 2, 6)
+        if (method === 'ChannelClose') deliver(peer, channel, 3, 7)
+        return consuming(() => deliver(peer, channel, 1, 5))(received, peer)
+      },
+      { 'delivery-limit': '2' },
+    )
     const { value, seen: first } = await consume({ take: 1 })
     expect(first).toBe('5a,6a')
     await close()
@@ -167,6 +170,13 @@ describe('a RabbitMQ consume', () => {
       await close()
     },
   )
+
+  it('that has taken its messages closes its channel without basic.cancel', async () => {
+    const { consume, close } = await client(consuming((peer, channel) => deliver(peer, channel, 1, 5)))
+    expect(await consume({ take: 1 })).toMatchObject({ seen: '5a', ended: 'taken' })
+    expect([server.received('BasicCancel').length, server.received('ChannelClose').length]).toEqual([0, 1])
+    await close()
+  })
 
   it('that simulates a crash acknowledges neither its last delivery nor any later one', async () => {
     const { consume, close } = await client((received, peer) => {
