@@ -164,9 +164,19 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   },
   // The report's content security policy allows its one script by hash, which needs node:crypto.
   { of: 'reports/html/document.ts', may: ['reports/html/markup.ts', 'node:crypto'] },
+  { of: 'harness/observers/', may: [CORE, CONTRACTS, 'node:'] },
   {
     of: 'harness/run/',
-    may: [CORE, 'harness/conductor/', 'harness/generator/', CONTRACTS, 'systems/index.ts', 'nemesis/'],
+    may: [
+      CORE,
+      'harness/observers/index.ts',
+      'harness/observers/run-observer.ts',
+      'harness/conductor/',
+      'harness/generator/',
+      CONTRACTS,
+      'systems/index.ts',
+      'nemesis/',
+    ],
   },
   { of: 'harness/run/store/', may: [CORE, CONTRACTS, 'node:'] },
   { of: 'harness/run/store/bundle.ts', may: ['harness/run/store/', 'node:', 'tar-stream'] },
@@ -176,6 +186,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     may: [
       CORE,
       'harness/conductor/',
+      'harness/observers/disks/',
       'harness/run/',
       CONTRACTS,
       'harness/workloads/',
@@ -227,6 +238,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       'harness/campaign/',
       'harness/client-check/',
       'harness/directed/',
+      'harness/observers/index.ts',
       'harness/plugins/',
       'harness/run/',
       'harness/runtime/',
