@@ -7,6 +7,7 @@ import type { History } from '../core/history/history.ts'
 import { damageCount, withDamage, worstFirst } from '../core/results/crash-points.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { CheckResult } from '../core/verdict.ts'
+import { observedFacts } from '../observers/index.ts'
 import { circumstancesOf } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
 import { PLAN_FILE } from '../run/store/store.ts'
@@ -29,7 +30,7 @@ export type FinishedRun = {
 export function withRecheck(record: RunRecord, history: History): RunRecord {
   if (record.verdict !== 'invalid') return record
   const { scenario, results } = record
-  const facts = { ...runFacts(scenario, workloadNamed(scenario.workload)), unfinished: record.eventBridge?.unfinished }
+  const facts = { ...runFacts(scenario, workloadNamed(scenario.workload)), ...observedFacts(record) }
   return { ...record, confirmation: { twin: recheckResults(history, facts, results) } }
 }
 
@@ -42,7 +43,7 @@ export function withBlame(record: RunRecord, history: History): RunRecord {
   if (crashPoints === undefined) return record
   const isHarmed = results.some(({ checker, verdict }) => checker === EVENTUALLY && verdict === 'invalid')
   const known = runFacts(scenario, workloadNamed(scenario.workload), circumstancesOf(record).notRecovered)
-  const facts = { ...known, unfinished: record.eventBridge?.unfinished }
+  const facts = { ...known, ...observedFacts(record) }
   const damaged = isHarmed ? damagedInputs(history, facts) : []
   const blamed = withDamage(crashPoints.points, damaged)
   const [worst] = damageCount(blamed.outside) > 0 ? [] : worstFirst(blamed.points)

@@ -7,6 +7,8 @@
  * 4. It closes the clients, collects the evidence and the nodes' logs, and removes the cluster.
  * 5. It reads the history back from its file, so that exactly the stored history is judged.
  * 6. It runs the checkers, and makes the record.
+ *
+ * Features that only some real clusters have join steps 3 and 6 as observers (harness/observers/).
  */
 
 import { familyOn } from '../../nemesis/families/real-files.ts'
@@ -16,38 +18,33 @@ import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
-import type { DiskUse } from '../core/faults/disk-faults.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planText } from '../core/plan/write.ts'
-import { type ServiceLink, servicesOf, withDamage } from '../core/results/crash-points.ts'
-import type { DiskRecord } from '../core/results/disk-record.ts'
-import { LEADERS_KEPT, type RunRecord, type Schedule } from '../core/results/record.ts'
+import { withDamage } from '../core/results/crash-points.ts'
+import { LEADERS_KEPT, type RunCircumstances, type RunRecord, type Schedule } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
 import type { RunStage } from '../core/results/timings.ts'
-import { linksOf } from '../core/traffic.ts'
 import type { CheckResult } from '../core/verdict.ts'
+import { type Observers, observersOf } from '../observers/index.ts'
+import type { Observation } from '../observers/run-observer.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
-import { DiskSupervisor } from './drive/disk-supervisor.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
 import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
-import { eventBridgeDoubts, eventBridgeRecord, type StandInEnd, StandInRun, whyUnfinished } from './eventbridge.ts'
-import { diskResults } from './judge/disk-doubts.ts'
 import { drawnFaults, effortOf } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { insideFacts } from './judge/inside.ts'
-import { judge, type RunCircumstances } from './judge/judge.ts'
+import { judge } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { runFacts } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
-import { withLastLines } from './store/last-lines.ts'
 import { readHistoryFile } from './store/reader.ts'
 import { PLAN_FILE, type RunStore, SCHEDULE_FILE } from './store/store.ts'
 import { planComment, writtenPlan } from './written-plan.ts'
@@ -124,15 +121,15 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
  */
 export async function runScenario(parts: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', parts, PARTS)
-  const { scenario, workload, store } = parts
+  const { store, runtime } = parts
   const beganNs = parts.monotonicNs()
   const schedule = scheduleOf(parts)
   store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
   let driven: DrivenRun
   try {
-    driven = await (parts.runtime.kind === 'sim'
-      ? runInSimulator(parts, parts.runtime.create(), schedule)
-      : runInContainers(parts, await parts.runtime.start(portsNeeded(parts)), schedule))
+    driven = await (runtime.kind === 'sim'
+      ? runInSimulator(parts, runtime.create(), schedule)
+      : runInContainers(parts, await runtime.start(portsNeeded(parts)), schedule))
   } finally {
     store.close()
   }
@@ -140,57 +137,69 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   parts.onStatus?.({ ...driven.progress.status, phase: 'checking' })
   const { history } = readHistoryFile(store.path('history.jsonl'))
   const steps = storePlan(parts, history, schedule, driven.plans)
-  const { notRecovered } = driven.nemesis
-  const checked = await parts.check(history, {
-    ...runFacts(scenario, workload, notRecovered),
-    ...insideFacts(store.directory, scenario, parts.raftLog, history),
-    ...(driven.standIn && { unfinished: whyUnfinished(driven.standIn) }),
-  })
-  const eventBridge = driven.standIn && eventBridgeRecord(driven.standIn, history, checked)
-  const { failures = [], plans } = driven
+  const checked = await parts.check(history, factsOf(parts, driven, history))
+  return { record: recordOf(parts, driven, { history, checked, steps, beganNs }), history }
+}
+
+function factsOf({ scenario, workload, store, raftLog }: RunParts, driven: DrivenRun, history: History): RunFacts {
+  return Object.assign(
+    runFacts(scenario, workload, driven.nemesis.notRecovered),
+    insideFacts(store.directory, scenario, raftLog, history),
+    ...driven.observations.map(({ facts }) => facts),
+  )
+}
+
+type CheckedHistory = {
+  readonly history: History
+  readonly checked: readonly CheckResult[]
+  readonly steps: RunRecord['steps']
+  /** The reading of the monotonic clock at `startedAt`. */
+  readonly beganNs: number
+}
+
+/** Joins the checkers' results with what only the run and its observers have seen. */
+function recordOf(parts: RunParts, driven: DrivenRun, { history, checked, steps, beganNs }: CheckedHistory): RunRecord {
+  const { scenario, workload, runtime, startedAt } = parts
+  const { failures = [], plans, zeroNs } = driven
   const leaders = driven.leaders.with(plans?.leaders ?? [])
-  storeFailures(store, failures)
   const { hasLeader, failsOver } = leaderFactsOf(scenario, workload, parts.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts }
   const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ...seen })
+  const isStopped = driven.early.sighting !== undefined
+  const observed = driven.observations.map((each) =>
+    each.conclude({ history, faults: faultSummaries(history), checked, isStopped }),
+  )
   const results = [
     ...failureRows(failures),
     ...checked,
     // A run that was stopped at a violation had no reason to go on.
-    ...(driven.early.sighting === undefined
-      ? [...doubts, ...diskResults(driven.diskUse, faultSummaries(history))]
-      : []),
+    ...(isStopped ? [] : doubts),
     ...(plans === undefined ? [] : [plans.log.result()]),
     ...(driven.lostDisk ?? []),
-    ...eventBridgeDoubts(eventBridge),
+    ...observed.flatMap(({ results = [] }) => results),
   ]
-  const record = judge(scenario, history, results, {
+  const circumstances: RunCircumstances = {
     ...(steps && { steps }),
-    ...observedIn(driven),
+    ...seenWhileDriving(driven),
     ...(effort && { effort }),
-    ...(eventBridge && { eventBridge }),
     versions: { ...parts.versions, ...driven.versions },
-    startedAt: parts.startedAt.toISOString(),
+    startedAt: startedAt.toISOString(),
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
     replay: parts.replay,
-    ...(parts.runtime.hasLeader
-      ? { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }
-      : {}),
-    ...(driven.zeroNs === undefined ? {} : { zeroAt: wallClock(parts.startedAt, driven.zeroNs - beganNs) }),
-    ...(driven.disks && { disks: withLastLines(driven.disks, store.path('nodes')) }),
-  })
-  return { record, history }
+    ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),
+    ...(zeroNs !== undefined && { zeroAt: wallClock(startedAt, zeroNs - beganNs) }),
+  }
+  return judge(scenario, history, results, Object.assign(circumstances, ...observed.map(({ fields }) => fields)))
 }
 
 /** The crash points have no damage yet, because only a checker can tell that. */
-function observedIn({ links, plans, nemesis, limitsReached, early }: DrivenRun): Partial<RunCircumstances> {
+function seenWhileDriving({ plans, nemesis, limitsReached = [], early }: DrivenRun): Partial<RunCircumstances> {
   const { liveness, notRecovered } = nemesis
   return {
-    ...(links && { links }),
     ...(plans?.search && { crashPoints: withDamage(plans.search.points, []) }),
     ...(liveness && { liveness }),
     ...(notRecovered !== undefined && { notRecovered }),
-    ...(limitsReached && { limitsReached }),
+    ...(limitsReached.length > 0 && { limitsReached }),
     ...(early.sighting && { stopped: early.sighting }),
   }
 }
@@ -246,10 +255,7 @@ type DrivenRun = Actors & {
   readonly zeroNs?: number
   readonly versions: { readonly [name: string]: string }
   readonly limitsReached?: readonly string[]
-  readonly links?: readonly ServiceLink[] | undefined
-  readonly disks?: DiskRecord | undefined
-  readonly diskUse?: DiskUse | undefined
-  readonly standIn?: StandInEnd | undefined
+  readonly observations: readonly Observation[]
   /** A line for each log or piece of evidence that the run could not keep, with the reason. */
   readonly leftOut: readonly string[]
   /** The failures of a simulated system's own code, such as exceptions. */
@@ -267,9 +273,10 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
     parts.onStatus?.(actors.progress.status)
     if (step.done === true) {
       const failures = cluster.failures?.() ?? []
+      storeFailures(parts.store, failures)
       // A cluster that never became ready has no ops, and its plans never began.
       const plans = actors.conductor.finished ? actors.plans : undefined
-      return { ...actors, plans, versions: cluster.versions, leftOut: [], failures }
+      return { ...actors, plans, versions: cluster.versions, observations: [], leftOut: [], failures }
     }
     await new Promise((resolve) => setImmediate(resolve))
     parts.signal?.throwIfAborted()
@@ -292,9 +299,10 @@ export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append:
 async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<DrivenRun> {
   const leftOut: string[] = []
   try {
-    await cluster.standIn?.begin()
+    const observed = observersOf(cluster, parts)
+    for (const observer of observed.observers) await observer.begin?.()
     const startNs = parts.monotonicNs()
-    const driven = await driveContainers(parts, cluster, schedule, startNs)
+    const driven = await driveContainers(parts, cluster, observed, schedule, startNs)
     parts.onStage?.('evidence')
     leftOut.push(...(await collectEvidence(cluster, parts.store, true, parts.machineNs(startNs))))
     return { ...driven, zeroNs: startNs, leftOut }
@@ -313,20 +321,16 @@ async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule:
 async function driveContainers(
   parts: RunParts,
   cluster: AsyncCluster,
+  { observers, driven }: Observers,
   schedule: Schedule,
   startNs: number,
 ): Promise<Omit<DrivenRun, 'leftOut'>> {
   const { store, monotonicNs, onStatus } = parts
-  const standIn = new StandInRun(cluster.standIn, monotonicNs)
   const actors = createActors(parts, cluster.nodes, schedule, (op) => {
     store.append(op)
-    standIn.see(op)
+    for (const observer of observers) observer.onOp?.(op)
     if (isPhaseOp(op) && op.value.phase !== 'liveness') parts.onStage?.(op.value.phase)
   })
-  const supervisor = new DiskSupervisor(cluster, monotonicNs)
-  // The user's containers are observed in every run, so that each report can show which of them calls which.
-  const isObserved = parts.scenario.attached !== undefined && cluster.nodes.length > 1
-  if (isObserved) void cluster.traffic?.()
   const failing = new AbortController()
   const flushing = setInterval(() => {
     try {
@@ -340,23 +344,23 @@ async function driveContainers(
   try {
     await driveAsync({
       ...actors,
-      cluster: supervisor.cluster,
+      cluster: driven,
       deadlineMs: parts.scenario.deadlineMs,
       nowNs: () => monotonicNs() - startNs,
       signal: AbortSignal.any([failing.signal, parts.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })
     const limitsReached = cluster.limitsReached?.() ?? []
-    const disks = await supervisor.finish()
-    const diskUse = disks && (await cluster.diskUse?.())
-    const ended = { disks, diskUse, standIn: await standIn.end(store) }
-    const traffic = isObserved || actors.plans?.search !== undefined ? await cluster.traffic?.() : undefined
-    const links = traffic && linksOf(traffic, servicesOf(parts.scenario))
-    const limits = limitsReached.length > 0 && { limitsReached }
-    return { ...actors, ...ended, links, versions: cluster.versions, ...limits }
+    const observations: Observation[] = []
+    for (const observer of observers) {
+      const observation = await observer.finish({ hasCrashPoints: actors.plans?.search !== undefined })
+      if (observation !== undefined) observations.push(observation)
+    }
+    return { ...actors, observations, versions: cluster.versions, limitsReached }
   } catch (error) {
-    return { ...actors, plans: undefined, versions: cluster.versions, lostDisk: [await lostDiskResult(cluster, error)] }
+    const lostDisk = [await lostDiskResult(cluster, error)]
+    return { ...actors, plans: undefined, observations: [], versions: cluster.versions, lostDisk }
   } finally {
     clearInterval(flushing)
-    supervisor.stop()
+    for (const observer of observers) observer.stop?.()
   }
 }

@@ -121,6 +121,13 @@ describe('the bans on source code', () => {
     expect(idle).toEqual([])
   })
 
+  it('keep EventBridge and its stand-in out of the mechanism of a run, even in comments', () => {
+    const files = sourceFiles(['harness/run'])
+    const mentioning = files.filter(({ path, text }) => /event-?bridge|stand[-_]?in(?!g)/i.test(path + text))
+    expect(files.length).toBeGreaterThan(0)
+    expect(mentioning.map(({ path }) => path)).toEqual([])
+  })
+
   it('keep registry hosts, private IP addresses and machine-specific folders out of all tracked files', () => {
     const files = execFileSync('git', ['ls-files'], { cwd: ROOT, encoding: 'utf8' }).trim().split('\n')
     const pattern = String.raw`(ghcr|quay|gcr|docker)\.io|registry\.npmjs|proxy\.golang|maven\.org|deb\.debian|192\.168\.[0-9]|\b10\.[0-9]+\.[0-9]+\.[0-9]+\b|/work/(main|shared)`

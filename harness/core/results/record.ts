@@ -140,5 +140,36 @@ export type RunRecord = {
   readonly expectationMet?: boolean
 }
 
+/** The fields of a record that come neither from the history nor from the checkers. A run that is judged again keeps them. */
+export const CIRCUMSTANCES = [
+  'versions',
+  'startedAt',
+  'leftOut',
+  'replay',
+  'leaderChanges',
+  'leaders',
+  'effort',
+  'liveness',
+  'disks',
+  'zeroAt',
+  'timings',
+  'inside',
+  'nodeRoles',
+  'finalLogs',
+  'confirmation',
+  'stopped',
+  'eventBridge',
+  'limitsReached',
+  'warnings',
+  'steps',
+  'links',
+  'crashPoints',
+] as const
+
+export type RunCircumstances = Pick<RunRecord, (typeof CIRCUMSTANCES)[number]> & {
+  /** The reason why the system did not recover after all faults were healed. It is absent if the system recovered. */
+  readonly notRecovered?: string
+}
+
 /** The complete plan of a run's faults, stored as schedule.json. */
 export type Schedule = readonly PlannedFault[]

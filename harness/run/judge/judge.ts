@@ -6,7 +6,7 @@
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
-import { RECORD_FORMAT, type RunRecord } from '../../core/results/record.ts'
+import { CIRCUMSTANCES, RECORD_FORMAT, type RunCircumstances, type RunRecord } from '../../core/results/record.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
 import { type CheckResult, mergeVerdicts, namesOf, type Verdict } from '../../core/verdict.ts'
 import { availabilityOf, errorClasses } from './availability.ts'
@@ -15,93 +15,13 @@ import { withLostWrite } from './lost-write.ts'
 import { summarize } from './summary.ts'
 
 /**
- * The fields of a run's record that come neither from the history nor from the checkers, such as the versions and the
- * start time.
- */
-export type RunCircumstances = Pick<
-  RunRecord,
-  | 'versions'
-  | 'startedAt'
-  | 'leftOut'
-  | 'replay'
-  | 'leaderChanges'
-  | 'leaders'
-  | 'effort'
-  | 'liveness'
-  | 'disks'
-  | 'zeroAt'
-  | 'timings'
-  | 'inside'
-  | 'nodeRoles'
-  | 'finalLogs'
-  | 'confirmation'
-  | 'stopped'
-  | 'eventBridge'
-  | 'limitsReached'
-  | 'warnings'
-  | 'steps'
-  | 'links'
-  | 'crashPoints'
-> & {
-  /** The reason why the system did not recover after all faults were healed. It is absent if the system recovered. */
-  readonly notRecovered?: string
-}
-
-/**
  * Extracts the fields that come neither from the history nor from the checkers, so that a stored run can be judged
  * again.
  */
 export function circumstancesOf(record: RunRecord): RunCircumstances {
-  const {
-    versions,
-    startedAt,
-    leftOut,
-    replay,
-    leaderChanges,
-    leaders,
-    effort,
-    liveness,
-    disks,
-    zeroAt,
-    timings,
-    inside,
-    nodeRoles,
-    finalLogs,
-    confirmation,
-    stopped,
-    eventBridge,
-    limitsReached,
-    warnings,
-    steps,
-    links,
-    crashPoints,
-  } = record
+  const kept = CIRCUMSTANCES.filter((name) => record[name] !== undefined).map((name) => [name, record[name]])
   const notRecovered = record.results.find(({ checker }) => checker === RECOVERY)?.reason?.replace(NOT_LIVE, '')
-  return {
-    versions,
-    startedAt,
-    leftOut,
-    replay,
-    ...(leaderChanges === undefined ? {} : { leaderChanges }),
-    ...(leaders === undefined ? {} : { leaders }),
-    ...(effort === undefined ? {} : { effort }),
-    ...(liveness === undefined ? {} : { liveness }),
-    ...(disks === undefined ? {} : { disks }),
-    ...(zeroAt === undefined ? {} : { zeroAt }),
-    ...(timings === undefined ? {} : { timings }),
-    ...(inside === undefined ? {} : { inside }),
-    ...(nodeRoles === undefined ? {} : { nodeRoles }),
-    ...(finalLogs === undefined ? {} : { finalLogs }),
-    ...(confirmation === undefined ? {} : { confirmation }),
-    ...(stopped === undefined ? {} : { stopped }),
-    ...(eventBridge === undefined ? {} : { eventBridge }),
-    ...(limitsReached === undefined ? {} : { limitsReached }),
-    ...(warnings === undefined ? {} : { warnings }),
-    ...(steps === undefined ? {} : { steps }),
-    ...(links === undefined ? {} : { links }),
-    ...(crashPoints === undefined ? {} : { crashPoints }),
-    ...(notRecovered === undefined ? {} : { notRecovered }),
-  }
+  return { ...Object.fromEntries(kept), ...(notRecovered !== undefined && { notRecovered }) }
 }
 
 /**
@@ -143,31 +63,7 @@ const HISTORY = 'history'
 const RECOVERY = 'recovery'
 const NOT_LIVE = 'not live after the final heal: '
 
-const CIRCUMSTANCES: { readonly [name in keyof RunCircumstances]-?: 1 } = {
-  versions: 1,
-  startedAt: 1,
-  leftOut: 1,
-  replay: 1,
-  leaderChanges: 1,
-  leaders: 1,
-  effort: 1,
-  liveness: 1,
-  disks: 1,
-  zeroAt: 1,
-  timings: 1,
-  inside: 1,
-  nodeRoles: 1,
-  finalLogs: 1,
-  confirmation: 1,
-  stopped: 1,
-  eventBridge: 1,
-  limitsReached: 1,
-  warnings: 1,
-  steps: 1,
-  links: 1,
-  crashPoints: 1,
-  notRecovered: 1,
-}
+const GIVEN_FIELDS = Object.fromEntries([...CIRCUMSTANCES, 'notRecovered'].map((name) => [name, 1]))
 
 export function judge(
   scenario: Scenario,
@@ -175,7 +71,7 @@ export function judge(
   checked: readonly CheckResult[],
   given: RunCircumstances,
 ): RunRecord {
-  refuseUnknown('judge()', given, CIRCUMSTANCES)
+  refuseUnknown<object>('judge()', given, GIVEN_FIELDS)
   const { notRecovered, ...circumstances } = given
   const named = withLostWrite(unknownIfDiskLost(checked), given.inside?.lostWrite)
   const results = notRecovered === undefined ? named : [...named, notLive(notRecovered)]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { diskDoubts } from '../../../../harness/run/judge/disk-doubts.ts'
+import { diskDoubts } from '../../../../harness/observers/disks/disk-doubts.ts'
 import { circumstancesOf, judge, seenByTheRun } from '../../../../harness/run/judge/judge.ts'
 import { lostMessageRun } from '../../../support/sample-lives.ts'
 

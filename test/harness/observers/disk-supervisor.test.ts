@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { EnvironmentError } from '../../../../harness/core/errors.ts'
-import { DiskSupervisor } from '../../../../harness/run/drive/disk-supervisor.ts'
-import { withLastLines } from '../../../../harness/run/store/last-lines.ts'
-import { temporaryFolder } from '../../../support/ordeal-command.ts'
+import { EnvironmentError } from '../../../harness/core/errors.ts'
+import { DiskSupervisor } from '../../../harness/observers/disks/disk-supervisor.ts'
+import { withLastLines } from '../../../harness/observers/disks/last-lines.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const FILL = { port: 'disk', do: 'fill', fault: 4, nodes: ['n1'] }
 const RESET = { port: 'disk', do: 'reset', fault: 4 }

@@ -1,11 +1,11 @@
 /** Stores the journal of the stand-in for EventBridge, and draws from it what the verdict and the reports need. */
-import type { StandIn } from '../contracts/cluster.ts'
+import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { EventBridgeRecord, Fate, Happenings, JournalLine, StandInReport } from '../core/eventbridge.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
-import { isPhaseOp, type Op } from '../core/history/op.ts'
+import { isPhaseOp } from '../core/history/op.ts'
 import type { Anomaly, CheckResult } from '../core/verdict.ts'
-import type { RunStore } from './store/store.ts'
+import type { ObservedRun, RunObserver } from './run-observer.ts'
 
 const JOURNAL_FILE = 'eventbridge.jsonl'
 /** The last round of reads is taken to have begun at most this long before the run's last op. */
@@ -14,29 +14,32 @@ const LAST_ROUND_MS = 500
 /** `sinceLastOpMs` is the time from the run's last op until the report arrived. */
 export type StandInEnd = StandInReport & { readonly sinceLastOpMs: number }
 
-/** Follows a run for its stand-in, and does nothing if there is none. */
-export class StandInRun {
-  readonly #standIn: StandIn | undefined
-  readonly #nowNs: () => number
-  #lastOpNs = 0
-
-  constructor(standIn: StandIn | undefined, nowNs: () => number) {
-    this.#standIn = standIn
-    this.#nowNs = nowNs
-  }
-
-  /** The stand-in stops misbehaving when the faults are healed, because a dropped probe would make the run unknown. */
-  see(op: Op): void {
-    if (this.#standIn === undefined) return
-    this.#lastOpNs = this.#nowNs()
-    if (isPhaseOp(op) && op.value.phase === 'recovery') this.#standIn.calm()
-  }
-
-  async end(store: RunStore): Promise<StandInEnd | undefined> {
-    const report = await this.#standIn?.report()
-    if (report === undefined) return undefined
-    store.writeText(JOURNAL_FILE, report.journal.map((line) => `${JSON.stringify(line)}\n`).join(''))
-    return { ...report, sinceLastOpMs: (this.#nowNs() - this.#lastOpNs) / 1e6 }
+/** Returns undefined if the cluster has no stand-in. */
+export function observeStandIn(
+  { standIn }: AsyncCluster,
+  { store, monotonicNs }: ObservedRun,
+): RunObserver | undefined {
+  if (standIn === undefined) return undefined
+  let lastOpNs = 0
+  return {
+    begin: () => standIn.begin(),
+    onOp(op) {
+      lastOpNs = monotonicNs()
+      // The stand-in stops misbehaving when the faults are healed, because a dropped probe would make the run unknown.
+      if (isPhaseOp(op) && op.value.phase === 'recovery') standIn.calm()
+    },
+    async finish() {
+      const report = await standIn.report()
+      store.writeText(JOURNAL_FILE, report.journal.map((line) => `${JSON.stringify(line)}\n`).join(''))
+      const end = { ...report, sinceLastOpMs: (monotonicNs() - lastOpNs) / 1e6 }
+      return {
+        facts: { unfinished: whyUnfinished(end) },
+        conclude({ history, checked }) {
+          const eventBridge = eventBridgeRecord(end, history, checked)
+          return { fields: { eventBridge }, results: eventBridgeDoubts(eventBridge) }
+        },
+      }
+    },
   }
 }
 

@@ -1,0 +1,38 @@
+/** The interface through which a feature that only some real clusters have joins a run, so that the run need not know it. */
+import type { RunFacts } from '../contracts/checker.ts'
+import type { History } from '../core/history/history.ts'
+import type { Op } from '../core/history/op.ts'
+import type { FaultSummary, RunCircumstances } from '../core/results/record.ts'
+import type { Scenario } from '../core/scenario.ts'
+import type { CheckResult } from '../core/verdict.ts'
+
+export type ObservedRun = {
+  readonly scenario: Scenario
+  readonly store: { path(name: string): string; writeText(name: string, text: string): void }
+  readonly monotonicNs: () => number
+}
+
+export interface RunObserver {
+  /** The run's clock starts when this call has ended. */
+  begin?(): Promise<void>
+  onOp?(op: Op): void
+  /** The run calls this after its last op, while the cluster still exists, unless an error has ended it. */
+  finish(run: { readonly hasCrashPoints: boolean }): Promise<Observation | undefined>
+  /** The run calls this however it has ended. The observer must not touch the cluster afterwards. */
+  stop?(): void
+}
+
+export type Observation = {
+  /** What the checkers need to know. */
+  readonly facts?: Partial<RunFacts>
+  /** Returns the observer's part of the record. By then the nodes' logs are stored, and the checkers have run. */
+  conclude(run: CheckedRun): { readonly fields: Partial<RunCircumstances>; readonly results?: readonly CheckResult[] }
+}
+
+export type CheckedRun = {
+  readonly history: History
+  readonly faults: readonly FaultSummary[]
+  readonly checked: readonly CheckResult[]
+  /** Whether the run was stopped at a violation. It then had no reason to go on until its faults had tested something. */
+  readonly isStopped: boolean
+}

@@ -1,0 +1,20 @@
+/** Records which service opened connections to which. */
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import { servicesOf } from '../core/results/crash-points.ts'
+import { linksOf } from '../core/traffic.ts'
+import type { ObservedRun, RunObserver } from './run-observer.ts'
+
+export function observeTraffic(cluster: AsyncCluster, { scenario }: ObservedRun): RunObserver {
+  // The user's containers are observed in every run, so that each report can show which of them calls which.
+  const isAlwaysCounted = scenario.attached !== undefined && cluster.nodes.length > 1
+  return {
+    async begin() {
+      // The first call starts the count, and the clients need not wait for it.
+      if (isAlwaysCounted) void cluster.traffic?.()
+    },
+    async finish({ hasCrashPoints }) {
+      const traffic = isAlwaysCounted || hasCrashPoints ? await cluster.traffic?.() : undefined
+      return traffic && { conclude: () => ({ fields: { links: linksOf(traffic, servicesOf(scenario)) } }) }
+    },
+  }
+}
