@@ -1,6 +1,7 @@
 /** The registry of fault families, and the parser for the names that `--nemesis` accepts. */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
+import { FOLLOWERS } from '../harness/core/faults/fault.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 import type { NemesisRequest } from '../harness/core/scenario.ts'
 import { bitFlip } from './families/bit-flip.ts'
@@ -99,29 +100,32 @@ export function faultFamily(type: string, own: readonly FaultFamily[] = []): Fau
 }
 
 /**
- * Parses `kill`, `partition:leader` or, if `roles` has that role, `kill:worker`. Spaces around the names are allowed.
+ * Parses `kill`, `partition:leader` or, if `names` has that role or node, `kill:worker`. Spaces around the names are allowed.
  * Throws UsageError UNKNOWN_NEMESIS, or UNKNOWN_TARGET if the target does not exist or the family cannot hit it.
  */
-export function parseNemesis(text: string, roles: readonly string[] = []): NemesisRequest {
+export function parseNemesis(text: string, names: readonly string[] = []): NemesisRequest {
   const colon = text.indexOf(':')
   if (colon < 0) return { family: faultFamily(text.trim()).type }
   const family = faultFamily(text.slice(0, colon).trim())
-  return { family: family.type, ...targetOf(family, text.slice(colon + 1).trim(), roles) }
+  return { family: family.type, ...targetOf(family, text.slice(colon + 1).trim(), names) }
 }
 
 /**
- * Resolves the name of a target. The name of a node role, such as 'worker', means one node of that role. Throws
+ * Resolves a word for nodes, as plans use it. `names` are the cluster's roles and nodes, and a role means one of its nodes. Throws
  * UsageError UNKNOWN_TARGET if the family cannot hit the target.
  */
 export function targetOf(
   family: FaultFamily,
   name: string,
-  roles: readonly string[] = [],
+  names: readonly string[] = [],
 ): Pick<NemesisRequest, 'target' | 'role'> {
   const targets = targetsOf(family)
   const target = targets.find((candidate) => candidate === name)
   if (target !== undefined) return { target }
-  const named = targets.includes('one') ? roles : []
+  const named = targets.includes('one') ? names : []
   if (named.includes(name)) return { target: 'one', role: name }
-  throw unknownName('UNKNOWN_TARGET', `target of nemesis '${family.type}':`, name, [...targets, ...named])
+  if (name === 'random' && targets.includes('one')) return { target: 'one' }
+  const followers: readonly string[] = targets.includes(FOLLOWERS.target) ? [FOLLOWERS.role] : []
+  if (followers.includes(name)) return FOLLOWERS
+  throw unknownName('UNKNOWN_TARGET', `target of nemesis '${family.type}':`, name, [...targets, ...named, ...followers])
 }

@@ -3,7 +3,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { nodesHit } from '../contracts/nodes-hit.ts'
 import { takesOut } from '../contracts/takes-out.ts'
 import { InternalError } from '../core/errors.ts'
-import { type Fault, isRole, type PlannedFault } from '../core/faults/fault.ts'
+import { dependsOnLeader, type Fault, type PlannedFault } from '../core/faults/fault.ts'
 import type { Liveness } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
 import {
@@ -121,7 +121,7 @@ export class Nemesis {
       throw new InternalError('UNPLANNED_FAULT', `fault ${id} is not planned`)
     const { plans, isCase } = this.#options
     const { fault, nodes: fixed } = planned
-    const byRole = isRole(fault.target)
+    const byRole = dependsOnLeader(fault)
     const target =
       fixed !== undefined && plans !== undefined
         ? plans.targetOf(planned, byRole ? (yield { ask: 'leader' }).leader : undefined)

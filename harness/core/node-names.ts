@@ -23,3 +23,8 @@ export function nodesOfScenario(scenario: {
 }): readonly string[] {
   return scenario.attached?.containers ?? nodeNames(scenario.nodes)
 }
+
+/** `n2` is the second node even if it has another name, so that one plan fits a user's own containers too. */
+export function nodeCalled(word: string, nodes: readonly string[]): string | undefined {
+  return nodes.includes(word) ? word : nodes[nodeNames(nodes.length).indexOf(word)]
+}

@@ -4,6 +4,7 @@
  * sense.
  */
 import * as v from 'valibot'
+import { nodeCalled, nodeNames, nodesOfScenario } from './node-names.ts'
 
 export const nodeRoleSchema = v.strictObject({
   role: v.string(),
@@ -21,6 +22,19 @@ export type Roles = readonly NodeRole[]
 /** Returns the nodes with this role. The result is empty if the cluster has no roles. */
 export function nodesWithRole(nodes: readonly string[], roles: Roles | undefined, role: string): readonly string[] {
   return nodes.filter((_, i) => roles?.[i]?.role === role)
+}
+
+/** Returns the nodes that have the role of this name, or else the one node of this name. */
+export function nodesNamed(nodes: readonly string[], roles: Roles | undefined, name: string): readonly string[] {
+  const ofRole = nodesWithRole(nodes, roles, name)
+  return ofRole.length > 0 ? ofRole : nodes.filter((node) => node === nodeCalled(name, nodes))
+}
+
+/** Returns the names of the cluster's roles and nodes, at which a fault can be aimed. */
+export function namesIn(
+  cluster: Parameters<typeof nodesOfScenario>[0] & { readonly roles?: Roles | undefined },
+): readonly string[] {
+  return [...new Set([...roleNames(cluster.roles), ...nodesOfScenario(cluster), ...nodeNames(cluster.nodes)])]
 }
 
 /** Returns the nodes that clients call. In a cluster without roles, these are all nodes. */

@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot'
 import { electionSchema } from './election.ts'
-import { EVERY_TARGET } from './faults/fault.ts'
+import { EVERY_TARGET, hitsFollowers } from './faults/fault.ts'
 import { parseFile } from './file-schema.ts'
 import { nodeLimitsSchema } from './node-limits.ts'
 import { nodeRoleSchema } from './roles.ts'
@@ -24,12 +24,15 @@ const nemesisRequest = v.pipe(
   v.strictObject({
     family: v.string(),
     target: v.optional(v.picklist(EVERY_TARGET)),
-    /** If set, only nodes with this role are hit. `kill:worker` has the target `one` and the role `worker`. */
+    /** If set, only nodes with this role or name are hit. `kill:worker` has the target `one` and the role `worker`. */
     role: v.optional(v.string()),
     /** The user's file that defines the fault family, as typed. It is absent for built-in families. */
     from: v.optional(v.string()),
   }),
-  v.check(({ target, role }) => role === undefined || target === 'one', "a role needs the target 'one'"),
+  v.check(
+    (aim) => aim.role === undefined || aim.target === 'one' || hitsFollowers(aim),
+    "a role needs the target 'one'",
+  ),
 )
 
 /** A requested plan of faults. */

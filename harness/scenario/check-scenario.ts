@@ -21,11 +21,11 @@ import { optionsOfRun, unsupported, workloadFor } from '../contracts/workload.ts
 import { UsageError } from '../core/errors.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import { LIMIT_OPTIONS } from '../core/node-limits.ts'
-import { nodeNames } from '../core/node-names.ts'
+import { nodeNames, nodesOfScenario } from '../core/node-names.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
-import { nodesWithClients, nodesWithRole, roleNames } from '../core/roles.ts'
+import { namesIn, nodesNamed, nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
 import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
@@ -170,15 +170,15 @@ export function drawSchedule(scenario: Scenario, families: readonly FaultFamily[
     const family = drawing.find((each) => each.type === type)
     if (family === undefined) return []
     if (role !== undefined) refuseStandIn(scenario, family, role)
-    return { family, ...(role !== undefined && targetOf(family, role, roleNames(scenario.roles))) }
+    return { family, ...(role !== undefined && targetOf(family, role, namesIn(scenario))) }
   })
   return planFaults(scenario, requests, leaderFactsIn(scenario))
 }
 
-function refuseStandIn({ nodes: count, roles }: Scenario, family: FaultFamily, role: string): void {
-  const nodes = nodeNames(count)
+function refuseStandIn(scenario: Scenario, family: FaultFamily, role: string): void {
+  const [nodes, { roles }] = [nodesOfScenario(scenario), scenario]
   const spared = sparedBy(family, nodes, roles)
-  if (nodesWithRole(nodes, roles, role).some((node) => spared.includes(node)))
+  if (nodesNamed(nodes, roles, role).some((node) => spared.includes(node)))
     throw new UsageError('IMPOSSIBLE_FAULT', `${family.type} cannot hit ${role}, the stand-in for EventBridge`, {
       hint: WHY_SPARED,
     })

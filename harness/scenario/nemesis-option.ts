@@ -2,7 +2,7 @@
  * Turns `--nemesis`, `--intensity` and `--beyond-promises` into the nemeses of a scenario.
  *
  *     kill:leader                      one family, at its own pace
- *     kill:worker                      one family, aimed at nodes with this role
+ *     kill:worker                      one family, aimed at nodes with this role or name
  *     kill,partition:leader            several families, rotating in random subsets
  *     kill,pause --intensity harsh     the same, with a more aggressive schedule
  *     all                              every family that the system supports
@@ -20,7 +20,7 @@ import { CRASH_POINTS } from '../core/crash-points.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { AIMED } from '../core/plan/aimed.ts'
-import { type Roles, roleNames } from '../core/roles.ts'
+import { namesIn, type Roles } from '../core/roles.ts'
 import { INTENSITIES, type Intensity, type NemesisRequest, type Scenario } from '../core/scenario.ts'
 import { fileWithWord } from '../plugins/import-plugin.ts'
 import type { OwnNemeses } from '../plugins/load-nemeses.ts'
@@ -42,7 +42,10 @@ export type NemesisOptions = {
   readonly tolerance?: string
 }
 
-type Place = Pick<Scenario, 'settings' | 'nodes'> & { readonly system: System; readonly roles?: Roles | undefined }
+type Place = Pick<Scenario, 'settings' | 'nodes' | 'attached'> & {
+  readonly system: System
+  readonly roles?: Roles | undefined
+}
 
 const ALL = 'all'
 
@@ -74,14 +77,14 @@ export function nemesesOf(
   own: OwnNemeses,
   plans: LoadedPlans = new Map(),
 ): Pick<Scenario, 'nemeses' | 'intensity' | 'beyondPromises'> {
-  const roles = roleNames(place.roles)
+  const names = namesIn(place)
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
   const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
     if (plans.has(word)) return []
     if (word === ALL)
       return allFamilies(place.system, { ...place, ...beyond }).families.map(({ type }) => ({ family: type }))
     const file = fileWithWord(word)
-    return file === undefined ? [requestOf(word, roles, place)] : requestsFrom(file, own, roles)
+    return file === undefined ? [requestOf(word, names, place)] : requestsFrom(file, own, names)
   })
   const intensity = intensityOf(asksForAll(text) || isSeveral(nemeses), options)
   if (intensity === undefined) {
@@ -99,10 +102,10 @@ export function nemesesOf(
 }
 
 /** Parses a family with its target. The error for an unknown name also offers the names of the shipped plans. */
-function requestOf(word: string, roles: readonly string[], { system, settings }: Place): NemesisRequest {
+function requestOf(word: string, names: readonly string[], { system, settings }: Place): NemesisRequest {
   const [name = ''] = word.split(':').map((part) => part.trim())
   const families = FAULT_FAMILIES.map(({ type }) => type)
-  if (families.includes(name)) return parseNemesis(word, roles)
+  if (families.includes(name)) return parseNemesis(word, names)
   const plans = [AIMED, CRASH_POINTS, ...shippedPlans().keys()]
   if (!plans.includes(name)) throw unknownNemesis(name, [...families, ...plans], system, { settings })
   throw new UsageError('UNKNOWN_TARGET', `'${name}' is a plan, and its steps choose their own nodes`, {
@@ -124,11 +127,11 @@ export function plansOf({ tolerance }: NemesisOptions, plans: LoadedPlans): Pick
 function requestsFrom(
   { from, word: target }: NonNullable<ReturnType<typeof fileWithWord>>,
   own: OwnNemeses,
-  roles: readonly string[],
+  names: readonly string[],
 ): readonly NemesisRequest[] {
   return (own.get(from) ?? []).map((family) => ({
     family: family.type,
-    ...(target === undefined ? {} : targetOf(family, target, roles)),
+    ...(target === undefined ? {} : targetOf(family, target, names)),
     from,
   }))
 }

@@ -120,7 +120,10 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const settings = resolveSettings(table, { ...usual, ...parseSettings(options.set ?? []) })
   const place = { system, settings: { ...settings }, nodes, roles }
   const nemesis = options.nemesis ?? usualFaults(system, running?.attached)
-  const faults = { ...nemesesOf(nemesis, options, place, own, plans), ...plansOf(options, plans) }
+  const faults = {
+    ...nemesesOf(nemesis, options, { ...place, attached: running?.attached }, own, plans),
+    ...plansOf(options, plans),
+  }
   const version = versionOf(system, options)
   const election = 'leads' in workload.schema ? system.election?.(settings) : undefined
   return {

@@ -16,7 +16,7 @@ import { nodesOfScenario } from '../core/node-names.ts'
 import { parametersOf } from '../core/plan/parameters.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
-import { roleNames } from '../core/roles.ts'
+import { namesIn } from '../core/roles.ts'
 import { type Scenario, withoutRandomFaults } from '../core/scenario.ts'
 import { inFile, readParsed, readRun } from '../run/store/reader.ts'
 import { SCHEDULE_FILE } from '../run/store/store.ts'
@@ -86,7 +86,7 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
     throw new Error(`atNs is ${atNs}, but the run ends after ${formatDurationMs(scenario.timeMs)}`)
   // A rotation may draw a target that nobody can ask for by name.
   if (role !== undefined || family.inTurns?.includes(target) !== true)
-    targetOf(family, role ?? target, roleNames(scenario.roles))
+    targetOf(family, role ?? target, namesIn(scenario))
   const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(scenario).hasLeader }
   if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
     throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)

@@ -10,7 +10,7 @@
  * to give every family its first turn.
  */
 import type { Context, Generator, GeneratorEvent, Step } from '../../harness/contracts/generator.ts'
-import { isRole, type PlannedFault } from '../../harness/core/faults/fault.ts'
+import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
 import { onlyReads } from '../../harness/core/history/only-reads.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import { type Moment, momentsOf } from './nemesis-generator.ts'
@@ -156,7 +156,7 @@ class Adaptive implements Generator {
   #afterRecovery({ fault }: PlannedFault, gapNs: number, nowNs: number): number | undefined {
     const { sinceNs, recoveredNs } = this.#state
     if (recoveredNs === undefined) return undefined
-    const lacksLeader = isRole(fault.target) && this.#plan.leaderSince(sinceNs) === undefined
+    const lacksLeader = dependsOnLeader(fault) && this.#plan.leaderSince(sinceNs) === undefined
     if (lacksLeader && nowNs < recoveredNs + LEADER_WAIT_NS) return undefined
     return recoveredNs + Math.min(AFTER_RECOVERY_NS, gapNs / 2)
   }

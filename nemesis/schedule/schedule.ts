@@ -9,7 +9,7 @@
 
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { UsageError } from '../../harness/core/errors.ts'
-import type { PlannedFault, Target } from '../../harness/core/faults/fault.ts'
+import { FOLLOWERS, hitsFollowers, type PlannedFault, type Target } from '../../harness/core/faults/fault.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import { isPossibleTarget, targetsOf } from '../targets.ts'
@@ -117,11 +117,13 @@ export function possibleTargets(
   cluster: ScheduleInput['cluster'],
   drawn: readonly Target[] = family.targets,
 ): readonly Target[] {
-  const wanted = requests.filter((request) => request.family === family).map(({ target }) => target)
+  const own = requests.filter((request) => request.family === family)
+  const wanted = own.map(({ target }) => target)
   const asked = targetsOf(family).filter((target) => wanted.includes(target))
   const open = wanted.includes(undefined)
   const valid = (open ? drawn : asked).filter((target) => isPossibleTarget(target, cluster))
-  const impossible = asked.filter((target) => !isPossibleTarget(target, cluster))
+  const impossible: string[] = asked.filter((target) => !isPossibleTarget(target, cluster))
+  if (own.some(hitsFollowers) && !isPossibleTarget('follower', cluster)) impossible.push(FOLLOWERS.role)
   const tooSmall = cluster.nodes < (family.minNodes ?? 1)
   if (!tooSmall && impossible.length === 0 && valid.length > 0) return valid
   const what =

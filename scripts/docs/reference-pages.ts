@@ -68,7 +68,9 @@ function nemesesPage(): string {
   return [
     '# Fault families\n\nAs in `--nemesis kill,partition:leader`. Without a target a family takes each in turn, and kills,\n',
     'pauses and partitions favour the leader; what can hit the leader can on\n',
-    'request hit a `follower`, too. What a target means is in [nemesis/targets.ts](../../nemesis/targets.ts). A family of your own:\n',
+    'request hit a `follower`, too. Targets are [the words of plans](../reference/plans.md#nodes): a family that can hit `one` also takes\n',
+    '`random`, a role or a node such as `n1`, and one that can hit a `majority` also takes `followers`. A random `majority` may be any\n',
+    'number of nodes above half. A family of your own:\n',
     '[adding a nemesis](../extend/adding-a-nemesis.md).\n\n',
     markdownTable(['family', 'what it does', 'targets', 'ports', 'fewest nodes'], rows),
     `\nA family's first fault begins after ${seconds(firstQuiet)}, lasts ${seconds(fault)}, and the next begins ${seconds(quiet)} after it has\n`,

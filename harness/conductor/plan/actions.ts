@@ -2,7 +2,7 @@
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { sparedBy, WHY_SPARED } from '../../contracts/takes-out.ts'
 import { HarnessError } from '../../core/errors.ts'
-import { type Fault, isRole } from '../../core/faults/fault.ts'
+import { dependsOnLeader, type Fault } from '../../core/faults/fault.ts'
 import { type Action, type NodeChoice, type Place, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Random } from '../../core/random.ts'
@@ -136,7 +136,7 @@ export function* inject(stage: Stage, action: FaultAction, due: Due): Task<Activ
   const random = stage.random.stream(`fault ${number}`)
   const fault = faultOfAction(stage, family, action, sides, random, due.step.place)
   const isRemembered = action.do === 'fault' && action.was !== undefined
-  const leading = isRemembered && isRole(fault.target) ? (yield { ask: 'leader' }).leader : leader
+  const leading = isRemembered && dependsOnLeader(fault) ? (yield { ask: 'leader' }).leader : leader
   const target = isRemembered
     ? trueTarget({ fault, nodes: hit }, leading, { nodes: host.nodes, roles: stage.roles })
     : PLAN_TARGET
@@ -169,7 +169,7 @@ function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: 
 }
 
 function faultOfAction(
-  { host }: Stage,
+  { host, roles }: Stage,
   family: FaultFamily,
   action: FaultAction,
   [from = [], to = []]: Chosen['sides'],
@@ -185,7 +185,9 @@ function faultOfAction(
     }
   }
   const aim =
-    action.was === undefined ? { target: targetFor(family, from.length, host.nodes.length) } : targetNamed(action.was)
+    action.was === undefined
+      ? { target: targetFor(family, from.length, host.nodes.length) }
+      : targetNamed(action.was, roles)
   return faultOf(family, aim, action.parameters, random, place)
 }
 

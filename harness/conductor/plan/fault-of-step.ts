@@ -1,13 +1,16 @@
 /** Turns a step's verb, nodes and parameters into the fault that its family understands. */
+
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import { EVERY_TARGET, type Fault, type Target } from '../../core/faults/fault.ts'
+import { EVERY_TARGET, type Fault, FOLLOWERS, type Target } from '../../core/faults/fault.ts'
 import { completeParameters } from '../../core/plan/parameters.ts'
 import type { Place } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
+import { type Roles, roleNames } from '../../core/roles.ts'
 import { Mistake } from './mistake.ts'
 
-/** Returns the target and role that `was` names. A word that is no target is a role, as in `kill:worker`. */
-export function targetNamed(was: string): Pick<Fault, 'target' | 'role'> {
+/** Returns the target and role that `was` names. A word that is no target is a role or a node, as in `kill:worker`. */
+export function targetNamed(was: string, roles: Roles | undefined): Pick<Fault, 'target' | 'role'> {
+  if (was === FOLLOWERS.role && !roleNames(roles).includes(was)) return FOLLOWERS
   const target = EVERY_TARGET.find((each) => each === was)
   return target === undefined ? { target: 'one', role: was } : { target }
 }

@@ -1,9 +1,9 @@
 /** Resolves the nodes that a step names, at the moment when the step begins. */
-import { isRole, type PlannedFault } from '../../core/faults/fault.ts'
-import { nodeNames } from '../../core/node-names.ts'
+import { dependsOnLeader, type PlannedFault } from '../../core/faults/fault.ts'
+import { nodeCalled } from '../../core/node-names.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
-import { nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
+import { nodesNamed, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
 import { Mistake, unknownWord } from './mistake.ts'
 
 /** The nodes that `as` and `it` have named. */
@@ -89,11 +89,6 @@ export function candidatesOf(word: string, context: ChoiceContext): readonly str
   return poolOf(word, context).among
 }
 
-/** `n2` is the second node even if it has another name, so that one plan fits a user's own containers too. */
-export function nodeCalled(word: string, nodes: readonly string[]): string | undefined {
-  return nodes.includes(word) ? word : nodes[nodeNames(nodes.length).indexOf(word)]
-}
-
 function poolOf(word: string, { nodes: every, roles, names, leader, random, spared = [] }: ChoiceContext): Pool {
   const named = names.get(word)
   if (word === IT && named?.length === 0)
@@ -147,13 +142,14 @@ export const PLAN_TARGET = 'plan'
  * user may have edited the nodes, and another node may lead.
  */
 export function trueTarget(
-  { fault: { target, role }, nodes: hit = [] }: Pick<PlannedFault, 'fault' | 'nodes'>,
+  { fault, nodes: hit = [] }: Pick<PlannedFault, 'fault' | 'nodes'>,
   leader: string | undefined,
   { nodes, roles }: ClusterShape,
 ): string {
+  const { target, role } = fault
   const hasRole = (node: string): boolean => {
-    if (role !== undefined) return nodesWithRole(nodes, roles, role).includes(node)
-    return !isRole(target) || (leader !== undefined && (node === leader) === (target === 'leader'))
+    if (dependsOnLeader(fault)) return leader !== undefined && (node === leader) === (target === 'leader')
+    return role === undefined || nodesNamed(nodes, roles, role).includes(node)
   }
   return hit.every(hasRole) ? (role ?? target) : PLAN_TARGET
 }

@@ -4,12 +4,12 @@
  */
 import type { Watched } from '../../contracts/watch.ts'
 import { type ClientOp, isClientOp, type Op } from '../../core/history/op.ts'
+import { nodeCalled } from '../../core/node-names.ts'
 import type { Trigger } from '../../core/plan/step.ts'
 import { triggerText } from '../../core/plan/text.ts'
 import { nodesWithRole, type Roles } from '../../core/roles.ts'
 import type { Host, Task } from '../ask.ts'
 import { Mistake } from './mistake.ts'
-import { nodeCalled } from './node-choice.ts'
 import type { Bell } from './waiting.ts'
 
 /**

@@ -39,13 +39,27 @@ export function isRole(target: Target): boolean {
   return ROLES.some((role) => role === target)
 }
 
+type Aim = { readonly target?: Target | undefined; readonly role?: string | undefined }
+
+/** A fault on all followers is a fault on one particular majority, so a family needs no further target to support it. */
+export const FOLLOWERS = { target: 'majority', role: 'followers' } as const
+
+export function hitsFollowers({ target, role }: Aim): boolean {
+  return target === FOLLOWERS.target && role === FOLLOWERS.role
+}
+
+/** Returns true if the fault's nodes can be chosen only while a leader is known. */
+export function dependsOnLeader(fault: Fault): boolean {
+  return isRole(fault.target) || hitsFollowers(fault)
+}
+
 /** A fault as planned. Only the fault family named in `type` interprets the `parameters`. */
 export type Fault = {
   readonly type: string
   readonly target: Target
   /**
-   * If set, the fault hits only nodes of this kind, such as 'worker' in a cluster of stores and workers. Otherwise the
-   * target is chosen among all nodes.
+   * If set, the fault hits only nodes of this kind, such as 'worker' in a cluster of stores and workers, or the node of
+   * this name. Otherwise the target is chosen among all nodes.
    */
   readonly role?: string
   readonly parameters: { readonly [name: string]: Json }

@@ -61,7 +61,7 @@ export function createActors(
   const waits = scenario.pace === 'adaptive' && drawn.length > 0
   const { plans: bodies, schedule } =
     runtime.kind === 'sim' && !waits
-      ? withRemembered(given, drawn, { nodes, families, seed: scenario.seed })
+      ? withRemembered(given, drawn, { nodes, roles: scenario.roles, families, seed: scenario.seed })
       : { plans: given, schedule: drawn }
   const host = new LaterHost(nodes)
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)

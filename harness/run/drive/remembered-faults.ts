@@ -4,7 +4,9 @@
  * A fault often shares its microsecond with a message or a timer, and which comes first changes the rest of the history. For a
  * schedule, that order depends on when the conductor set its timer. Only the same code can therefore repeat it.
  */
+
 import { faultOf, targetNamed } from '../../conductor/plan/fault-of-step.ts'
+import type { ClusterShape } from '../../conductor/plan/node-choice.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { FaultPlan, PlanStep } from '../../core/plan/step.ts'
@@ -15,7 +17,7 @@ import type { StepRecord } from '../../core/results/step-record.ts'
 
 export type Remembered = PlannedFault & { readonly origin: Pick<StepRecord, 'plan' | 'place' | 'text'> }
 
-type Setting = { readonly nodes: readonly string[]; readonly families: readonly FaultFamily[]; readonly seed: number }
+type Setting = ClusterShape & { readonly families: readonly FaultFamily[]; readonly seed: number }
 
 /** Returns the plans without those faults, and the schedule with them. A plan that was edited into another shape stays whole. */
 export function withRemembered(
@@ -53,7 +55,7 @@ function branchesOf({ body }: FaultPlan): readonly PlanStep[] | undefined {
 function rememberedOf(
   step: PlanStep,
   plan: FaultPlan,
-  { nodes, families, seed }: Setting,
+  { nodes, roles, families, seed }: Setting,
   id: number,
 ): Remembered | undefined {
   const { action, atNs, place } = step
@@ -70,7 +72,7 @@ function rememberedOf(
     hit.length < named.length
   )
     return undefined
-  const fault = faultOf(family, targetNamed(was), parameters, Random.stream(seed, `remembered ${id}`), place)
+  const fault = faultOf(family, targetNamed(was, roles), parameters, Random.stream(seed, `remembered ${id}`), place)
   return {
     id,
     atNs,

@@ -11,9 +11,9 @@ import type { InForce, ResolveTarget } from '../../conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../../contracts/ports.ts'
 import { sparedBy, takesOut } from '../../contracts/takes-out.ts'
-import type { Fault } from '../../core/faults/fault.ts'
+import { type Fault, hitsFollowers } from '../../core/faults/fault.ts'
 import { Random } from '../../core/random.ts'
-import { nodesWithClients, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
+import { nodesNamed, nodesWithClients, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 
 export function resolveTargets(
@@ -26,7 +26,7 @@ export function resolveTargets(
   const isReal = SYSTEMS.find(({ name }) => name === system)?.runtime === 'containers'
   return (fault, leader, id, inForce) => {
     // In a real cluster, do not target removed members, because a real server stops once it is removed.
-    const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce)
+    const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce, cluster)
     const { target, type } = fault
     const family = families.find((each) => each.type === type)
     const called = family?.needs.some(isClientPort) === true ? nodesWithClients(cluster, roles) : cluster
@@ -34,6 +34,7 @@ export function resolveTargets(
     const nodes = choiceOf(fault, leader, cluster, roles).filter(
       (node) => called.includes(node) && isMember(node) && !spared.includes(node),
     )
+    if (hitsFollowers(fault)) return leader === undefined ? undefined : nodes.filter((node) => node !== leader)
     if (intensity === undefined) return resolveTarget(target, nodes, leader, random)
     const others = inForce.filter((each) => takesOut(each.family))
     if (family === undefined || !takesOut(family))
@@ -49,8 +50,9 @@ export function resolveTargets(
   }
 }
 
-function isRemoved(node: string, inForce: readonly InForce[]): boolean {
-  return inForce.some(({ family, hit }) => family.type === 'members' && hit.includes(node))
+function isRemoved(node: string, inForce: readonly InForce[], nodes: readonly string[]): boolean {
+  const steps = inForce.flatMap(({ family, planned: { id, fault }, hit }) => family.apply({ id, fault, hit, nodes }))
+  return steps.some((step) => step.do === 'members' && !step.nodes.includes(node))
 }
 
 /**
@@ -66,11 +68,12 @@ function isClientPort(port: PortName): boolean {
  * count as followers.
  */
 function choiceOf(
-  { target, role }: Fault,
+  fault: Fault,
   leader: string | undefined,
   cluster: readonly string[],
   roles: Roles | undefined,
 ): readonly string[] {
-  const wanted = role ?? (target === 'follower' ? roles?.[cluster.indexOf(leader ?? '')]?.role : undefined)
-  return wanted === undefined ? cluster : nodesWithRole(cluster, roles, wanted)
+  const follows = fault.target === 'follower' || hitsFollowers(fault)
+  const wanted = follows ? roles?.[cluster.indexOf(leader ?? '')]?.role : fault.role
+  return wanted === undefined ? cluster : nodesNamed(cluster, roles, wanted)
 }

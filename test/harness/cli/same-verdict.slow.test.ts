@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { ran, withFiles } from '../../support/plan-runs.ts'
+import { argsOf, ran, withFiles } from '../../support/plan-runs.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 const SLOW_ELECTIONS = ['--set', 'elections=slow', '--time', '8s', '--rate', '40', '--seed', '1']
@@ -35,4 +35,31 @@ it('lets the template of a family wait for the election', async () => {
   const mine = withFiles({ 'mine.ts': TEMPLATE })('mine.ts')
   const { record } = await ran('--nemesis', `${mine}:leader`, ...SLOW_ELECTIONS, '--time', '20s')
   expect([record.verdict, record.effort.failovers > 0]).toEqual(['valid', true])
+})
+
+describe('the words for nodes in --nemesis', () => {
+  const SHORT = ['--nodes', '5', '--time', '12s', '--rate', '20', '--seed', '1']
+  const followers = (leader) => ['n1', 'n2', 'n3', 'n4', 'n5'].filter((node) => node !== leader)
+
+  it.each([
+    ['kill:n2', () => ['n2']],
+    ['pause:random', () => [expect.any(String)]],
+    ['kill:followers', followers],
+    ['partition:followers,pause:followers', followers],
+  ])('hit the right nodes in %s, and so do its replay command and its written plan', async (nemesis, expected) => {
+    const { record, history, folder } = await ran('--nemesis', nemesis, ...SHORT)
+    const leaderAt = (atNs) => record.leaders.findLast(({ timeNs }) => timeNs <= atNs).leader
+    expect([record.verdict, record.faults.length > 1]).toEqual(['valid', true])
+    for (const { nodes, phases } of record.faults) expect(nodes).toEqual(expected(leaderAt(phases.applied)))
+    for (const args of [[folder], argsOf(record.replay), ['--nemesis', join(folder, 'plan.yaml'), ...SHORT]])
+      expect((await ran(...args)).history).toBe(history)
+  })
+
+  it.each([
+    ['kill:n4', '3', 'n1, n2, n3, followers'],
+    ['members:followers', '3', "unknown target of nemesis 'members'"],
+    ['kill:followers', '1', 'kill:followers cannot hit anything'],
+  ])('are refused in %s on %s nodes', async (nemesis, nodes, message) => {
+    await expect(ran('--nemesis', nemesis, '--nodes', nodes)).rejects.toThrow(message)
+  })
 })
