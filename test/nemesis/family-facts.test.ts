@@ -79,8 +79,8 @@ describe('the effects of a user’s family', () => {
 })
 
 describe('a forgotten registration', () => {
-  it('is caught for a family in nemesis/ that is missing from BUILT_IN_FAMILIES', async () => {
-    const folder = join(ROOT, 'nemesis')
+  it('is caught for a family in nemesis/families/ that is missing from BUILT_IN_FAMILIES', async () => {
+    const folder = join(ROOT, 'nemesis/families')
     const sources = readdirSync(folder).filter((file) => file.endsWith('.ts'))
     const modules = await Promise.all(sources.map((file) => import(join(folder, file))))
     const families = modules.flatMap((module) => Object.values<FaultFamily>(module)).filter((part) => part.plan)

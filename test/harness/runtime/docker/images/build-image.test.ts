@@ -37,7 +37,7 @@ it('SIGTERM during an image build ends the prepare script and its children, and 
   const program = `
     import Docker from 'dockerode'
     import { buildImage } from ${sourceOf('images/build-image.ts')}
-    import { undoOnSignals } from ${sourceOf('cleanup.ts')}
+    import { undoOnSignals } from ${sourceOf('../host/cleanup.ts')}
     undoOnSignals()
     const docker = new Docker({ socketPath: ${JSON.stringify(socketPath)} })
     const recipe = {
