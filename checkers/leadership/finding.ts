@@ -1,5 +1,6 @@
 /** Builds the anomalies of the leadership and lease checkers. */
 
+import { FAMILIES_WITH_STEP, type OwnFamilies, promisedName, takesStep } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
@@ -18,10 +19,18 @@ export function at(timeNs: number): string {
  * Returns the index of the op that plans the first clock fault. Leases assume that clocks run at the same rate, which
  * holds only before that op.
  */
-export function firstClockFault(history: History, moreFamilies: readonly string[] = []): number {
-  const families = ['clock', 'clock-jump', ...moreFamilies]
+export function firstClockFault(
+  history: History,
+  own: OwnFamilies | undefined,
+  moreFamilies: readonly string[] = [],
+): number {
+  const usesWallClock = FAMILIES_WITH_STEP['wall-clock set'].every((family) => moreFamilies.includes(family))
+  const skews = (family: string): boolean =>
+    takesStep(family, own, 'clock set', 'clock jump') ||
+    (usesWallClock && takesStep(family, own, 'wall-clock set')) ||
+    moreFamilies.some((each) => each === family || each === promisedName(family, own))
   for (let index = 0; index < history.length; index++)
-    if (history.columns.process[index] === NEMESIS && families.includes(history.op(index).f)) return index
+    if (history.columns.process[index] === NEMESIS && skews(history.op(index).f)) return index
   return history.length
 }
 

@@ -2,8 +2,10 @@
  * Checks and measures leader election from the answers of the nodes, in O(ops log ops). An anomaly is a violation only
  * if the system promises to rule it out (core/election.ts). The others are reported as allowed.
  */
+
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
 import { type Claim, type Commit, type LeadershipFigures, USUAL_ELECTION } from '../../harness/core/election.ts'
+import { promisedName } from '../../harness/core/faults/conduct.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type Answer, answersOf, tenuresOf } from '../../harness/core/tenures.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
@@ -31,18 +33,21 @@ export const leadership: Checker = {
 }
 
 function check(history: History, run: RunFacts): CheckResult {
-  const { election = USUAL_ELECTION, requestedFaults, isUnfenced = false } = run
+  const { election = USUAL_ELECTION, requestedFaults, ownFamilies, isUnfenced = false } = run
   const { token: tokenName, hasUniqueTokens, guardsCommits, exclusiveUnder, isBoundExact } = election
   const claims = answersOf<Claim>(history, 'leads')
   const commits = accepted<Commit>(history, 'commit')
   const writes = accepted<number>(history, 'act')
-  const tenures = tenuresOf(history, claims)
+  const tenures = tenuresOf(history, ownFamilies, claims)
   const [unfenced, fenced] = [staleEffects(writes, false), staleEffects(writes, true)]
   const [stale] = isUnfenced ? unfenced : fenced
   const late = missedBound(history, claims, election.electsWithinMs)
   const isExclusive =
-    exclusiveUnder && [...requestedFaults, ...familiesIn(history)].every((fault) => exclusiveUnder.includes(fault))
-  const skewed = firstClockFault(history, election.leaseMayEndUnder)
+    exclusiveUnder &&
+    [...requestedFaults, ...familiesIn(history)].every(
+      (fault) => exclusiveUnder.includes(fault) || exclusiveUnder.includes(promisedName(fault, ownFamilies)),
+    )
+  const skewed = firstClockFault(history, ownFamilies, election.leaseMayEndUnder)
   const beforeSkew = claims.filter(({ completed }) => completed < skewed)
   const early = leaseEndedEarly(beforeSkew, tokenName)
   const findings = [
@@ -58,7 +63,7 @@ function check(history: History, run: RunFacts): CheckResult {
   const anomalies = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && isRuledOut ? [anomaly] : []))
   const allowed = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && !isRuledOut ? [anomaly] : []))
   const stats: LeadershipFigures = {
-    ...measures(history, claims, tenures, commits),
+    ...measures(history, claims, tenures, commits, ownFamilies),
     effects: writes.length,
     staleEffectsUnfenced: unfenced.length,
     staleEffectsFenced: fenced.length,

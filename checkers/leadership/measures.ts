@@ -2,8 +2,10 @@
  * Computes the statistics of a leader election run, such as the number of elections, the time with no leader or with
  * several, and the number of messages.
  */
+
 import type { Claim, Commit } from '../../harness/core/election.ts'
 import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
+import type { OwnFamilies } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import { type Answer, claimsAfterStops, type Period, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
@@ -13,6 +15,7 @@ export function measures(
   claims: readonly Answer<Claim>[],
   tenures: readonly Tenure[],
   commits: readonly Answer<Commit>[],
+  own: OwnFamilies | undefined,
 ) {
   const endNs = claims.at(-1)?.invokedNs ?? 0
   const startNs = Math.min(endNs, tenures[0]?.first.completedNs ?? 0)
@@ -34,7 +37,7 @@ export function measures(
     ...(commits.length > 0 && { longestCommitGapMs: longestMs(commitGaps) }),
     faultCount: faults.length,
     faultTimeMs: totalMs(faults),
-    ...(countsMessages && { messages: messagesSince(startNs, history, claims) }),
+    ...(countsMessages && { messages: messagesSince(startNs, claimsAfterStops(history, claims, own)) }),
   }
 }
 
@@ -66,10 +69,10 @@ function totalMs(periods: readonly Period[]): number {
 }
 
 /** Counts the messages sent since `startNs`. A node's message counter restarts at 0 when its process restarts. */
-function messagesSince(startNs: number, history: History, claims: readonly Answer<Claim>[]): number {
+function messagesSince(startNs: number, claims: ReturnType<typeof claimsAfterStops>): number {
   const counters = new Map<string, number>()
   let total = 0
-  for (const { claim, stop } of claimsAfterStops(history, claims)) {
+  for (const { claim, stop } of claims) {
     const { messages } = claim.value
     if (messages === undefined) continue
     const before = counters.get(claim.node) ?? messages

@@ -32,14 +32,14 @@ export const leaseExpiry: Checker = {
     },
   },
   applies: ({ schema }) => 'keep-alive' in schema || 'the workload has no leases',
-  check(history, _run, { steps }): CheckResult {
+  check(history, run, { steps }): CheckResult {
     if (history.length > steps) return unknown(NAME, `${history.length} ops are more than ${steps} steps`)
     const expiries = expiriesOf(history)
     if (expiries.length === 0) return unknown(NAME, 'no key was seen to expire')
     const early = expiries.filter(({ marginNs }) => marginNs < 0)
     const marginNs = expiries.reduce((least, each) => Math.min(least, each.marginNs), Number.POSITIVE_INFINITY)
     const stats = { expired: expiries.length, early: early.length, smallestMarginMs: Math.floor(marginNs / 1e6) }
-    const skewed = firstClockFault(history)
+    const skewed = firstClockFault(history, run.ownFamilies)
     const isCertain = ({ read, renewal }: Expiry) => Math.max(read.completed, renewal.completed) < skewed
     const anomalies = early.filter(isCertain).slice(0, MOST_ANOMALIES).map(anomalyOf)
     const allowed = early

@@ -48,6 +48,8 @@ export type NemesisOptions = {
 type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched: readonly string[]; isHealing?: true }
 
 export class Nemesis {
+  /** Every fault of the schedule that has been applied, also if it is healed. */
+  readonly injected: Holder[] = []
   readonly #schedule: ReadonlyMap<number, PlannedFault>
   readonly #families: ReadonlyMap<string, FaultFamily>
   readonly #nodes: readonly string[]
@@ -146,6 +148,7 @@ export class Nemesis {
     const touched = isCase === true ? hit : nodesHit(steps, hit, this.#nodes, family.type)
     // Register the fault as active before injecting it, so that healing undoes it even if the injection fails halfway.
     this.#inForce.set(id, { planned, family, hit, applied, label, touched })
+    this.injected.push({ family, applied })
     const { nowNs = 0 } = yield { ask: 'now' }
     const measured = yield* performAll(steps, () => plans?.holders() ?? [])
     yield recordOf(label, 'applied', touched, isCase === true ? null : appliedDetail(steps, nowNs, hit, touched))

@@ -3,8 +3,10 @@
  * synchronous, and uses no clock and no files. A budget of steps bounds it instead of a time limit, so its verdict is
  * the same on every machine.
  */
+
 import type { ElectionFacts } from '../core/election.ts'
 import type { EffectRules } from '../core/eventually.ts'
+import type { OwnFamilies } from '../core/faults/conduct.ts'
 import type { History } from '../core/history/history.ts'
 import type { CompletionType, Op, OpError } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
@@ -31,6 +33,8 @@ export type RunFacts = {
   readonly model?: string
   /** The fault families that the run requested. Each must have been in force at least once. */
   readonly requestedFaults: readonly string[]
+  /** The steps that the user's own fault families took. */
+  readonly ownFamilies?: OwnFamilies | undefined
   /** True if the run was meant to end with a phase of final reads, after all faults were healed. */
   readonly expectsFinalPhase: boolean
   /** The settings let a node answer reads from its own state, which may be stale. By default reads must be current. */

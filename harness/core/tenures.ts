@@ -2,7 +2,9 @@
  * Derives, from a history of the `leadership` workload, when each node believed that it was the leader. The checker and
  * the report both use this.
  */
+
 import type { Claim } from './election.ts'
+import { type OwnFamilies, takesStep } from './faults/conduct.ts'
 import { type History, NEMESIS } from './history/history.ts'
 import { isFaultOp } from './history/op.ts'
 
@@ -59,15 +61,15 @@ export function answersOf<Value>({ columns, length }: History, name: string): An
  * Yields each answer to `leads` ("are you the leader?") together with the kill or pause, if any, that hit its node
  * since that node's previous answer.
  */
-export function* claimsAfterStops(history: History, claims: readonly Answer<Claim>[]) {
+export function* claimsAfterStops(history: History, claims: readonly Answer<Claim>[], own: OwnFamilies | undefined) {
   const stops = new Map<string, 'kill' | 'pause'>()
   let index = 0
   for (const claim of claims) {
     for (; index < claim.completed; index++) {
       const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
       if (op === undefined || !isFaultOp(op)) continue
-      const stop = op.f === 'graceful-stop' ? 'kill' : op.f
-      if (stop !== 'kill' && stop !== 'pause') continue
+      const stop = takesStep(op.f, own, 'process kill', 'process power') ? 'kill' : 'pause'
+      if (stop === 'pause' && !takesStep(op.f, own, 'process pause')) continue
       // Mark a node as stopped when a kill or pause is applied, and again when a pause is healed. Neither record alone
       // is enough: a real node can answer before the heal is recorded, and a simulated one after the pause is recorded.
       if (op.value.phase === 'applied' || (op.value.phase === 'healed' && stop === 'pause'))
@@ -82,10 +84,14 @@ export function* claimsAfterStops(history: History, claims: readonly Answer<Clai
  * Returns the leaders' tenures in order of their first answers. A kill or pause ends a tenure, because a node that is
  * not running does not lead.
  */
-export function tenuresOf(history: History, claims = answersOf<Claim>(history, 'leads')): readonly Tenure[] {
+export function tenuresOf(
+  history: History,
+  own: OwnFamilies | undefined,
+  claims = answersOf<Claim>(history, 'leads'),
+): readonly Tenure[] {
   const tenures: Tenure[] = []
   const open = new Map<string, { readonly token: number; last: Answer<Claim> }>()
-  for (const { claim, stop } of claimsAfterStops(history, claims)) {
+  for (const { claim, stop } of claimsAfterStops(history, claims, own)) {
     const { node, value } = claim
     const current = open.get(node)
     if (value.token === null) open.delete(node)

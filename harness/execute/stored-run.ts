@@ -38,7 +38,8 @@ export function judgeAgain(
   const facts = {
     ...runFacts(scenario, workload, notRecovered),
     unfinished: record?.eventBridge?.unfinished,
-    ...insideFacts(run.directory, scenario, reader, history),
+    ownFamilies: record?.ownFamilies,
+    ...insideFacts(run.directory, scenario, reader, history, record?.ownFamilies),
   }
   const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]

@@ -12,6 +12,7 @@
  */
 
 import { familyOn } from '../../nemesis/families/real-files.ts'
+import { ownFamiliesOf } from '../../nemesis/own-families.ts'
 import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
 import type { PlanRunner } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
@@ -137,20 +138,24 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   parts.onStatus?.({ ...driven.progress.status, phase: 'checking' })
   const { history } = readHistoryFile(store.path('history.jsonl'))
   const steps = storePlan(parts, history, schedule, driven.plans)
-  const checked = await parts.check(history, factsOf(parts, driven, history))
-  return { record: recordOf(parts, driven, { history, checked, steps, beganNs }), history }
+  const facts = factsOf(parts, driven, history)
+  const checked = await parts.check(history, facts)
+  return { record: recordOf(parts, driven, { history, facts, checked, steps, beganNs }), history }
 }
 
 function factsOf({ scenario, workload, store, raftLog }: RunParts, driven: DrivenRun, history: History): RunFacts {
+  const ownFamilies = ownFamiliesOf([...driven.nemesis.injected, ...(driven.plans?.faults.injected ?? [])])
   return Object.assign(
     runFacts(scenario, workload, driven.nemesis.notRecovered),
-    insideFacts(store.directory, scenario, raftLog, history),
+    ownFamilies && { ownFamilies },
+    insideFacts(store.directory, scenario, raftLog, history, ownFamilies),
     ...driven.observations.map(({ facts }) => facts),
   )
 }
 
 type CheckedHistory = {
   readonly history: History
+  readonly facts: RunFacts
   readonly checked: readonly CheckResult[]
   readonly steps: RunRecord['steps']
   /** The reading of the monotonic clock at `startedAt`. */
@@ -158,13 +163,17 @@ type CheckedHistory = {
 }
 
 /** Joins the checkers' results with what only the run and its observers have seen. */
-function recordOf(parts: RunParts, driven: DrivenRun, { history, checked, steps, beganNs }: CheckedHistory): RunRecord {
+function recordOf(
+  parts: RunParts,
+  driven: DrivenRun,
+  { history, facts: { ownFamilies }, checked, steps, beganNs }: CheckedHistory,
+): RunRecord {
   const { scenario, workload, runtime, startedAt } = parts
   const { failures = [], plans, zeroNs } = driven
   const leaders = driven.leaders.with(plans?.leaders ?? [])
   const { hasLeader, failsOver } = leaderFactsOf(scenario, workload, parts.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts }
-  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ...seen })
+  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ownFamilies, ...seen })
   const isStopped = driven.early.sighting !== undefined
   const observed = driven.observations.map((each) =>
     each.conclude({ history, faults: faultSummaries(history), checked, isStopped }),
@@ -182,6 +191,7 @@ function recordOf(parts: RunParts, driven: DrivenRun, { history, checked, steps,
     ...(steps && { steps }),
     ...seenWhileDriving(driven),
     ...(effort && { effort }),
+    ...(ownFamilies && { ownFamilies }),
     versions: { ...parts.versions, ...driven.versions },
     startedAt: startedAt.toISOString(),
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],

@@ -32,7 +32,8 @@ export function electionCause(
   const system = SYSTEMS.find((each) => each.name === tested)
   const claims = system?.election === undefined ? [] : answersOf<Claim>(history, 'leads')
   if (claims.length === 0) return undefined
-  if (name === 'no-leader' || name === 'leaders-remain') return unsettled(history, claims, ops, name === 'no-leader')
+  if (name === 'no-leader' || name === 'leaders-remain')
+    return unsettled(record, history, claims, ops, name === 'no-leader')
   const faults = all.filter(({ state }) => state === 'in force')
   const scene = { record, faults, claims, word: system?.election?.(settings).token ?? 'token' }
   const commits = answersOf<Commit>(history, 'commit').filter(({ invoked }) => ops.includes(invoked))
@@ -118,7 +119,13 @@ function succession(
 }
 
 /** Names the change of leaders from which the cluster did not recover. */
-function unsettled(history: History, claims: Claims, ops: readonly number[], isLeaderless: boolean): Cause | undefined {
+function unsettled(
+  record: RunRecord,
+  history: History,
+  claims: Claims,
+  ops: readonly number[],
+  isLeaderless: boolean,
+): Cause | undefined {
   const late = claims.filter(({ invoked }) => ops.includes(invoked))
   const end = Math.max(...late.map(({ completed }) => completed))
   const earlier = claims.filter(({ completed }) => completed <= end)
@@ -127,7 +134,7 @@ function unsettled(history: History, claims: Claims, ops: readonly number[], isL
     if (last === undefined) return undefined
     const sentence = `${last.node} was the last node to answer that it led, at ${seconds(last.completedNs)}.`
     return {
-      sentences: [sentence, ...effortSentences(history, earlier, last, late)],
+      sentences: [sentence, ...effortSentences(claimsAfterStops(history, earlier, record.ownFamilies), last, late)],
       near: { nodes: [last.node], timeNs: last.completedNs + NOTICED_NS },
     }
   }
@@ -144,11 +151,15 @@ function unsettled(history: History, claims: Claims, ops: readonly number[], isL
 }
 
 /** Says whether the nodes tried to elect a successor of `last`, if their answers count the messages of elections. */
-function effortSentences(history: History, claims: Claims, last: Answer<Claim>, late: Claims): readonly string[] {
+function effortSentences(
+  claims: ReturnType<typeof claimsAfterStops>,
+  last: Answer<Claim>,
+  late: Claims,
+): readonly string[] {
   if (late.some(({ value }) => value.messages === undefined)) return []
   const counts = new Map<string, number>()
   let busy: Answer<Claim> | undefined
-  for (const { claim, stop } of claimsAfterStops(history, claims)) {
+  for (const { claim, stop } of claims) {
     const count = claim.value.messages ?? 0
     const before = counts.get(claim.node) ?? 0
     // A node's counter restarts at 0 when its process restarts.

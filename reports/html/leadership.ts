@@ -33,12 +33,12 @@ export function leadershipSection(
 }
 
 function picture(
-  { durationNs }: RunRecord,
+  { durationNs, ownFamilies }: RunRecord,
   history: History,
   faults: readonly FaultView[],
   colour: BandColour,
 ): Markup {
-  const tenures = tenuresOf(history)
+  const tenures = tenuresOf(history, ownFamilies)
   const { overlaps, gaps } = periodsOf(tenures, durationNs)
   const lanes = [...history.columns.nodes.toSorted(), 'two leaders', 'no leader']
   const frame = frameOf(faults, durationNs, lanes.length * LANE)

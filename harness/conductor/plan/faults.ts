@@ -56,6 +56,8 @@ const MEASUREMENTS_MAX = 4
 export class PlanFaults {
   /** This function returns the faults in force of a random schedule that runs beside the plans. */
   scheduled: () => readonly Holder[] = () => []
+  /** Every fault of the plans that has been applied, also if it is healed. */
+  readonly injected: ActiveFault[] = []
   readonly #host: Host
   readonly #log: StepLog
   readonly #bell: Bell
@@ -115,6 +117,7 @@ export class PlanFaults {
     }
     const order = this.#log.nextOrder()
     this.#active.add(fault)
+    this.injected.push(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
     const measured = yield* this.#perform(fault, steps)
     const doneNs = this.#host.nowNs()

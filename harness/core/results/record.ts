@@ -5,6 +5,7 @@
 
 import type { EventBridgeRecord } from '../eventbridge.ts'
 import type { AppliedDetail } from '../faults/applied-detail.ts'
+import type { OwnFamilies } from '../faults/conduct.ts'
 import type { FaultPhase, PlannedFault } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import type { Scenario } from '../scenario.ts'
@@ -96,6 +97,8 @@ export type RunRecord = {
   readonly leaders?: readonly LeaderSeen[]
   /** It is absent if no fault was in force, and in the records of earlier releases. */
   readonly effort?: Effort
+  /** The steps that the user's own fault families took. */
+  readonly ownFamilies?: OwnFamilies
   /** The system's recovery after the last heal. It is absent if the system cannot identify hung nodes. */
   readonly liveness?: Liveness
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
@@ -149,6 +152,7 @@ export const CIRCUMSTANCES = [
   'leaderChanges',
   'leaders',
   'effort',
+  'ownFamilies',
   'liveness',
   'disks',
   'zeroAt',

@@ -9,6 +9,7 @@ import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
+import { type OwnFamilies, promisedName } from '../../core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
@@ -56,6 +57,7 @@ export type Tried = {
   readonly scenario: Scenario
   readonly history: History
   readonly families: readonly FaultFamily[]
+  readonly ownFamilies?: OwnFamilies | undefined
   /** It is absent if the system cannot name its leader. */
   readonly leaders: readonly LeaderSeen[] | undefined
   readonly failsOver: boolean
@@ -97,7 +99,7 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
   return { effort, results: reason === '' ? [] : [unknown] }
 }
 
-function spansOf({ history, families, restarts }: Tried): readonly Span[] {
+function spansOf({ history, families, ownFamilies, restarts }: Tried): readonly Span[] {
   return faultSummaries(history)
     .flatMap(({ beganNs, phases: { applied, verified, healed }, ...fault }) => {
       if (applied === undefined || verified === undefined) return []
@@ -105,7 +107,16 @@ function spansOf({ history, families, restarts }: Tried): readonly Span[] {
       const takesNodesOut = family !== undefined && takesOut(family)
       const toNs = healed ?? applied
       const restartNs = family?.needs.includes('process') ? restarts.allStartedNs(fault.nodes, applied) : toNs
-      return { ...fault, fromNs: beganNs ?? applied, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
+      // A built-in partition of a shape counts only its chosen nodes as hit (contracts/nodes-hit.ts), and so does a copy of it.
+      const nodes = (promisedName(fault.type, ownFamilies) !== fault.type && fault.chosen) || fault.nodes
+      return {
+        ...fault,
+        nodes,
+        fromNs: beganNs ?? applied,
+        toNs,
+        countsUntilNs: Math.min(toNs, restartNs),
+        takesNodesOut,
+      }
     })
     .sort((a, b) => a.fromNs - b.fromNs)
 }

@@ -17,6 +17,7 @@ export function insideFacts(
   { nodes }: Pick<Scenario, 'nodes'>,
   reader: EvidenceReader | undefined,
   history: History,
+  own: RunFacts['ownFamilies'],
 ): Pick<RunFacts, 'inside'> {
   if (reader === undefined) return {}
   const names = nodeNames(nodes)
@@ -24,8 +25,12 @@ export function insideFacts(
   if (raft === undefined) return {}
   const faults = faultSummaries(history)
   const every = readEveryLog(directory, names, reader)
-  const logs = every && new Map([...every].map(([name, log]) => [name, withoutDamage(log, faults)]))
+  const logs = every && new Map([...every].map(([name, log]) => [name, withoutDamage(log, faults, own)]))
   return {
-    inside: { raft: withoutDamage(raft, faults), ...(logs && { logs }), logged: (request) => reader.logged(request) },
+    inside: {
+      raft: withoutDamage(raft, faults, own),
+      ...(logs && { logs }),
+      logged: (request) => reader.logged(request),
+    },
   }
 }

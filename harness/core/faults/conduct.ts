@@ -1,0 +1,39 @@
+/**
+ * Says what the faults of a family do, for the checkers that must know. A history gives only the family's name. The record therefore keeps
+ * what the user's own families did, so that a later check needs none of their code.
+ */
+
+/** A kind of step is named by its port and its verb, as in 'process kill'. */
+type Conduct = { readonly sameAs: string } | { readonly steps: readonly string[] }
+
+/** Each of the user's families either took exactly the steps of a built-in family, or lists its own kinds of step. */
+export type OwnFamilies = { readonly [family: string]: Conduct }
+
+/** The built-in families that take each of these steps in every fault. A test compares this table with their code. */
+export const FAMILIES_WITH_STEP = {
+  'process kill': ['kill', 'restart-storm', 'rolling-restart', 'graceful-stop'],
+  'process power': ['power'],
+  'process pause': ['pause'],
+  'clock set': ['clock'],
+  'clock jump': ['clock-jump'],
+  'wall-clock set': ['wall-jump', 'wall-drift', 'wall-strobe'],
+  'disk flip': ['bit-flip'],
+  'disk truncate': [],
+  'disk lie': ['lying-disk'],
+  'disk fail-sync': [],
+} as const
+
+export type StepKind = keyof typeof FAMILIES_WITH_STEP
+
+/** Returns the name under which systems make promises about the family. */
+export function promisedName(family: string, own: OwnFamilies | undefined): string {
+  const conduct = own?.[family]
+  return conduct !== undefined && 'sameAs' in conduct ? conduct.sameAs : family
+}
+
+/** Returns true if the family's faults take a step of one of these kinds. */
+export function takesStep(family: string, own: OwnFamilies | undefined, ...kinds: readonly StepKind[]): boolean {
+  const conduct = own?.[family]
+  if (conduct !== undefined && 'steps' in conduct) return kinds.some((kind) => conduct.steps.includes(kind))
+  return kinds.some((kind) => FAMILIES_WITH_STEP[kind].some((each) => each === promisedName(family, own)))
+}

@@ -1,0 +1,44 @@
+/** Describes a user's fault families by the steps that they took in a run, so that a renamed family is judged like its original. */
+
+import { isDeepStrictEqual } from 'node:util'
+import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import { HarnessError } from '../harness/core/errors.ts'
+import type { OwnFamilies } from '../harness/core/faults/conduct.ts'
+import { cut } from './families/cut.ts'
+import { BUILT_IN_FAMILIES } from './index.ts'
+
+/** A fault that a run has applied. */
+type Injected = { readonly family: FaultFamily; readonly applied: AppliedFault }
+
+/** Returns undefined if all these faults belong to built-in families. */
+export function ownFamiliesOf(faults: readonly Injected[]): OwnFamilies | undefined {
+  const own = faults.filter(({ family }) => !isBuiltIn(family))
+  const entries = [...Map.groupBy(own, ({ family }) => family.type)].map(([type, its]) => {
+    const original = BUILT_IN_FAMILIES.find((other) => its.every((fault) => takesSameSteps(other, fault)))
+    return [
+      type,
+      original === undefined ? { steps: [...new Set(its.flatMap(stepKindsOf))] } : { sameAs: original.type },
+    ]
+  })
+  return entries.length === 0 ? undefined : Object.fromEntries(entries)
+}
+
+/** The name alone does not decide, because a user's family may replace a built-in one. */
+function isBuiltIn({ type, apply }: FaultFamily): boolean {
+  return [...BUILT_IN_FAMILIES, cut].some((each) => each.type === type && each.apply === apply)
+}
+
+function stepKindsOf({ family, applied }: Injected): readonly string[] {
+  return family.apply(applied).flatMap((step) => ('port' in step ? `${step.port} ${step.do}` : []))
+}
+
+function takesSameSteps(other: FaultFamily, { family, applied }: Injected): boolean {
+  const stepsOf = (each: FaultFamily): readonly unknown[] => [each.apply(applied), each.heal(applied)]
+  try {
+    return isDeepStrictEqual(stepsOf(other), stepsOf(family))
+  } catch (error) {
+    // A family refuses a fault that lacks its parameters.
+    if (error instanceof HarnessError) return false
+    throw error
+  }
+}
