@@ -72,19 +72,13 @@ export const REPLACEABLE_FAMILIES: readonly FaultFamily[] = [gracefulStop, fullD
 /** The built-in families, followed by those that plugins have added. */
 export const FAULT_FAMILIES: readonly FaultFamily[] = [...BUILT_IN_FAMILIES]
 
-/** The families of the files that `--nemesis` has named in this process, by the path as it was typed. */
-const familiesOfFiles = new Map<string, readonly FaultFamily[]>()
-
-/** Makes the families of a user's file known to `familyOfRun`. Other scenarios still cannot request them by name. */
-export function rememberFile(path: string, families: readonly FaultFamily[]): void {
-  familiesOfFiles.set(path, families)
+/** Finds the family that stored data names. Returns undefined if it is a user's, and no plugin has registered it. */
+export function knownFamily(type: string): FaultFamily | undefined {
+  return [...FAULT_FAMILIES, cut].find((family) => family.type === type)
 }
 
-/** Returns a family of a run with these requests, or undefined if it belongs to a plugin that this process has not loaded. */
-export function familyOfRun(type: string, requests: readonly NemesisRequest[]): FaultFamily | undefined {
-  const from = requests.find(({ family }) => family === type)?.from
-  const own = from === undefined ? [] : (familiesOfFiles.get(from) ?? [])
-  return [...own, ...FAULT_FAMILIES, cut].find((family) => family.type === type)
+export function isUsersFamily(family: FaultFamily): boolean {
+  return ![...BUILT_IN_FAMILIES, cut].includes(family)
 }
 
 /**

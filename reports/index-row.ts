@@ -6,7 +6,7 @@
 import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
-import { chosenSettings } from './chosen-settings.ts'
+import { chosenSettings } from './declared.ts'
 
 export type IndexRow = {
   /** The two segments of the run's folder, relative to the index: 'NAME/TIME-SEED'. */
@@ -63,6 +63,7 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
     verdict === 'valid' ? '' : (why ?? ''),
   ]
   const run = fields(isScript ? plan : scenario)
+  const declared = 'declared' in rest ? { defaults: texts(fields(rest['declared'])['defaults']) } : undefined
   const { ok, fail, info } = fields(fields(rest['counts'])['all'])
   return {
     path,
@@ -74,11 +75,14 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
     found: found.filter((part) => part !== '').join(': '),
     anomalies: anomalies.slice(0, 6).join(', '),
     compared: [
-      chosenSettings({
-        system: text(run['system']),
-        workload: text(run['workload']),
-        settings: texts(run['settings']),
-      }).join(' '),
+      chosenSettings(
+        {
+          system: text(run['system']),
+          workload: text(run['workload']),
+          settings: texts(run['settings']),
+        },
+        declared,
+      ).join(' '),
       ...[run['nodes'], run['concurrency'], run['rate']].map(number),
       typeof run['timeMs'] === 'number' ? `${run['timeMs'] / 1000} s` : '',
       ...[run['seed'], ok, fail, info].map(number),

@@ -9,9 +9,8 @@
  * \uXXXX.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
-import type { Scenario } from '../harness/core/scenario.ts'
 import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
-import { chosenSettings } from './chosen-settings.ts'
+import { chosenSettings } from './declared.ts'
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
 import { hasFaults, isWorthShrinking } from './plan-steps.ts'
@@ -47,11 +46,11 @@ export function junitReport(record: RunRecord, planFile?: { readonly folder: str
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="ordeal" ${counts} ${time}>`,
-    `  <testsuite name="${attribute(runName(scenario))}" ${counts} ${time} timestamp="${attribute(timestamp(record))}">`,
+    `  <testsuite name="${attribute(runName(record))}" ${counts} ${time} timestamp="${attribute(timestamp(record))}">`,
     '    <properties>',
     ...properties.map(([name, text]) => `      <property name="${attribute(name)}" value="${attribute(text)}"/>`),
     '    </properties>',
-    ...cases.map((testCase) => caseLines(testCase, `${scenario.system}.${runName(scenario).replaceAll('.', '_')}`)),
+    ...cases.map((testCase) => caseLines(testCase, `${scenario.system}.${runName(record).replaceAll('.', '_')}`)),
     '  </testsuite>',
     '</testsuites>',
   ]
@@ -72,13 +71,13 @@ export function countAttributes(cases: readonly Case[]): string {
  * Returns a name that distinguishes the runs of one CI job, such as 'etcd-register-kill 3.7.3 reads=serializable, 3
  * nodes, 60 s, 5 clients at 100/s, seed 7'.
  */
-function runName(scenario: Scenario): string {
+function runName({ scenario, declared }: RunRecord): string {
   const { name, version, image, nodes, timeMs, concurrency, rate, seed } = scenario
   const targets = scenario.nemeses.flatMap(({ family, target, role = target }) =>
     role === undefined ? [] : [`${family}:${role}`],
   )
   const plans = (scenario.plans ?? []).flatMap((plan) => (name.includes(plan.name) ? [] : [`plan ${plan.name}`]))
-  const what = [name, version ?? image ?? '', ...chosenSettings(scenario), ...targets, ...plans].filter(
+  const what = [name, version ?? image ?? '', ...chosenSettings(scenario, declared), ...targets, ...plans].filter(
     (word) => word !== '',
   )
   const clients = `${counted(concurrency, 'client')} at ${rate}/s`

@@ -39,6 +39,15 @@ export const SHIPPED_SYSTEMS: readonly System[] = [
 /** The shipped systems, to which plugins add the user's own. */
 export const SYSTEMS: readonly System[] = [...SHIPPED_SYSTEMS]
 
+export function isShipped(name: string): boolean {
+  return SHIPPED_SYSTEMS.some((system) => system.name === name)
+}
+
+/** Finds the system that stored data names. Returns undefined if its plugin is not loaded. */
+export function knownSystem(name: string): System | undefined {
+  return SYSTEMS.find((system) => system.name === name)
+}
+
 /** Finds a system by name. Throws UsageError UNKNOWN_SYSTEM, which lists the valid names. */
 export function systemNamed(name: string, systems: readonly System[] = SYSTEMS): System {
   const system = systems.find((candidate) => candidate.name === name)

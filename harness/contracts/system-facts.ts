@@ -5,34 +5,12 @@
 import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { Moments } from '../core/plan/aimed.ts'
+import type { PromiseRow } from '../core/results/declared.ts'
 import type { Roles } from '../core/roles.ts'
 import type { KnownBug } from './known-bug.ts'
 import type { OptionTable, Settings } from './options.ts'
 
-/**
- * One row of a system's promises.ts: a guarantee, the settings and faults under which it holds, and where that is
- * documented.
- */
-export type PromiseRow = {
-  readonly guarantee: string
-  /**
-   * The settings under which this statement about the guarantee applies, such as 'reads=linearizable'. An empty list
-   * means all settings.
-   */
-  readonly settings: readonly string[]
-  /**
-   * The fault families under which this statement about the guarantee applies. The list is empty if the cited document
-   * does not mention faults.
-   */
-  readonly faults: readonly string[]
-  readonly promised: 'promised' | 'not promised' | 'unspecified'
-  /** The only workload that tests the guarantee. Reports of other workloads do not offer this row as a cause. */
-  readonly workload?: string
-  /** Reports offer this row as a cause only after one of its `faults`. This limits it to some anomalies, or to a fault that hit all nodes. */
-  readonly explains?: { readonly anomalies?: readonly string[]; readonly onAllNodes?: true }
-  /** The document, and the place in it, that says whether the system promises the guarantee. */
-  readonly citation: string
-}
+export type { PromiseRow }
 
 /**
  * One row of a system's outcomes.ts: the completion that an error maps to, and the source that shows this mapping to be

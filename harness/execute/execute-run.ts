@@ -5,8 +5,9 @@
 
 import { basename } from 'node:path'
 import { compose, watchOf } from '../../checkers/compose.ts'
-import { faultFamily } from '../../nemesis/index.ts'
+import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
+import { declaredBy } from '../contracts/declared-by.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { type Workload, workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
@@ -141,7 +142,8 @@ async function runOn(
     ...follower,
     signal,
   }).finally(() => keepPlanDigest(store))
-  const judged = withRecheck(withBlame(record, history), history)
+  const declared = declaredBy({ system, workload, own: faults.families.filter(isUsersFamily) }, scenario)
+  const judged = withRecheck(withBlame({ ...record, declared }, history), history)
   return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
 }
 

@@ -30,7 +30,10 @@ export type FinishedRun = {
 export function withRecheck(record: RunRecord, history: History): RunRecord {
   if (record.verdict !== 'invalid') return record
   const { scenario, results } = record
-  const facts = { ...runFacts(scenario, workloadNamed(scenario.workload)), ...observedFacts(record) }
+  const facts = {
+    ...runFacts(scenario, workloadNamed(scenario.workload), undefined, record.declared),
+    ...observedFacts(record),
+  }
   return { ...record, confirmation: { twin: recheckResults(history, facts, results) } }
 }
 

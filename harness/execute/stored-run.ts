@@ -36,7 +36,7 @@ export function judgeAgain(
   // A run that was cut off has no record, and so nothing shows that its nodes became ready again.
   const notRecovered = record === undefined ? 'unknown' : circumstancesOf(record).notRecovered
   const facts = {
-    ...runFacts(scenario, workload, notRecovered),
+    ...runFacts(scenario, workload, notRecovered, record?.declared),
     unfinished: record?.eventBridge?.unfinished,
     ownFamilies: record?.ownFamilies,
     ...insideFacts(run.directory, scenario, reader, history, record?.ownFamilies),

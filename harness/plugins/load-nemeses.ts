@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import { FAULT_FAMILIES, REPLACEABLE_FAMILIES, rememberFile } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES, REPLACEABLE_FAMILIES } from '../../nemesis/index.ts'
 import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { PORT_NAMES } from '../contracts/ports.ts'
@@ -73,7 +73,6 @@ export class FaultFiles {
     }
     // A file that the config has already loaded as a plugin must not count as a duplicate when `--nemesis` names it too.
     refuseTwice([...this.#exports].flatMap(([path, { families }]) => (ofPlugins.has(path) ? [] : families)))
-    for (const [path, families] of this.#own) rememberFile(path, families)
   }
 }
 

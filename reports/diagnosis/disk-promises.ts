@@ -1,7 +1,7 @@
 /** Finds what a system's table of promises says about the disk faults of a run. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { SHIPPED_SYSTEMS, SYSTEMS } from '../../systems/index.ts'
+import { declaredFor } from '../declared.ts'
 import { DISK_FAMILIES } from '../disk-sentences.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
@@ -17,19 +17,13 @@ export type DiskPromise = {
   readonly guarantee?: string
 }
 
-export function isShipped(system: string): boolean {
-  return SHIPPED_SYSTEMS.some(({ name }) => name === system)
-}
-
 /** Returns a sentence for each kind of disk fault of the `violation`, or else of the run, that goes beyond what the system promises. */
 export function diskPromises(record: RunRecord, violation?: Violation): readonly DiskPromise[] {
-  const { system: name, settings, workload } = record.scenario
-  const system = SYSTEMS.find((each) => each.name === name)
-  if (system === undefined || record.disks === undefined) return []
-  const chosen = Object.entries(settings).map(([setting, value]) => `${setting}=${value}`)
-  const rows = system.promises.filter(
-    (row) => (row.workload ?? workload) === workload && row.settings.every((setting) => chosen.includes(setting)),
-  )
+  if (record.disks === undefined) return []
+  const { system: name, workload } = record.scenario
+  const { promises } = declaredFor(record.scenario, record.declared)
+  if (promises === undefined) return []
+  const rows = promises.filter((row) => (row.workload ?? workload) === workload)
   const acted = violation ?? familiesOf(record, record.faults)
   return DISK_FAMILIES.filter((family) => acted.faults.includes(family)).flatMap((family): DiskPromise[] => {
     const named = rows.filter((row) => row.faults.includes(family) && canExplain(row, acted))
@@ -37,7 +31,7 @@ export function diskPromises(record: RunRecord, violation?: Violation): readonly
     const row = named.find(({ promised }) => promised === 'not promised') ?? (isMade ? undefined : named[0])
     if (row !== undefined)
       return [{ family, sentence: rowSentence(name, family, row), citation: row.citation, guarantee: row.guarantee }]
-    const isDamage = !isMade && familyIn(record.scenario, family)?.beyondPromises === true
+    const isDamage = !isMade && familyIn(record, family)?.beyondPromises === true
     return isDamage ? [{ family, sentence: `No promise of ${name} is known to cover the fault ${family}.` }] : []
   })
 }
@@ -65,12 +59,12 @@ export function promiseSentences(
     ({ type, phases: { applied } }) =>
       applied !== undefined &&
       applied <= lastNs &&
-      (!DISK_FAMILIES.includes(type) || familyIn(record.scenario, type)?.beyondPromises === true),
+      (!DISK_FAMILIES.includes(type) || familyIn(record, type)?.beyondPromises === true),
   )
   const faults = familiesOf(record, [...explaining.map(({ summary }) => summary), ...earlier])
   // A level that the settings give up cannot explain why the level that they do promise is broken.
   const violation = { anomaly, ...faults, needsFault: isPromisedLevel }
-  const ofSettings = settingSentences(record.scenario, violation)
+  const ofSettings = settingSentences(record.scenario, violation, record.declared)
   const promise = diskPromises(record, violation).find(
     ({ guarantee }) => !ofSettings.some((sentence) => sentence.includes(`“${guarantee}”`)),
   )

@@ -4,7 +4,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { type Answer, answersOf, claimsAfterStops } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
-import { SYSTEMS } from '../../systems/index.ts'
+import { declaredFor } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import type { Cause } from './explaining-faults.ts'
@@ -28,20 +28,18 @@ export function electionCause(
   { name, ops }: Anomaly,
   all: readonly FaultView[],
 ): Cause | undefined {
-  const { system: tested, settings, attached } = record.scenario
-  const system = SYSTEMS.find((each) => each.name === tested)
-  const claims = system?.election === undefined ? [] : answersOf<Claim>(history, 'leads')
+  const { election, electsAlone } = declaredFor(record.scenario, record.declared)
+  const claims = election === undefined ? [] : answersOf<Claim>(history, 'leads')
   if (claims.length === 0) return undefined
   if (name === 'no-leader' || name === 'leaders-remain')
     return unsettled(record, history, claims, ops, name === 'no-leader')
   const faults = all.filter(({ state }) => state === 'in force')
-  const scene = { record, faults, claims, word: system?.election?.(settings).token ?? 'token' }
+  const scene = { record, faults, claims, word: election?.token ?? 'token' }
   const commits = answersOf<Commit>(history, 'commit').filter(({ invoked }) => ops.includes(invoked))
   const [first, second] = commits
   if (first === undefined || second === undefined) return undefined
   // A majority of the nodes means nothing if a separate store or lock service decides who leads.
-  const isQuorum = system?.runtime === 'sim' && system.roles === undefined && attached === undefined
-  const [minority] = isQuorum ? commits.flatMap((commit) => inMinority(scene, commit) ?? []) : []
+  const [minority] = electsAlone ? commits.flatMap((commit) => inMinority(scene, commit) ?? []) : []
   return minority ?? succession(scene, first, second)
 }
 

@@ -79,8 +79,8 @@ export function explainingFaults(
   return guesses.find((guess) => guess.length > 0) ?? []
 }
 
-function hasEffect({ scenario }: RunRecord, { summary: { type } }: FaultView, effect: FaultEffect): boolean {
-  const effects = familyIn(scenario, type)?.effects
+function hasEffect(record: RunRecord, { summary: { type } }: FaultView, effect: FaultEffect): boolean {
+  const effects = familyIn(record, type)?.effects
   return effects === undefined ? effect === 'skews-clock' && CLOCK_NAME.test(type) : effects.includes(effect)
 }
 

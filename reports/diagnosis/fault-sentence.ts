@@ -1,22 +1,22 @@
-/** Describes one fault in a sentence, which its family supplies. */
-import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { Scenario } from '../../harness/core/scenario.ts'
-import { familyOfRun } from '../../nemesis/index.ts'
+import type { DeclaredFamily } from '../../harness/core/results/declared.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
+import { knownFamily } from '../../nemesis/index.ts'
 import { linkSentence } from '../fault-links.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { partitionOf, partitionText } from './partition.ts'
 
-type Requests = Pick<Scenario, 'nemeses' | 'plans' | 'nodes' | 'attached'>
+type Run = Pick<RunRecord, 'scenario' | 'declared'>
 
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
-export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, scenario: Requests): string {
+export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
+  const { scenario } = run
   const { type, nodes, target, chosen, beganNs, flapNs } = summary
   const partition = partitionOf(summary, scenario)
   if (partition !== undefined)
     return `From ${seconds(startNs)} to ${seconds(endNs)}, ${flapNs === undefined ? '' : 'on and off, '}${partitionText(partition)}.`
-  const family = familyIn(scenario, type)
+  const family = familyIn(run, type)
   const named = nodes.length === 0 ? target : listed(nodes.map((node) => clipped(node, 40)))
   const isLeader = target === 'leader' && nodes.length > 0 && chosen === undefined
   const text =
@@ -31,8 +31,7 @@ export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, sc
   return `${text}${flapNs === undefined ? '' : ', on and off,'} from ${seconds(startNs)} to ${seconds(endNs)}.`
 }
 
-/** Finds a family among those that the run requested and those of its plans' files. */
-export function familyIn({ nemeses, plans = [] }: Requests, type: string): FaultFamily | undefined {
-  const ofPlans = plans.flatMap(({ families = [] }) => families.map((from) => [{ family: type, from }]))
-  return [nemeses, ...ofPlans].map((requests) => familyOfRun(type, requests)).find((family) => family !== undefined)
+/** Finds a family among the user's own, which the record describes, and then among those that ordeal knows. */
+export function familyIn({ declared }: Run, type: string): DeclaredFamily | undefined {
+  return declared?.families?.find((family) => family.type === type) ?? knownFamily(type)
 }

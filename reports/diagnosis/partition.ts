@@ -2,7 +2,7 @@
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
 import type { FaultSummary } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
-import { familyOfRun } from '../../nemesis/index.ts'
+import { knownFamily } from '../../nemesis/index.ts'
 import { listed } from '../format.ts'
 import { clipped } from '../visible.ts'
 
@@ -27,7 +27,7 @@ export function partitionOf(
   if (!CUTTING.includes(type) || parameters === undefined || !hit.every((node) => nodes.includes(node)))
     return undefined
   try {
-    const [step] = familyOfRun(type, [])?.apply({ id: 0, fault: { type, target: 'all', parameters }, hit, nodes }) ?? []
+    const [step] = knownFamily(type)?.apply({ id: 0, fault: { type, target: 'all', parameters }, hit, nodes }) ?? []
     if (step === undefined || !('grudge' in step)) return undefined
     const partition = { nodes, drops: (from: string, to: string) => step.grudge[to]?.includes(from) === true }
     return cutLinks(partition).length === 0 ? undefined : partition

@@ -62,7 +62,7 @@ export function withPowerLoss(
 
 /** Describes the faults, each power loss with what it dropped. */
 export function faultSentences(record: RunRecord, faults: readonly FaultView[]): readonly string[] {
-  return faults.flatMap((fault) => [faultSentence(fault, record.scenario), ...droppedSentences(record, fault)])
+  return faults.flatMap((fault) => [faultSentence(fault, record), ...droppedSentences(record, fault)])
 }
 
 /** Returns a sentence such as 'n1, n2 and n3 had not synced the last 41 kB of wal/0.wal.' */
@@ -79,12 +79,12 @@ function droppedSentences(record: RunRecord, fault: FaultView): readonly string[
 }
 
 /** After a sync that failed or lied, a power loss drops data that the server did sync. */
-function mayHaveSynced({ faults, scenario }: RunRecord, { startNs = 0 }: FaultView, hit: readonly string[]): boolean {
-  return faults.some(({ type, nodes, parameters, phases: { applied } }) => {
+function mayHaveSynced(record: RunRecord, { startNs = 0 }: FaultView, hit: readonly string[]): boolean {
+  return record.faults.some(({ type, nodes, parameters, phases: { applied } }) => {
     if (applied === undefined || applied > startNs || !nodes.some((node) => hit.includes(node))) return false
     if (type === 'disk') return parameters?.['mishap'] === 'fail-sync'
     return (
-      !['power', 'full-disk', 'bit-flip'].includes(type) && familyIn(scenario, type)?.needs.includes('disk') !== false
+      !['power', 'full-disk', 'bit-flip'].includes(type) && familyIn(record, type)?.needs.includes('disk') !== false
     )
   })
 }

@@ -1,13 +1,10 @@
 /** Describes the settings that explain a violation, because they give up a guarantee or enable a deliberate defect. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
-import type { Scenario } from '../../harness/core/scenario.ts'
-import { SYSTEMS } from '../../systems/index.ts'
+import type { Declared } from '../../harness/core/results/declared.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { WATCH_BUGS } from '../../systems/raft-kv/watch/bugs.ts'
-import { chosenSettings } from '../chosen-settings.ts'
+import { chosenSettings, declaredFor, type Tested } from '../declared.ts'
 import { listed } from '../format.ts'
-
-type Tested = Pick<Scenario, 'system' | 'settings'> & { readonly workload?: string }
 
 export type Violation = {
   readonly anomaly: string
@@ -19,8 +16,12 @@ export type Violation = {
   readonly needsFault?: boolean
 }
 
-export function settingSentences(tested: Tested, violation?: Violation): readonly string[] {
-  return [...weakerGuarantee(tested, violation), ...defectSentences(tested), ...unfenced(tested)]
+export function settingSentences(tested: Tested, violation?: Violation, stored?: Declared): readonly string[] {
+  return [
+    ...weakerGuarantee(tested, violation, declaredFor(tested, stored)),
+    ...defectSentences(tested),
+    ...unfenced(tested),
+  ]
 }
 
 function unfenced({ settings }: Tested): readonly string[] {
@@ -38,27 +39,22 @@ export function canExplain(
   return (explains?.onAllNodes ? onAllNodes : violation.faults).some((family) => faults.includes(family))
 }
 
-function weakerGuarantee(tested: Tested, violation: Violation | undefined): readonly string[] {
-  const chosen = chosenSettings(tested)
-  const all = Object.entries(tested.settings).map(([setting, value]) => `${setting}=${value}`)
-  const system = SYSTEMS.find(({ name }) => name === tested.system)
-  const missing = system?.promises
-    .filter((row) => (violation === undefined ? row.explains?.anomalies === undefined : canExplain(row, violation)))
+function weakerGuarantee(tested: Tested, violation: Violation | undefined, declared: Declared): readonly string[] {
+  const chosen = chosenSettings(tested, declared)
+  const missing = declared.promises
+    ?.filter((row) => (violation === undefined ? row.explains?.anomalies === undefined : canExplain(row, violation)))
     .find(
       ({ promised, settings, workload = tested.workload }) =>
         promised === 'not promised' &&
         workload === tested.workload &&
-        settings.every((setting) => all.includes(setting)) &&
         settings.some((setting) => chosen.includes(setting)),
     )
   if (missing === undefined) return []
   const settings = missing.settings
     .filter((setting) => setting !== 'bug=none')
     .map((setting) => {
-      const [name = '', value = ''] = setting.split('=')
-      // The summary of an option explains its values as 'on: ...; off: ...'.
-      const meaning = system?.options[name]?.summary.split('; ').find((part) => part.startsWith(`${value}: `))
-      return meaning === undefined ? setting : `${setting} (${meaning.slice(value.length + 2)})`
+      const meaning = declared.meanings[setting]
+      return meaning === undefined ? setting : `${setting} (${meaning})`
     })
   return [`With ${listed(settings)}, ${tested.system} does not promise “${missing.guarantee}”.`]
 }

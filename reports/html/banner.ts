@@ -8,7 +8,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
-import { chosenSettings } from '../chosen-settings.ts'
+import { chosenSettings } from '../declared.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
 import { type FaultView, faultsText } from '../fault-view.ts'
@@ -63,7 +63,10 @@ export function banner(
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
   const headline = diagnosis?.headline ?? HEADLINE[record.verdict]
-  const settings = chosenSettings(record.scenario).map((setting) => [' ', tag('setting', clipped(setting, 60))])
+  const settings = chosenSettings(record.scenario, record.declared).map((setting) => [
+    ' ',
+    tag('setting', clipped(setting, 60)),
+  ])
   const subtitle = [runFacts(record).join(' · '), settings]
   const backlog = backlogFigure(record, history, faults, colour)
   return verdictCard(record.verdict, headline, subtitle, [

@@ -8,9 +8,9 @@ import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows, errorExample, errorRow } from '../availability-rows.ts'
-import { chosenSettings } from '../chosen-settings.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { pointsSummary, worstPointRow } from '../crash-points.ts'
+import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
@@ -209,7 +209,7 @@ function rows(label: string, text: string, paint: Paint, length = 320): readonly
 function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Paint): readonly string[] {
   const expected = expectationText(record)
   const word = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict.toUpperCase()}`
-  const facts = line([...runFacts(record), ...chosenSettings(record.scenario)].join(' · '))
+  const facts = line([...runFacts(record), ...chosenSettings(record.scenario, record.declared)].join(' · '))
   const met = record.expectationMet ? 'as expected' : `but expected ${line(expected ?? '')}`
   const verdict = paint(
     outcomeOf(record),

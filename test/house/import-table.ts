@@ -142,7 +142,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'checkers/porcupine-ts/src/', may: [] },
   { of: 'checkers/porcupine-ts/workers/', may: ['checkers/porcupine-ts/src/', 'node:'] },
   { of: 'reports/', may: [CORE, 'checkers/meanings.ts'] },
-  { of: 'reports/chosen-settings.ts', may: [CORE, CONTRACTS, 'harness/workloads/index.ts', 'systems/index.ts'] },
+  { of: 'reports/declared.ts', may: [CORE, CONTRACTS, 'harness/workloads/index.ts', 'systems/index.ts'] },
   {
     of: 'reports/diagnosis/',
     may: [
@@ -150,7 +150,6 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       CONTRACTS,
       'reports/',
       'nemesis/index.ts',
-      'systems/index.ts',
       'systems/raft-kv/bugs/index.ts',
       'systems/raft-kv/watch/bugs.ts',
     ],

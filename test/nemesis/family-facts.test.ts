@@ -5,6 +5,7 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { declaredBy } from '../../harness/contracts/declared-by.ts'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { PORT_NAMES, type PortName } from '../../harness/contracts/ports.ts'
 import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
@@ -20,14 +21,14 @@ import { temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
 
 /** Returns a run record in which one fault of each type is in force on these nodes from 1 s to 2 s. */
-function recordOf(types: readonly string[], nodes: readonly string[], from?: string): RunRecord {
+function recordOf(types: readonly string[], nodes: readonly string[], own = []): RunRecord {
   const phases = { applied: 1e9, verified: 1e9, healed: 2e9 }
   const faults = types.map((type, fault): FaultSummary => ({ fault, type, target: 'one', nodes, phases, detail: null }))
-  return { faults, scenario: { nemeses: types.map((family) => ({ family, from })) } } as unknown as RunRecord
+  return { faults, scenario: {}, declared: declaredBy({ own }, { settings: {} }) } as unknown as RunRecord
 }
 
 function sentencesOf(record: RunRecord): readonly string[] {
-  return faultViews(record).map((fault) => faultSentence(fault, record.scenario))
+  return faultViews(record).map((fault) => faultSentence(fault, record))
 }
 
 function blamed(record: RunRecord): readonly string[] {
@@ -36,14 +37,15 @@ function blamed(record: RunRecord): readonly string[] {
 }
 
 /**
- * Writes and loads a plugin file that defines the fault family 'mine' with these extra fields, and returns its path.
+ * Writes and loads a plugin file that defines the fault family 'mine' with these extra fields, and returns its families.
  */
-async function loadMine(fields: object): Promise<string> {
+async function loadMine(fields: object) {
   const path = join(temporaryFolder(), 'mine.mjs')
   const data = JSON.stringify({ type: 'mine', summary: 'mine', needs: ['exec'], targets: ['one'], ...fields })
   writeFileSync(path, `export default { ...${data}, plan() {}, apply() {}, verify() {}, heal() {} }`)
-  await new FaultFiles().load([path])
-  return path
+  const files = new FaultFiles()
+  await files.load([path])
+  return files.families
 }
 
 describe('the sentence about a fault in a report', () => {
@@ -56,12 +58,12 @@ describe('the sentence about a fault in a report', () => {
   })
 
   it('comes from the family in a user’s file', async () => {
-    const path = await loadMine({ sentence: '{nodes} {was} flooded', isInstant: true })
-    expect(sentencesOf(recordOf(['mine'], ['n1'], path))).toEqual(['n1 was flooded at 1.000 s.'])
+    const own = await loadMine({ sentence: '{nodes} {was} flooded', isInstant: true })
+    expect(sentencesOf(recordOf(['mine'], ['n1'], own))).toEqual(['n1 was flooded at 1.000 s.'])
   })
 
-  it('is generic for a stored run whose plugin is not loaded', () => {
-    const record = recordOf(['gone'], ['n1'], './gone.ts')
+  it('is generic for a family that the record does not describe', () => {
+    const record = recordOf(['gone'], ['n1'])
     expect(sentencesOf(record)).toEqual(["The fault 'gone' hit n1 from 1.000 s to 2.000 s."])
     expect(blamed(record)).toEqual(['gone'])
   })

@@ -3,7 +3,7 @@ import { completeParameters } from '../../harness/core/plan/parameters.ts'
 import { Random } from '../../harness/core/random.ts'
 import { cut } from '../../nemesis/families/cut.ts'
 import { GOOD } from '../../nemesis/families/quality-fault.ts'
-import { BUILT_IN_FAMILIES, familyOfRun, faultFamily } from '../../nemesis/index.ts'
+import { BUILT_IN_FAMILIES, faultFamily, knownFamily } from '../../nemesis/index.ts'
 
 const nodes = ['n1', 'n2', 'n3']
 const draws = (family) =>
@@ -57,7 +57,7 @@ describe('the family cut', () => {
   })
 
   it('is known to reports, but cannot be requested as a random family', () => {
-    expect(familyOfRun('cut', [])).toBe(cut)
+    expect(knownFamily('cut')).toBe(cut)
     expect(() => faultFamily('cut')).toThrow("unknown nemesis 'cut'")
   })
 })

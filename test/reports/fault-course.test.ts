@@ -49,7 +49,7 @@ describe('a fault whose steps take time', () => {
 
   it('is blamed for what happened before its last step', () => {
     const blamed = explainingFaults(record, views, [{ f: 'read', startNs: 3 * SECOND, endNs: 4 * SECOND }])
-    expect(blamed.map((fault) => faultSentence(fault, scenario))).toEqual([
+    expect(blamed.map((fault) => faultSentence(fault, { scenario }))).toEqual([
       "The fault 'flap' hit n1 and n2 from 2.000 s to 8.000 s.",
     ])
   })
@@ -73,7 +73,7 @@ describe('the description of a fault', () => {
   const describeFault = (type, nodes, more, size = 3) => {
     const cluster = { ...scenario, nodes: size }
     const [view] = faultViews({ scenario: cluster, faults: [planFault(0, type, nodes, 1, 2, more)] })
-    return [view.label, faultSentence(view, cluster)]
+    return [view.label, faultSentence(view, { scenario: cluster })]
   }
 
   it.each([

@@ -13,6 +13,7 @@ import type { CheckResult, Verdict } from '../verdict.ts'
 import type { ErrorClass, FaultAvailability } from './availability.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { CrashPointsRecord, ServiceLink } from './crash-points.ts'
+import type { Declared } from './declared.ts'
 import type { DiskRecord } from './disk-record.ts'
 import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
@@ -71,6 +72,8 @@ export type RunRecord = {
   /** The versions of ordeal, Node, the system under test, the container engine and the kernel. */
   readonly versions: { readonly [name: string]: string }
   readonly scenario: Scenario
+  /** What the system, the workload and the user's fault families declared. It is absent in the records of earlier releases. */
+  readonly declared?: Declared
   /** The wall clock time at which the run began, before the cluster was started, in ISO 8601 and UTC. */
   readonly startedAt: string
   /** The time from the run's start to the end of its last operation. In the simulator this is simulated time. */
@@ -146,6 +149,7 @@ export type RunRecord = {
 /** The fields of a record that come neither from the history nor from the checkers. A run that is judged again keeps them. */
 export const CIRCUMSTANCES = [
   'versions',
+  'declared',
   'startedAt',
   'leftOut',
   'replay',

@@ -10,6 +10,7 @@ import type { ScriptNotes } from '../script-notes.ts'
 import type { Sequence } from '../sequence.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { Confirmation } from './confirmation.ts'
+import type { Declared } from './declared.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
 
@@ -66,6 +67,8 @@ export type ScriptTimings = { readonly startMs: number; readonly scriptMs: numbe
 export type ScriptRecord = {
   readonly format: typeof SCRIPT_RECORD_FORMAT
   readonly plan: AttemptSpec
+  /** What the system and the workload declared. It is absent in the records of earlier releases. */
+  readonly declared?: Declared
   /** The tested guarantee, in one sentence. */
   readonly summary: string
   readonly upstream?: string

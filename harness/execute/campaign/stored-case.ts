@@ -12,6 +12,7 @@ import { recordInside } from '../../campaign/record-inside.ts'
 import type { StoredRunOfCase } from '../../campaign/replay-case.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import { withoutTurns } from '../../campaign/turns.ts'
+import { declaredBy } from '../../contracts/declared-by.ts'
 import { type Case, parseCase } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
@@ -63,7 +64,7 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   const record = recordOf(planned, name, run, circumstances)
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
   const whole = {
-    ...withRecheck(record, run.history),
+    ...withRecheck({ ...record, declared: declaredBy(parts, planned) }, run.history),
     ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
   }
   return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }

@@ -7,6 +7,8 @@ import { compose } from '../../../checkers/compose.ts'
 import { fact, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import { recheckResults } from '../../../checkers/recheck.ts'
+import { knownSystem } from '../../../systems/index.ts'
+import { declaredBy } from '../../contracts/declared-by.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, type ScenarioOutcome } from '../../core/fact.ts'
@@ -16,6 +18,7 @@ import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
+import { workloadNamed } from '../../workloads/index.ts'
 import { checksOf } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { withDefaultFacts } from './default-facts.ts'
@@ -100,6 +103,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan,
+    declared: declaredBy(
+      { system: knownSystem(plan.system), workload: plan.load && workloadNamed(plan.load.workload) },
+      plan,
+    ),
     summary: scenario.summary,
     ...(scenario.upstream === undefined ? {} : { upstream: scenario.upstream }),
     startedAt,

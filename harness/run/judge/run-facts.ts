@@ -1,30 +1,43 @@
-import { SYSTEMS } from '../../../systems/index.ts'
+import { isShipped, knownSystem } from '../../../systems/index.ts'
 import type { RunFacts } from '../../contracts/checker.ts'
+import { declaredBy } from '../../contracts/declared-by.ts'
 import type { Workload } from '../../contracts/workload.ts'
+import { USUAL_ELECTION } from '../../core/election.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { TRANSACTION } from '../../core/isolation.ts'
+import type { Declared } from '../../core/results/declared.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import { electionOf } from './election-of.ts'
+import type { Subject } from '../subject.ts'
 
 /**
  * Returns what the checkers need to know about a run besides its history, such as the requested faults and the promised
  * isolation level. `notRecovered` is the reason why the system did not recover after the last heal, if it did not.
+ * It looks the system up by its name. For a user's system, `stored`, the field `declared` of the run's record, comes first.
  */
-export function runFacts(scenario: Scenario, workload: Workload, notRecovered?: string): RunFacts {
-  // The system is undefined if its plugin is not loaded.
-  const system = SYSTEMS.find(({ name }) => name === scenario.system)
+export function runFacts(scenario: Scenario, workload: Workload, notRecovered?: string, stored?: Declared): RunFacts {
+  // A shipped system is judged by what this release knows about it, which may correct an earlier one.
+  if (stored !== undefined && !isShipped(scenario.system)) return factsFrom(stored, scenario, workload, notRecovered)
+  return factsOfRun({ scenario, workload, system: knownSystem(scenario.system) }, notRecovered)
+}
+
+/** Returns the same as `runFacts`, for a caller that has the system. */
+export function factsOfRun({ scenario, workload, system }: Subject, notRecovered?: string): RunFacts {
+  return factsFrom(declaredBy({ system, workload }, scenario), scenario, workload, notRecovered)
+}
+
+function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, notRecovered?: string): RunFacts {
   const { check = 'promised' } = scenario.settings
-  const promised = () => system?.isolation?.(scenario.settings) ?? scenario.isolation
-  const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised() : check) : undefined
-  const election = electionOf(scenario, workload)
+  const promised = declared.isolation ?? scenario.isolation
+  const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised : check) : undefined
+  const election = 'leads' in workload.schema && (declared.election ?? scenario.election ?? USUAL_ELECTION)
   return {
     schema: workload.schema,
     ...(workload.model === undefined ? {} : { model: workload.model }),
     requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
     expectsFinalPhase: workload.hasNoReads !== true,
     ...(scenario.settings['reads'] === 'serializable' ? { readsMayBeOld: true } : {}),
-    ...(system?.readsMayBeOld?.(scenario.settings) === true ? { readsMayBeOld: true } : {}),
-    ...(system?.bindingsMayLag?.(scenario) === true ? { bindingsMayLag: true } : {}),
+    ...(declared.readsMayBeOld === true ? { readsMayBeOld: true } : {}),
+    ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),
     ...(scenario.settings['fencing'] === 'off' && { isUnfenced: true }),

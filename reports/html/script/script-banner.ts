@@ -3,7 +3,7 @@
 import { CHECKERS_FACT, type ScenarioOutcome } from '../../../harness/core/fact.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
-import { chosenSettings } from '../../chosen-settings.ts'
+import { chosenSettings } from '../../declared.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
 import { stageTimes } from '../../timings.ts'
@@ -57,7 +57,7 @@ It can read to find out, or retry with an id by which a duplicate is dropped.</p
 
 export function scriptBanner(record: ScriptRecord, history: History): Markup {
   const { plan, verdict, upstream, stopped, warnings, sequence } = record
-  const settings = chosenSettings({ ...plan, ...plan.load }).map((setting) => [
+  const settings = chosenSettings({ ...plan, ...plan.load }, record.declared).map((setting) => [
     ' ',
     tag('setting', clipped(setting, 60)),
   ])
@@ -91,7 +91,7 @@ function explanation(record: ScriptRecord): Markup {
   const found = (ofFacts.length > 0 ? ofFacts : results.flatMap(({ anomalies }) => anomalies))
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, 300))}</p>`)
-  const why = settingSentences(plan).join(' ')
+  const why = settingSentences(plan, undefined, record.declared).join(' ')
   const sequence = html`<ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol>`
   const namesEntry = steps.length === 0 && record.sequence === undefined && T !== undefined && i !== undefined
   const entries = [
@@ -123,8 +123,8 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
 }
 
 /** Returns the replay command without the settings that are at their defaults. */
-function shortReplay({ replay, plan }: ScriptRecord): string {
-  const chosen = chosenSettings({ ...plan, ...plan.load })
+function shortReplay({ replay, plan, declared }: ScriptRecord): string {
+  const chosen = chosenSettings({ ...plan, ...plan.load }, declared)
   return replay.replaceAll(/ --set ([\w-]+=\S+)/g, (option, setting) => (chosen.includes(setting) ? option : ''))
 }
 

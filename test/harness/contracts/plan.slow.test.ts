@@ -5,10 +5,10 @@ import { isPlan, plan, verbs } from '../../../harness/contracts/plan.ts'
 import { BUILT_IN_VERBS } from '../../../harness/core/plan/grammar.ts'
 import { parsePlanText } from '../../../harness/plugins/plan-file.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
-import { BUILT_IN_FAMILIES, familyOfRun } from '../../../nemesis/index.ts'
+import { BUILT_IN_FAMILIES, knownFamily } from '../../../nemesis/index.ts'
 
 function rehearsed(one) {
-  const family = (type) => one.families?.find((own) => own.type === type) ?? familyOfRun(type, [])
+  const family = (type) => one.families?.find((own) => own.type === type) ?? knownFamily(type)
   return rehearse([one], { nodes: ['n1', 'n2', 'n3'], hasLeader: true, seed: 1, family })
 }
 const timeline = (one) => rehearsed(one).steps.map(({ plannedNs, did, nodes }) => `${plannedNs / 1e9} ${did} ${nodes}`)

@@ -1,0 +1,65 @@
+/** Turns what the parts of a run declare into the plain data that its record stores. */
+import { TRANSACTION } from '../core/isolation.ts'
+import type { Declared, DeclaredFamily } from '../core/results/declared.ts'
+import type { System } from './system.ts'
+import type { Combination } from './system-facts.ts'
+import { optionsOfRun, type Workload } from './workload.ts'
+
+/** A part is undefined if its plugin is not loaded. `own` holds the user's fault families. */
+type Declaring = {
+  readonly system?: System | undefined
+  readonly workload?: Workload | undefined
+  readonly own?: readonly DeclaredFamily[]
+}
+
+/**
+ * Returns what the parts declare for a run with this version and these settings.
+ * @example
+ * declaredBy({ system: etcd }, { settings: { reads: 'serializable' } }).defaults['reads'] // 'linearizable'
+ */
+export function declaredBy(parts: Declaring, run: Pick<Combination, 'version' | 'settings'>): Declared {
+  const { system, workload, own = [] } = parts
+  const { settings } = run
+  const assignments = Object.entries(settings).map(([name, value]) => `${name}=${value}`)
+  const promises = system?.promises.filter((row) => row.settings.every((each) => assignments.includes(each)))
+  const meanings = Object.entries(settings).flatMap(([name, value]) => {
+    // The summary of an option explains its values as 'on: ...; off: ...'.
+    const meaning = system?.options[name]?.summary?.split('; ').find((part) => part.startsWith(`${value}: `))
+    return meaning === undefined ? [] : [[`${name}=${value}`, meaning.slice(value.length + 2)]]
+  })
+  const calls = (f: string) => workload !== undefined && f in workload.schema
+  const isolation = calls(TRANSACTION) && system?.isolation?.(settings)
+  const election = calls('leads') && system?.election?.(settings)
+  return {
+    defaults: defaultsOf(parts),
+    meanings: Object.fromEntries(meanings),
+    ...(promises && { promises }),
+    ...(system?.readsMayBeOld?.(settings) === true && { readsMayBeOld: true }),
+    ...(system?.bindingsMayLag?.(run) === true && { bindingsMayLag: true }),
+    ...(isolation && { isolation }),
+    ...(election && { election }),
+    ...(election && system?.runtime === 'sim' && system.roles === undefined && { electsAlone: true }),
+    ...(own.length > 0 && { families: own.map(withoutCode) }),
+  }
+}
+
+/**
+ * Returns the default of each setting of the system and the workload.
+ * @example
+ * defaultsOf({ system: etcd })['reads'] // 'linearizable'
+ */
+export function defaultsOf({ system, workload }: Declaring): Declared['defaults'] {
+  const options = optionsOfRun(system ?? { options: {} }, workload ?? {})
+  return Object.fromEntries(Object.entries(options).map(([name, option]) => [name, option.default]))
+}
+
+function withoutCode({ type, needs, sentence, effects, isInstant, beyondPromises }: DeclaredFamily): DeclaredFamily {
+  return {
+    type,
+    needs,
+    ...(sentence !== undefined && { sentence }),
+    ...(effects && { effects }),
+    ...(isInstant && { isInstant }),
+    ...(beyondPromises && { beyondPromises }),
+  }
+}

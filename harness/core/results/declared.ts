@@ -1,0 +1,55 @@
+/** A record stores what the parts of its run declared, so that it can be judged and reported without executing their plugins. */
+import type { ElectionFacts } from '../election.ts'
+import type { IsolationName } from '../isolation.ts'
+
+/**
+ * One row of a system's promises.ts: a guarantee, the settings and faults under which it holds, and where that is
+ * documented.
+ */
+export type PromiseRow = {
+  readonly guarantee: string
+  /**
+   * The settings under which this statement about the guarantee applies, such as 'reads=linearizable'. An empty list
+   * means all settings.
+   */
+  readonly settings: readonly string[]
+  /**
+   * The fault families under which this statement about the guarantee applies. The list is empty if the cited document
+   * does not mention faults.
+   */
+  readonly faults: readonly string[]
+  readonly promised: 'promised' | 'not promised' | 'unspecified'
+  /** The only workload that tests the guarantee. Reports of other workloads do not offer this row as a cause. */
+  readonly workload?: string
+  /** Reports offer this row as a cause only after one of its `faults`. This limits it to some anomalies, or to a fault that hit all nodes. */
+  readonly explains?: { readonly anomalies?: readonly string[]; readonly onAllNodes?: true }
+  /** The document, and the place in it, that says whether the system promises the guarantee. */
+  readonly citation: string
+}
+
+/** The fields of a fault family that reports read. */
+export type DeclaredFamily = {
+  readonly type: string
+  readonly needs: readonly string[]
+  readonly sentence?: string
+  readonly effects?: readonly string[]
+  readonly isInstant?: boolean
+  readonly beyondPromises?: boolean
+}
+
+/** What the system, the workload and the fault families declare under the settings of one run. */
+export type Declared = {
+  readonly defaults: { readonly [setting: string]: string }
+  /** What a value means, by its assignment such as 'fsync=off', if the summary of the setting explains it. */
+  readonly meanings: { readonly [assignment: string]: string }
+  /** The promises that apply to these settings. They are absent if the system is unknown. */
+  readonly promises?: readonly PromiseRow[]
+  readonly readsMayBeOld?: true
+  readonly bindingsMayLag?: true
+  readonly isolation?: IsolationName
+  readonly election?: ElectionFacts
+  /** This is set if the nodes are known to elect their leader among themselves, without a separate store or lock service. */
+  readonly electsAlone?: true
+  /** The user's own families. Every release knows the built-in ones. */
+  readonly families?: readonly DeclaredFamily[]
+}
