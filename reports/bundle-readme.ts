@@ -78,7 +78,7 @@ export function attemptReadme(record: ScriptRecord, files: readonly string[]): s
       lines: facts.map(({ name, status, sentence }) => `${name}: ${status}: ${sentence}`),
     },
     { title: 'How to check it', lines: ['ordeal check .', 'judges the facts again from the files of this folder.'] },
-    { title: 'How to run it again', lines: [record.replay] },
+    { title: 'How to run it again', lines: ['ordeal run .', 'or:', record.replay] },
     { title: 'Files', lines: fileLines(files) },
   ])
 }

@@ -32,16 +32,32 @@ export function judgeCase(
 ): readonly CheckResult[] {
   const { raft } = system
   const stateHashes = finalReads ? hashesOfMembers(cluster, system) : []
+  const inside: RunFacts['inside'] = {
+    raft: { members: [], stateHashes, atRest: true },
+    logged: (request) => raft?.logged(request),
+  }
+  const isolation = TRANSACTION in workload.schema ? system.isolation?.(settings) : undefined
+  return checkCase({ workload, check }, history, { finalReads, isolation, ...(stateHashes.length > 0 && { inside }) })
+}
+
+type CaseFacts = Pick<Case, 'finalReads'> & Pick<RunFacts, 'inside'> & { readonly isolation: string | undefined }
+
+/** Runs the checkers of a case, both at its end and on its stored folder. Only a live case has the final states in `inside`. */
+export function checkCase(
+  { workload, check }: Pick<CaseParts, 'workload' | 'check'>,
+  history: History,
+  { finalReads, isolation, inside }: CaseFacts,
+): readonly CheckResult[] {
   const facts: RunFacts = {
     schema: workload.schema,
     ...(workload.model === undefined ? {} : { model: workload.model }),
-    ...(TRANSACTION in workload.schema && system.isolation && { isolation: system.isolation(settings) }),
+    ...(isolation === undefined ? {} : { isolation }),
     requestedFaults: [],
     expectsFinalPhase: finalReads,
-    inside: { raft: { members: [], stateHashes, atRest: true }, logged: (request) => raft?.logged(request) },
+    ...(inside && { inside }),
   }
   const names = workload.checkers.filter((name) => !SKIPPED_CHECKERS.includes(name))
-  const results = check(stateHashes.length === 0 ? names : [...names, 'state-hash'], history, facts)
+  const results = check(inside === undefined ? names : [...names, 'state-hash'], history, facts)
   return TRANSACTION in workload.schema && !hasCommittedWrite(history) ? [...results, NOTHING_WRITTEN] : results
 }
 
@@ -89,8 +105,15 @@ export function malformedAnswers(history: History): readonly CheckResult[] {
   return [{ checker: 'answers', verdict: 'invalid', anomalies, stats: { malformed: malformed.length } }]
 }
 
+const END = 'end'
+
+/** Returns false if the case hit a limit, so that its final reads never came. */
+export function hasEnded({ results }: CaseResult): boolean {
+  return results.every(({ checker }) => checker !== END)
+}
+
 export function notEnded(reason: string): CheckResult {
-  return { checker: 'end', verdict: 'unknown', reason, anomalies: [], stats: {} }
+  return { checker: END, verdict: 'unknown', reason, anomalies: [], stats: {} }
 }
 
 export function notRecovered(reason: string): CheckResult {

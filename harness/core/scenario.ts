@@ -98,7 +98,7 @@ const attachedCluster = v.strictObject({
   before: v.optional(v.string()),
 })
 
-const scenarioSchema = v.strictObject({
+export const scenarioSchema = v.strictObject({
   format: v.literal(SCENARIO_FORMAT),
   /** The scenario's name, which also names the folder of the run's files. */
   name: v.string(),

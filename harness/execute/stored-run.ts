@@ -1,21 +1,17 @@
-/** Judges a stored run again, and writes its reports again. Neither needs an engine. */
+/** Judges a stored run again, which needs no engine. */
 import { compose } from '../../checkers/compose.ts'
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
-import { type FailedReport, writeReports, writeScriptReports } from '../../reports/write.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import { type Budget, DEFAULT_BUDGET, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
-import { UsageError } from '../core/errors.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import { isScriptRun } from '../run/directed/attempt-files.ts'
 import { insideFacts } from '../run/judge/inside.ts'
-import { circumstancesOf, judge, seenByTheRun, whyCutOff } from '../run/judge/judge.ts'
+import { circumstancesOf, judge, seenByTheRun } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
-import { readHistoryFile, readRun, type StoredRun } from '../run/store/reader.ts'
-import { isKnownWorkload, workloadNamed } from '../workloads/index.ts'
+import type { StoredRun } from '../run/store/reader.ts'
+import { workloadNamed } from '../workloads/index.ts'
 import { BROKER_CHECKER, checkersOf, raftLogOf } from './checkers-of-run.ts'
-import { judgeStored } from './directed/stored-attempt.ts'
 import { displayPath } from './display-path.ts'
 import { withBlame } from './finished-run.ts'
 
@@ -55,33 +51,4 @@ function mayUseEvidence(checker: string): boolean {
   return (
     [...WHITE_BOX_CHECKERS, BROKER_CHECKER].includes(checker) || !BUILT_IN_CHECKERS.some(({ name }) => name === checker)
   )
-}
-
-/**
- * Returns the stored record. If there is none, or the history was cut off, it judges the run again, unless the run's
- * workload comes from a plugin that is not loaded.
- */
-export function recordOfRun(run: StoredRun, history: History): RunRecord {
-  const { record } = run
-  if (record !== undefined && whyCutOff(history, record) === undefined) return record
-  return isKnownWorkload(run.scenario.workload) ? judgeAgain(run, history) : storedRecord(run)
-}
-
-/** Returns the record in the run's folder. Throws UsageError NO_RECORD if there is none. */
-export function storedRecord({ directory, record }: StoredRun): RunRecord {
-  if (record !== undefined) return record
-  throw new UsageError('NO_RECORD', `${directory} has no record: the run was cut off before its end`, {
-    hint: 'Its workload is a plugin, which --trust-plugins executes to judge the history.',
-  })
-}
-
-/** Writes the reports of a stored run or attempt again, and returns the files that could not be written. */
-export function rewriteReports(directory: string): readonly FailedReport[] {
-  if (isScriptRun(directory)) {
-    const { record, history } = judgeStored(directory)
-    return writeScriptReports(directory, record, history)
-  }
-  const run = readRun(directory)
-  const { history } = readHistoryFile(run.historyPath)
-  return writeReports(directory, recordOfRun(run, history), history)
 }

@@ -6,7 +6,9 @@ import type { Scenario } from '../core/scenario.ts'
 import { fileWithWord } from './import-plugin.ts'
 import { isInline, isPlanFile } from './plan-file.ts'
 
-export type Demanding = Partial<Pick<Scenario, 'plugins' | 'nemeses' | 'plans' | 'image' | 'sameImages' | 'attached'>>
+export type Demanding = Partial<Pick<Scenario, 'nemeses' | 'plans' | 'image' | 'sameImages' | 'attached'>> & {
+  readonly plugins?: readonly string[] | undefined
+}
 
 /** Returns the files and packages that would be executed, as the user typed them. */
 export function codeNamedBy({ plugins = [], nemeses = [], plans = [] }: Demanding): readonly string[] {

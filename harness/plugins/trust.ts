@@ -35,10 +35,24 @@ export function requireTrustedCode(directory: string, path: string, file: string
   if (!mayExecute(directory, signedIn(directory), path, file)) throw notTrusted(directory, [toExecute(path)])
 }
 
-/** Returns whether the digests may choose the images. A digest can name any image of this engine under the usual name. */
-export function mayPinImages(directory: string, { sameImages = [] }: Demanding): boolean {
-  const { demands } = signedIn(directory)
-  return sameImages.every((pin) => demands.includes(toStart(pin)))
+/**
+ * Returns what may run of a stored scenario or attempt, or throws as `requireTrust` does. Digests from elsewhere give way to the
+ * usual images, because a digest can name any image of this engine under the usual name.
+ */
+export function trustedPart<Spec extends Demanding>(
+  opened: Opened,
+  spec: Spec,
+  onMessage?: (line: string) => void,
+  path: string = opened.directory,
+): Spec {
+  requireTrust(opened, spec, path)
+  const { sameImages = [], ...unpinned } = spec
+  const { demands } = signedIn(opened.directory)
+  if (sameImages.every((pin) => demands.includes(toStart(pin)))) return spec
+  onMessage?.(
+    `no run on this machine signed ${path}, so it gets the usual images; --trust-plugins uses those that it names`,
+  )
+  return unpinned as Spec
 }
 
 /** A file in the folder may have come with it, so it must be a signed copy. For any other file, a signed name is enough. */

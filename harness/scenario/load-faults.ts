@@ -18,7 +18,7 @@ import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
 import { isInline, isPlanFile, type ParsedPlan, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrustedCode } from '../plugins/trust.ts'
-import { isRun } from '../run/store/store.ts'
+import { storedKind } from '../run/store/store.ts'
 import { UNDRAWN } from './aimed-nemesis.ts'
 import { freeName, INLINE, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { shippedPlans } from './shipped-plans.ts'
@@ -199,5 +199,5 @@ function withoutLatest(path: string): string {
 function runAround(file: string): string | undefined {
   const folder = dirname(file)
   // The copies of plans lie in plans/ and in its numbered folders.
-  return [folder, folder.replace(/(^|\/)plans(\/\d+)?$/, '$1.')].find(isRun)
+  return [folder, folder.replace(/(^|\/)plans(\/\d+)?$/, '$1.')].find(storedKind)
 }

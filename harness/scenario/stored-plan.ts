@@ -9,7 +9,7 @@ import { registerAttached } from '../plugins/attached-system.ts'
 import { usersFamilies } from '../plugins/load-nemeses.ts'
 import { loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
-import { mayPinImages, requireTrust } from '../plugins/trust.ts'
+import { trustedPart } from '../plugins/trust.ts'
 import { inFile, readScenario } from '../run/store/reader.ts'
 import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store/store.ts'
 import { lengthOfPlans } from './check-plans.ts'
@@ -51,7 +51,8 @@ export async function planStoredRun(
   refuseOtherKinds(path)
   const folder = isRun(path) ? path : undefined
   const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
-  const stored = trustPlugins ? readScenario(file) : trustedScenario(path, file, onMessage)
+  const opened = { directory: dirname(file), loadsCopies: folder !== undefined }
+  const stored = trustPlugins ? readScenario(file) : trustedPart(opened, readScenario(file), onMessage, path)
   const hasValue = stored.plans?.some(({ from }) => from === undefined) === true
   if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
   if (folder === undefined && basename(file) === SCENARIO_FILE && existsSync(join(dirname(file), SCHEDULE_FILE)))
@@ -86,19 +87,6 @@ export async function planStoredRun(
   onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
   const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), own, faultPlans))
   return { ...runPlanOf(obeyed, faults, plugins), schedule }
-}
-
-/** Reads the scenario of `path`, which is a folder or the file itself. Digests from elsewhere give way to the usual images. */
-function trustedScenario(path: string, file: string, onMessage: (line: string) => void): Scenario {
-  const scenario = readScenario(file)
-  const directory = dirname(file)
-  requireTrust({ directory, loadsCopies: path !== file }, scenario, path)
-  if (mayPinImages(directory, scenario)) return scenario
-  onMessage(
-    `no run on this machine signed ${path}, so it gets the usual images; --trust-plugins uses those that it names`,
-  )
-  const { sameImages: _, ...unpinned } = scenario
-  return unpinned
 }
 
 /** The written plan holds all faults of its run, the random ones too, and the run's length. */

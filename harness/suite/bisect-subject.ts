@@ -1,12 +1,9 @@
-/** Runs one scenario on several versions or images, for the search in bisection.ts. */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import type { Verdict } from '../core/verdict.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
-import { SCENARIO_FILE } from '../run/store/store.ts'
+import { storedKind } from '../run/store/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
 import { planStoredRun } from '../scenario/stored-plan.ts'
 import type { Search } from './bisect-text.ts'
@@ -38,7 +35,7 @@ export async function runnerOf(
   tested: { version: string } | { image: string },
   trustPlugins: boolean,
 ): Promise<Runner> {
-  if (subjectName === undefined || !(subjectName.endsWith('.json') || existsSync(join(subjectName, SCENARIO_FILE)))) {
+  if (subjectName === undefined || !(subjectName.endsWith('.json') || storedKind(subjectName))) {
     const options = { system: 'etcd', ...given, ...tested, ...(subjectName !== undefined && { scenario: subjectName }) }
     requireFitting(options)
     return { ...(await cellRunner(options)), firstSeed: 1 }

@@ -17,6 +17,7 @@ import type { Scenario } from '../core/scenario.ts'
 import { mergeVerdicts } from '../core/verdict.ts'
 import {
   partsOf,
+  pluginsOfCampaign,
   requireBugCanShow,
   settingsFromOptions,
   simulatedSystem,
@@ -62,10 +63,7 @@ export type CellRunner = {
   readonly leastMs: number
   /** The length of the main phase, if the cell is an ordinary run. */
   readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
-  /**
-   * True if only `ordeal suite` can repeat a failure. That is so for a result of `plan()`, which no option can name,
-   * and for random simulator cases on a system that a plugin defines, because `ordeal explore` loads no plugins.
-   */
+  /** True if only `ordeal suite` can repeat a failure. That is so for a result of `plan()`, which no option can name. */
   readonly needsSuiteToRepeat?: boolean
   /** Cells with the same key need the same images. */
   readonly imagesKey: string
@@ -185,7 +183,9 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     ...(nodes !== undefined && { nodes: integer('nodes', nodes, system.nodes.min, system.nodes.max) }),
   }
   requireBugCanShow(draw)
+  const needed = pluginsOfCampaign(name, plugins)
   const args = [
+    ...needed.flatMap(({ from }) => ['--plugin', from]),
     '--system',
     name,
     ...settingArgs(draw.settings).flatMap((arg) => ['--set', arg]),
@@ -195,7 +195,6 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
   return {
     system,
     code: plugins,
-    needsSuiteToRepeat: plugins.some(({ systems }) => systems.includes(name)),
     leastMs: 0,
     imagesKey: '',
     getImages: async () => {},
@@ -206,7 +205,9 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
       const found = { seed, verdict: result.verdict, kinds: kindsOf(result) }
       const status = statusOfRun(found)
       const kept =
-        status !== 'passed' && keeps(status) ? keepCase(drawn, partsOf(drawn), out, campaignName(drawn)) : undefined
+        status !== 'passed' && keeps(status)
+          ? keepCase(drawn, partsOf(drawn), out, campaignName(drawn), needed)
+          : undefined
       const explain = () => {
         const replay = `ordeal explore ${args.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
         const record =

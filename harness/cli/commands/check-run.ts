@@ -1,6 +1,5 @@
 /**
- * The part of `ordeal check` that judges a stored folder again: that of a run, or that of one execution (attempt) of a
- * scripted scenario.
+ * The part of `ordeal check` that judges a stored folder again: that of a run, an attempt or a case.
  */
 
 import { existsSync, statSync } from 'node:fs'
@@ -16,24 +15,27 @@ import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt
 import { displayPath } from '../../execute/display-path.ts'
 import { planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
-import { judgeAgain, storedRecord } from '../../execute/stored-run.ts'
-import { loadPlugins } from '../../plugins/load-plugins.ts'
-import { codeKeptIn } from '../../plugins/plugin-files.ts'
+import { admit, type OpenedAttempt, type OpenedRun, openStored, storedRecord } from '../../execute/stored-folder.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
-import { requireTrust, untrustedDemands } from '../../plugins/trust.ts'
-import { isScriptRun, readAttempt } from '../../run/directed/attempt-files.ts'
-import { readHistoryFile, readRun, type StoredRun } from '../../run/store/reader.ts'
-import { HISTORY_FILE, isRun } from '../../run/store/store.ts'
+import { untrustedDemands } from '../../plugins/trust.ts'
+import { readHistoryFile, type StoredRun } from '../../run/store/reader.ts'
+import { HISTORY_FILE, storedKind } from '../../run/store/store.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { coloursOn, print, printColoured, printMessage } from '../terminal/output.ts'
 import { assertOptionNames, type CheckOptions, refuseWorkers, wholeLines, withinBudget } from './check-options.ts'
 
-/** Checks a stored run or attempt, or returns undefined if the path is neither. */
+/** Checks a stored folder, or returns undefined if the caller should read the path as another tool's history. */
 export async function checkStored(given: string, options: CheckOptions): Promise<number | undefined> {
   const isFolder = statSync(given).isDirectory()
   const directory = isFolder ? given : dirname(given)
-  if (options.onAnswer !== undefined && (isScriptRun(given) || isRun(directory)))
+  if (storedKind(directory) === undefined) {
+    if (options.isolation !== undefined) return undefined
+    throw new UsageError('NOT_A_RUN', `${directory} is not the folder of a run, and holds no history of another tool`, {
+      hint: "Give a file, a folder such as runs/latest, a Jepsen test's folder with its history.edn, or an etcd robustness report.",
+    })
+  }
+  if (options.onAnswer !== undefined)
     throw new UsageError(
       'BAD_OPTION',
       `--report is for a history without a run, and ${directory} is the folder of a run`,
@@ -41,23 +43,17 @@ export async function checkStored(given: string, options: CheckOptions): Promise
         hint: 'Leave out --report. `ordeal report FOLDER` writes the page of a run.',
       },
     )
-  if (isScriptRun(given)) return checkAttempt(given, options)
-  // With --isolation, return undefined for a folder that is not an ordeal run. The caller then reads it as another
-  // tool's transaction history.
-  if (options.isolation !== undefined && !isRun(directory)) return undefined
-  if (!isRun(directory))
-    throw new UsageError('NOT_A_RUN', `${directory} is not the folder of a run, and holds no history of another tool`, {
-      hint: "Give a file, a folder such as runs/latest, a Jepsen test's folder with its history.edn, or an etcd robustness report.",
-    })
-  const run = readRun(directory)
+  const stored = openStored(directory)
+  if (stored.kind === 'attempt') return checkAttempt(stored, options)
   if (options.plugin?.length) await loadNamed({ plugin: options.plugin })
   assertOptionNames(options)
+  const steps = options.steps === undefined && { steps: stored.budget.steps }
   return withinBudget(given, options, (budget) =>
-    checkRun(run, isFolder ? join(given, HISTORY_FILE) : given, options, budget),
+    checkRun(stored, isFolder ? join(given, HISTORY_FILE) : given, options, { ...budget, ...steps }),
   )
 }
 
-async function checkRun(run: StoredRun, path: string, options: CheckOptions, budget: Budget): Promise<number> {
+async function checkRun(run: OpenedRun, path: string, options: CheckOptions, budget: Budget): Promise<number> {
   const { model, format, initial, checker, json } = options
   refuseWorkers(options)
   if (model !== undefined || format !== undefined || initial !== undefined) {
@@ -68,14 +64,14 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
   const { directory, scenario } = run
   // With --isolation, refuse a run whose workload comes from an untrusted plugin. Judging at another level must execute
   // that plugin.
-  if (options.isolation !== undefined && options.trustPlugins !== true && !isKnownWorkload(scenario.workload))
-    requireTrust({ directory, loadsCopies: true }, { plugins: scenario.plugins })
+  if (options.isolation !== undefined && !isKnownWorkload(scenario.workload))
+    await admit(directory, { plugins: scenario.plugins }, options)
   const canJudge =
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
   // Validate the checker names only now, because a plugin of the run may define them.
   if (canJudge) checker?.forEach(checkerNamed)
   const history = wholeLines(path, readHistoryFile(path))
-  const record = canJudge ? judgeAgain(atLevel(run, options), history, checker, budget) : storedRecord(run)
+  const record = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')
   const page = { ...planPathIn(directory), ...(existsSync(reportPath) && { reportPath: displayPath(reportPath) }) }
   if (json === true) print(jsonReport(record))
@@ -107,7 +103,7 @@ function atLevel(run: StoredRun, { isolation, checker }: CheckOptions): StoredRu
 }
 
 /** Loads the plugins stored in a run's folder. If they are not trusted, it prints a note and returns false. */
-async function loadKept(directory: string, plugins: string[] = [], trustPlugins = false): Promise<boolean> {
+async function loadKept(directory: string, plugins: readonly string[] = [], trustPlugins = false): Promise<boolean> {
   const demands = trustPlugins ? [] : untrustedDemands({ directory, loadsCopies: true }, { plugins })
   if (demands.length > 0) {
     printMessage('note: this is the stored record, because no run on this machine signed the folder. Judging it would:')
@@ -115,7 +111,7 @@ async function loadKept(directory: string, plugins: string[] = [], trustPlugins 
     printMessage('Read these first. To allow them, add --trust-plugins.')
     return false
   }
-  await loadPlugins(plugins, codeKeptIn(directory, 'plugins'))
+  await admit(directory, { plugins }, { trustPlugins })
   return true
 }
 
@@ -123,14 +119,13 @@ async function loadKept(directory: string, plugins: string[] = [], trustPlugins 
  * Evaluates the assertions of a scripted scenario again on the stored history, logs and messages of one execution.
  * Prints the result and resolves with the exit code.
  */
-async function checkAttempt(directory: string, options: CheckOptions): Promise<number> {
+async function checkAttempt({ directory, plan }: OpenedAttempt, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))
     throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a directed scenario is checked as a whole', {
       hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
     })
-  const { plan } = readAttempt(directory)
-  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins?.slice(), options.trustPlugins)
+  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins, options.trustPlugins)
   const { record } = judgeStored(directory)
   const colour = coloursOn(process.stdout)
   if (json === true) print(`${JSON.stringify(record)}\n`)

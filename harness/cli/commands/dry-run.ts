@@ -1,13 +1,14 @@
 /** `ordeal run --dry-run` prints the faults that a run would inject, and starts nothing. */
 
 import { seconds } from '../../../reports/format.ts'
+import { sizeText } from '../../../reports/text/shrink.ts'
 import { table } from '../../../reports/text/table.ts'
 import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { inPlainWords } from '../../core/plain-words.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
-import type { PreparedRun } from '../../scenario/run-plan.ts'
+import type { Repetition } from '../../execute/repetition.ts'
 import { type Moment, type Timeline, timelineOf } from '../../scenario/timeline.ts'
 import { print } from '../terminal/output.ts'
 
@@ -19,9 +20,24 @@ const SEARCH_TEXT = `  The crash points depend on the links that the run observe
   for about 1 s, kills the victim, heals, and waits until the application works.
 `
 
-export function printDryRun(plan: PreparedRun, isJson: boolean): void {
-  const timeline = timelineOf(plan)
-  print(isJson ? `${JSON.stringify(timeline)}\n` : timelineText(timeline))
+export function printDryRun(task: Repetition, isJson: boolean): void {
+  const [data, text] = previewOf(task)
+  print(isJson ? `${JSON.stringify(data)}\n` : text)
+}
+
+function previewOf(task: Repetition): readonly [data: object, text: string] {
+  if (task.kind === 'run') {
+    const timeline = timelineOf(task.prepared)
+    return [timeline, timelineText(timeline)]
+  }
+  if (task.kind === 'case') {
+    const { planned } = task
+    const title = `a case of ${planned.system}, seed ${planned.seed}: ${sizeText(planned)}`
+    return [{ case: planned }, `${title}\n\nIts case.json lists the operations and faults.\nNothing was started.\n`]
+  }
+  const { plan } = task.prepared
+  const title = `${plan.scenario}:${plan.form} on ${plan.system}`
+  return [{ plan }, `${title}\n\nIts script chooses the faults while it runs.\nNothing was started.\n`]
 }
 
 function timelineText({ scenario, timeline, leftOut, isEndless }: Timeline): string {

@@ -6,15 +6,18 @@
 import { availableParallelism } from 'node:os'
 import { campaignText } from '../../../reports/text/campaign.ts'
 import { Tally } from '../../campaign/tally.ts'
+import { UsageError } from '../../core/errors.ts'
 import type { CampaignRecord } from '../../core/results/campaign-record.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import {
+  pluginsOfCampaign,
   requireBugCanShow,
   settingsFromOptions,
   simulatedSystem,
   workloadFromOptions,
 } from '../../execute/campaign/campaign-parts.ts'
 import { type Campaign, runCampaign } from '../../execute/campaign/run-campaign.ts'
+import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { expectationOf, integer, SEED_MAX } from '../../scenario/option-values.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
@@ -22,6 +25,7 @@ import { print } from '../terminal/output.ts'
 
 export type ExploreOptions = {
   readonly system?: string
+  readonly plugin?: readonly string[]
   readonly set?: readonly string[]
   readonly bug?: string
   readonly workload?: string
@@ -43,7 +47,7 @@ const WORKERS_MAX = 256
 
 /** Prints the tally of the seeds that have run, even if a signal or an error ends the campaign early. */
 export async function explore(options: ExploreOptions): Promise<number> {
-  const campaign = campaignOf(options)
+  const campaign = await campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
   const { system, draw, firstSeed, seeds, workers } = campaign
   const tally = new Tally({
@@ -78,8 +82,14 @@ export async function explore(options: ExploreOptions): Promise<number> {
   return exitCode(tally.record, expected)
 }
 
-function campaignOf(options: ExploreOptions): Campaign {
+async function campaignOf(typed: ExploreOptions): Promise<Campaign> {
+  const { options, plugins: loaded } = await loadNamed(typed)
   const system = simulatedSystem(options.system ?? 'raft-kv')
+  const plugins = pluginsOfCampaign(system.name, loaded)
+  if (typed.plugin !== undefined && plugins.length === 0)
+    throw new UsageError('BAD_OPTION', `--plugin has no effect on a campaign of the built-in system ${system.name}`, {
+      hint: 'Name the simulated system of your plugin with --system. For your own workloads, checkers or faults, use `ordeal run`.',
+    })
   const firstSeed = integer('first-seed', options.firstSeed ?? '0', 0, SEED_MAX)
   const nodes =
     options.nodes === undefined ? {} : { nodes: integer('nodes', options.nodes, system.nodes.min, system.nodes.max) }
@@ -91,6 +101,7 @@ function campaignOf(options: ExploreOptions): Campaign {
   requireBugCanShow(draw)
   return {
     system: system.name,
+    plugins,
     draw,
     firstSeed,
     seeds: integer('seeds', options.seeds ?? SEEDS_DEFAULT, 1, Math.min(SEEDS_MAX, SEED_MAX - firstSeed + 1)),

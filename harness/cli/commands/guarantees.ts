@@ -4,13 +4,13 @@
  */
 
 import { join } from 'node:path'
-import type { FormAttempts } from '../../../reports/form-attempts.ts'
-import type { ReportedForm } from '../../../reports/guarantee-cases.ts'
+import { type FormAttempts, formOf } from '../../../reports/form-attempts.ts'
+import { type ReportedForm, resultOf } from '../../../reports/guarantee-cases.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
 import { GUARANTEES_FILE, writeGuaranteesPage } from '../../../reports/write.ts'
 import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
 import { planOnSystems } from '../../execute/directed/plan-on-systems.ts'
-import { type FormResult, runForms } from '../../execute/directed/run-forms.ts'
+import { type FormResult, repeatTry, runForms } from '../../execute/directed/run-forms.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
@@ -65,6 +65,19 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   }
   if (options.json === true) print(`${JSON.stringify(forms.flatMap(({ json }) => json))}\n`)
   return worstExitCode(forms.flatMap(({ attempts }) => attempts.results.map(({ verdict }) => EXIT[verdict])))
+}
+
+/** Serves `ordeal run FOLDER` for an attempt. As for a run, the JSON is one record: that of the try that counts. */
+export async function repeatAttempt(prepared: PreparedAttempt, out: string, isJson: boolean): Promise<number> {
+  const tries = await interruptible(
+    (terminal) => repeatTry(prepared, out, terminal),
+    () => removingAndKeptIn(out),
+  )
+  indexRuns(out, MESSAGES)
+  const form = formOf(prepared.plan, [tries])
+  if (isJson) print(`${JSON.stringify(form.shown?.record)}\n`)
+  else printColoured(formText(form, coloursOn(process.stdout)))
+  return EXIT[resultOf(form).verdict]
 }
 
 /** Simulated forms run first, so the results are looked up to restore the order of the command line. */

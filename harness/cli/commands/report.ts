@@ -6,7 +6,7 @@
 import { join } from 'node:path'
 import { INDEX_FILE, writeIndex } from '../../../reports/write-index.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import { rewriteReports } from '../../execute/stored-run.ts'
+import { rewriteReports } from '../../execute/stored-folder.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 

@@ -1,15 +1,17 @@
-/** `ordeal run` plans runs from options or scenario files, executes them, and prints their verdicts. */
+/** `ordeal run` plans runs from options, scenario files or stored folders, executes them, and prints their verdicts. */
 
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
+import type { Scenario } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
+import type { Repetition } from '../../execute/repetition.ts'
 import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
-import { isRun } from '../../run/store/store.ts'
+import { storedKind } from '../../run/store/store.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
 import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
@@ -18,7 +20,6 @@ import { integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { type PreparedRun, runPlanner } from '../../scenario/run-plan.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
-import { planStoredRun } from '../../scenario/stored-plan.ts'
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
@@ -43,7 +44,7 @@ const CONFIRM_MAX = 1000
 
 /** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
-  const [paths, options] = withSystemArguments(args, typed, isRun)
+  const [paths, options] = withSystemArguments(args, typed, (arg) => storedKind(arg) !== undefined)
   paths.forEach(refuseMisplacedName)
   const {
     out,
@@ -64,24 +65,41 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     notePlainWorkload(scenarioOptions.workload, scenario.workload)
     for (const line of substitutesOf(scenario, systemNamed(scenario.system))) printMessage(`warning: ${line}`)
   }
+  const tasks = plans.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
-  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, printMessage))
+  for (const path of paths) {
+    const { repetitionOf } = await import('../../execute/repetition.ts')
+    tasks.push(await repetitionOf(path, { trustPlugins, onMessage: printMessage }))
+  }
+  if (reruns > 0 && tasks.some(({ kind }) => kind === 'attempt'))
+    throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a directed scenario', {
+      hint: `Use \`ordeal guarantees\` with --repeat ${reruns}. The command is under \`replay\` in record.json.`,
+    })
   if (dryRun) {
-    for (const plan of plans) printDryRun(plan, json)
+    for (const task of tasks) printDryRun(task, json)
     return EXIT.valid
   }
   const exitCodes: number[] = []
-  for (const plan of plans) {
-    const finished = await executeAtTerminal(plan, out)
-    // Write the reports before any re-runs (--confirm), so that the violation is on disk even if those fail.
-    const reportPath = writeRunReports(finished, MESSAGES)
-    if (finished.record.verdict === 'invalid' && reruns > 0)
-      await confirmAndPrint(plan, finished, reruns, { json, verbose })
-    else printRun(finished, { json, verbose }, reportPath)
-    exitCodes.push(exitCodeOf(finished.record))
-  }
+  for (const task of tasks) exitCodes.push(await executeAndPrint(task, out, reruns, { json, verbose }))
   return worstExitCode(exitCodes)
+}
+
+async function executeAndPrint(task: Repetition, out: string, reruns: number, output: Output): Promise<number> {
+  if (task.kind === 'attempt') return (await import('./guarantees.ts')).repeatAttempt(task.prepared, out, output.json)
+  const execute = async (root: string, scenario?: Scenario) =>
+    task.kind === 'case'
+      ? task.execute(root)
+      : executeAtTerminal({ ...task.prepared, ...(scenario && { scenario }) }, root)
+  const first = await execute(out)
+  // Write the reports before any re-runs (--confirm), so that the violation is on disk even if those fail.
+  const reportPath = writeRunReports(first, MESSAGES)
+  if (first.record.verdict === 'invalid' && reruns > 0) {
+    // The record's scenario names the images that the first run used.
+    const confirmed = await confirmRun(first, reruns, (root) => execute(root, first.record.scenario), MESSAGES)
+    printRun(confirmed, output, writeRunReports(confirmed, MESSAGES), await tryToBundle(confirmed.directory))
+  } else printRun(first, output, reportPath)
+  return exitCodeOf(first.record)
 }
 
 function notePlainWorkload(asked: string | undefined, chosen: string): void {
@@ -139,14 +157,6 @@ function refuseTogether(options: ScenarioOptions): void {
       'To change a choice, copy the command `replay` from record.json and change it there.',
     facts: { given },
   })
-}
-
-async function confirmAndPrint(plan: PreparedRun, first: FinishedRun, times: number, output: Output): Promise<void> {
-  // The record's scenario names the images that the first run used.
-  const again = { ...plan, scenario: first.record.scenario }
-  const confirmed = await confirmRun(first, times, (root) => executeAtTerminal(again, root), MESSAGES)
-  const reportPath = writeRunReports(confirmed, MESSAGES)
-  printRun(confirmed, output, reportPath, await tryToBundle(confirmed.directory))
 }
 
 /** A bundle that cannot be written causes only a warning, as a report does. */

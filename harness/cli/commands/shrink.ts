@@ -5,15 +5,18 @@ import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { planSizeText, shownText, shrinkText, shrunkPlanText, sizeText } from '../../../reports/text/shrink.ts'
 import { UsageError } from '../../core/errors.ts'
+import { quoted } from '../../core/replay-command.ts'
 import type { ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import { keepShrunk, searchSmallest } from '../../execute/campaign/shrink-stored-case.ts'
-import { isCaseRun, readCaseRun } from '../../execute/campaign/stored-case.ts'
+import { readCase } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { chosenAnomaly, type FailedRunOptions, readFailedRun } from '../../execute/shrink/failed-run.ts'
 import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
 import { sizeOf } from '../../execute/shrink/timeline.ts'
+import { admit, type OpenedRun, openStored } from '../../execute/stored-folder.ts'
 import { duration } from '../../scenario/option-values.ts'
+import { KIND_NAMES } from '../../scenario/other-folders.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
@@ -28,12 +31,22 @@ const TIME_DEFAULT = { real: '15m', simulated: '60s' }
  * invalid, and NOT_REPRODUCED if the anomaly does not appear again.
  */
 export function shrink(directory: string, options: ShrinkOptions): Promise<number> {
-  return isCaseRun(directory) ? shrinkCase(directory, options) : shrinkFaults(directory, options)
+  const stored = openStored(directory)
+  if (stored.kind === 'attempt')
+    throw new UsageError(
+      'NOTHING_TO_SHRINK',
+      `${directory} holds ${KIND_NAMES.attempt}, whose script fixes its faults`,
+      {
+        hint: `Only runs and cases can be shrunk. To run it again: ordeal run ${quoted(directory)}`,
+        facts: { directory },
+      },
+    )
+  return stored.kind === 'case' ? shrinkCase(stored, options) : shrinkFaults(stored, options)
 }
 
-async function shrinkFaults(directory: string, options: ShrinkOptions): Promise<number> {
+async function shrinkFaults(run: OpenedRun, options: ShrinkOptions): Promise<number> {
   const beganMs = performance.now()
-  const failed = await readFailedRun(directory, options)
+  const failed = await readFailedRun(run, options)
   const time = options.time ?? TIME_DEFAULT[failed.isSimulated ? 'simulated' : 'real']
   const budgetMs = duration('time', time) - (performance.now() - beganMs)
   printMessage(
@@ -57,16 +70,17 @@ async function shrinkFaults(directory: string, options: ShrinkOptions): Promise<
   return EXIT.valid
 }
 
-async function shrinkCase(directory: string, options: ShrinkOptions): Promise<number> {
+async function shrinkCase({ directory, scenario }: OpenedRun, options: ShrinkOptions): Promise<number> {
   const timeMs = duration('time', options.time ?? TIME_DEFAULT.simulated)
-  const { planned, result } = readCaseRun(directory)
+  const { plugins } = await admit(directory, scenario, options)
+  const { planned, result } = readCase(directory)
   const anomaly = chosenAnomaly(directory, result, options.anomaly)
   const started = performance.now()
   let smallest = planned
   const afterSignal = () =>
     smallest === planned
       ? 'nothing smaller was found yet'
-      : `the smallest case so far is kept in ${displayPath(keepShrunk(smallest, options.out, MESSAGES).directory)}`
+      : `the smallest case so far is kept in ${displayPath(keepShrunk(smallest, plugins, options.out, MESSAGES).directory)}`
   const found = await interruptible(
     ({ status, signal }) =>
       searchSmallest(planned, anomaly, started + timeMs, signal, (tried) => {
@@ -81,7 +95,7 @@ async function shrinkCase(directory: string, options: ShrinkOptions): Promise<nu
       facts: { directory, checker: anomaly.checker, anomaly: anomaly.name },
     })
   printMessage(shrinkText(planned, found, (performance.now() - started) / 1000))
-  const { record, history, directory: folder, reportPath } = keepShrunk(found.smallest, options.out, MESSAGES)
+  const { record, history, directory: folder, reportPath } = keepShrunk(found.smallest, plugins, options.out, MESSAGES)
   const page = reportPath === undefined ? {} : { reportPath }
   if (options.json === true) print(jsonReport(record))
   else printColoured(pasteable(textReport(record, history, { colour: coloursOn(process.stdout), ...page })))

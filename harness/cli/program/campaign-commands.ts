@@ -13,7 +13,8 @@ export function addCampaigns(program: Command, ended: Ended): void {
       'Runs a campaign: many random cases of a simulated system, one per seed, with faults that it claims to tolerate. ' +
         'Lists the seeds that are not valid, and keeps the first of these runs.',
     )
-    .option('--system <name>', `simulated system to test (default: ${DEFAULTS.system})`)
+    .option('--system <name>', `simulated system to test, or the file of your own (default: ${DEFAULTS.system})`)
+    .option('--plugin <file>', 'file with simulated systems of your own; repeatable', collect)
     .option('--set <name=value>', 'setting of every case; repeatable; the others are random', collect)
     .option('--bug <name>', 'switch on a deliberate defect, with the settings it needs; see `ordeal bugs`')
     .option('--workload <name>', 'workload of every case (default: random)')
@@ -23,7 +24,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--first-seed <integer>', 'seed of the first case (default: 0)')
     .option('--workers <count>', 'threads; their number does not change the result (default: one per core)')
     .option('--until-failure', 'stop at the first seed that is not valid')
-    .option('--keep', 'also keep valid runs')
+    .option('--keep', 'also keep the first ten valid runs')
     .option('--expect <verdict>', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met')
     .option('--out <folder>', 'where runs are kept', 'runs')
     .option('--json', 'print the record of the campaign as JSON')
@@ -34,9 +35,10 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .description(
       'Repeats the case of a run, and compares every event, the history and the verdict. Exit 0 if all are the same.',
     )
-    .argument('<run>', 'folder of a run that `ordeal explore` or `ordeal shrink` kept')
+    .argument('<run>', 'folder of a case of a campaign, shrunk or not; `ordeal run FOLDER` repeats any other')
+    .option('--trust-plugins', 'allow the code that a folder from another machine names')
     .option('--json', 'print the comparison as JSON')
-    .action(async (run, options) => ended((await import('../commands/replay.ts')).replay(run, options)))
+    .action(async (run, options) => ended(await (await import('../commands/replay.ts')).replay(run, options)))
   addShrink(program, ended)
   program
     .command('bugs')

@@ -11,7 +11,7 @@ export function addRun(program: Command, ended: Ended): void {
     .command('run')
     .summary('test a system: run clients and faults, then check the history')
     .description('Runs clients against a system while faults happen, and checks their history.')
-    .argument('[scenarios...]', 'folders or scenario.json of runs to repeat, or a system')
+    .argument('[scenarios...]', 'stored folders or scenario.json to repeat, or a system')
   addTested(command)
   addRunningCluster(command)
   addFaults(command)

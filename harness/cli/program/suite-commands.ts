@@ -17,7 +17,7 @@ export function addSuite(program: Command, ended: Ended): void {
     .option('--budget <duration>', 'time for this shard, such as 20m; cells without seeds draw them until it is up')
     .option('--shard <i/n>', 'run one share, such as 2/4 (default: from the variables of the CI system)')
     .option('--time <duration>', 'replaces the time of every run')
-    .option('--seeds <list>', 'replaces the seeds of every cell, such as 1,2,10..20')
+    .option('--seeds <list>', 'replaces the seeds of every cell, such as 1,2,10..20; 5 means only seed 5')
     .option('--first-seed <integer>', 'where drawn seeds start (default: random)')
     .option('--only <text>', 'the cell of this name, else the cells whose names contain the text')
     .option('--retries <count>', 'of a run, after an error of the environment', '2')

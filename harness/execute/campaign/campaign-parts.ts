@@ -18,6 +18,7 @@ import { unsupported } from '../../contracts/workload.ts'
 import type { Case } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
+import type { LoadedPlugin } from '../../plugins/load-plugins.ts'
 import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
@@ -25,7 +26,7 @@ import { workloadNamed } from '../../workloads/index.ts'
  * The checkers' search budget in a campaign. A generated run has few operations per register, so if its check needs
  * more search steps, the time is better spent on another seed.
  */
-const BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
+export const CASE_BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
 
 /**
  * Returns the simulated system of this name, if campaigns can run on it. Throws UsageError UNKNOWN_SYSTEM,
@@ -42,6 +43,11 @@ export function simulatedSystem(name: string): SimSystem {
       hint: `Use \`ordeal run --system ${name} --workload NAME --seed N\`. The same seed gives the same run.`,
     })
   return system
+}
+
+/** A campaign draws only built-in workloads and faults, so its cases need no plugin but that of their system. */
+export function pluginsOfCampaign(system: string, loaded: readonly LoadedPlugin[]): readonly LoadedPlugin[] {
+  return loaded.filter(({ systems }) => systems.includes(system))
 }
 
 function workloadsOf(system: SimSystem): readonly string[] {
@@ -143,6 +149,6 @@ export function partsOf({ system, workload }: Pick<Case, 'system' | 'workload'>)
     system: simulatedSystem(system),
     families: FAULT_FAMILIES,
     workload: workloadNamed(workload),
-    check: (names, history, facts) => compose(names, history, facts, BUDGET),
+    check: (names, history, facts) => compose(names, history, facts, CASE_BUDGET),
   }
 }

@@ -6,7 +6,13 @@ import type { Explored } from '../../campaign/tally.ts'
 import { partsOf, subjectOf } from './campaign-parts.ts'
 
 /** A task is plain data, so that it can be sent to a worker thread. */
-export type ExploreTask = { readonly system: string; readonly seed: number; readonly draw: DrawOptions }
+export type ExploreTask = {
+  readonly system: string
+  readonly seed: number
+  readonly draw: DrawOptions
+  /** The paths of the plugins that a worker thread must load to know the system. */
+  readonly plugins?: readonly string[]
+}
 
 /** Rethrows any error of the run, with the seed in front of its message. */
 export function exploreSeed({ system, seed, draw }: ExploreTask): Explored {

@@ -8,6 +8,7 @@ import { inOrder, workerModule } from '../../campaign/pool.ts'
 import type { Explored, Tally } from '../../campaign/tally.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import type { CampaignRecord, FailingSeed } from '../../core/results/campaign-record.ts'
+import type { UserCode } from '../../plugins/import-plugin.ts'
 import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { writeRunReports } from '../write-reports.ts'
@@ -17,6 +18,7 @@ import { keepCase } from './stored-case.ts'
 
 export type Campaign = {
   readonly system: string
+  readonly plugins: readonly UserCode[]
   readonly draw: DrawOptions
   readonly firstSeed: number
   readonly seeds: number
@@ -30,7 +32,7 @@ export type CampaignOptions = {
   readonly untilFailure?: boolean
 }
 
-/** At most this many cases keep their files. Any other case can be run again from its seed. */
+/** At most this many cases of each verdict keep their files, so that no other verdict crowds out a failure. A seed repeats any other case. */
 const KEPT_MAX = 10
 /** Only the first this many failing seeds are printed while the campaign runs. The progress line counts the others. */
 const ANNOUNCED_MAX = 3
@@ -45,15 +47,14 @@ export async function runCampaign(
   tally: Tally,
   observer: Observer,
 ): Promise<void> {
-  const { system, seeds, draw } = campaign
   const started = performance.now()
-  let kept = 0
+  const kept = { valid: 0, invalid: 0, unknown: 0 }
   for await (const explored of exploreSeeds(campaign, observer.signal)) {
     const { seed, result } = explored
     const isFailing = result.verdict !== 'valid'
-    const keeps = (isFailing || options.keep === true) && kept < KEPT_MAX
-    if (keeps) kept += 1
-    const { folder, cause } = keeps ? keepSeed({ system, seed, draw }, options.out, observer) : {}
+    const keeps = (isFailing || options.keep === true) && kept[result.verdict] < KEPT_MAX
+    if (keeps) kept[result.verdict] += 1
+    const { folder, cause } = keeps ? keepSeed(campaign, seed, options.out, observer) : {}
     tally.add(explored, folder, cause)
     const { record } = tally
     const failing = record.failing.at(-1)
@@ -61,15 +62,16 @@ export async function runCampaign(
       observer.onMessage?.(failingText(failing))
       if (options.untilFailure === true) break
     }
-    observer.onProgress?.(() => progressText(record, seeds, (performance.now() - started) / 1000))
+    observer.onProgress?.(() => progressText(record, campaign.seeds, (performance.now() - started) / 1000))
   }
 }
 
 /** Yields the result of each seed of the campaign, in order, and writes no files. */
 function exploreSeeds(campaign: Campaign, signal: AbortSignal | undefined): AsyncIterable<Explored> {
   const { system, firstSeed, seeds, workers, draw } = campaign
+  const plugins = campaign.plugins.map(({ from }) => from)
   function* tasks(): Generator<ExploreTask> {
-    for (let i = 0; i < seeds; i++) yield { system, seed: firstSeed + i, draw }
+    for (let i = 0; i < seeds; i++) yield { system, seed: firstSeed + i, draw, plugins }
   }
   return exploreTasks(tasks(), workers, signal)
 }
@@ -88,13 +90,14 @@ export function exploreTasks(
  * Runs the seed again and writes its files. A failed write causes only a warning, since the seed reproduces the run.
  */
 function keepSeed(
-  { system, seed, draw }: ExploreTask,
+  { system, draw, plugins }: Campaign,
+  seed: number,
   out: string,
   observer: Observer,
 ): Pick<FailingSeed, 'folder' | 'cause'> {
   const drawn = drawCase(seed, subjectOf(system), draw)
   try {
-    const kept = keepCase(drawn, partsOf(drawn), out, campaignName(drawn))
+    const kept = keepCase(drawn, partsOf(drawn), out, campaignName(drawn), plugins)
     writeRunReports(kept, observer)
     const folder = displayPath(kept.directory)
     const diagnosis = diagnosisOf(kept.record, kept.history)

@@ -6,6 +6,7 @@ import { passes } from '../../campaign/shrink/passes.ts'
 import { type Shrunk, shrinkCase, type Tried } from '../../campaign/shrink/shrink-case.ts'
 import type { Case } from '../../core/case.ts'
 import { type FoundAnomaly, showsSame } from '../../core/results/case-result.ts'
+import type { UserCode } from '../../plugins/import-plugin.ts'
 import type { FinishedRun } from '../finished-run.ts'
 import type { Observer } from '../observer.ts'
 import { writeRunReports } from '../write-reports.ts'
@@ -57,9 +58,10 @@ export async function searchSmallest(
 /** Runs the shrunk case once more, and writes its files and reports. */
 export function keepShrunk(
   shrunk: Case,
+  plugins: readonly UserCode[],
   out: string,
   observer: Observer,
 ): FinishedRun & { readonly reportPath: string | undefined } {
-  const kept = keepCase(shrunk, partsOf(shrunk), out, `${campaignName(shrunk)}-shrunk`)
+  const kept = keepCase(shrunk, partsOf(shrunk), out, `${campaignName(shrunk)}-shrunk`, plugins)
   return { ...kept, reportPath: writeRunReports(kept, observer) }
 }

@@ -1,41 +1,55 @@
 /**
- * Writes and reads the folder of a case. Besides the files of any run, it holds the case, its result, and the
+ * Writes, reads and judges the folder of a case. Besides the files of any run, it holds the case, its result, and the
  * fingerprints of its events.
  */
 
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { compose } from '../../../checkers/compose.ts'
 import type { CaseParts } from '../../campaign/case-parts.ts'
 import { recordOf, scenarioOf } from '../../campaign/case-record.ts'
 import { decodePrints, EventPrints, encodePrints } from '../../campaign/event-prints.ts'
+import { checkCase, hasEnded } from '../../campaign/judge-case.ts'
 import { recordInside } from '../../campaign/record-inside.ts'
 import type { StoredRunOfCase } from '../../campaign/replay-case.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import { withoutTurns } from '../../campaign/turns.ts'
+import type { Budget } from '../../contracts/checker.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
 import { type Case, parseCase } from '../../core/case.ts'
-import { UsageError } from '../../core/errors.ts'
+import type { History } from '../../core/history/history.ts'
+import { TRANSACTION } from '../../core/isolation.ts'
 import type { Json } from '../../core/json.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+import type { UserCode } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
-import { withInside } from '../../run/judge/judge.ts'
+import { circumstancesOf, judge, seenByTheRun, withInside } from '../../run/judge/judge.ts'
+import { runFacts } from '../../run/judge/run-facts.ts'
 import { storeFailures } from '../../run/store/failures.ts'
-import { readParsed } from '../../run/store/reader.ts'
-import { HISTORY_FILE, RunStore, SCHEDULE_FILE } from '../../run/store/store.ts'
+import { readParsed, type StoredRun } from '../../run/store/reader.ts'
+import { CASE_FILE, HISTORY_FILE, RunStore, SCHEDULE_FILE } from '../../run/store/store.ts'
 import { refuseUnknownKnobs } from '../../runtime/sim/options.ts'
 import { RoleRecorder } from '../../trace/role-recorder.ts'
+import { workloadNamed } from '../../workloads/index.ts'
 import { displayPath } from '../display-path.ts'
 import { type FinishedRun, withRecheck } from '../finished-run.ts'
 import { ownVersions } from '../version.ts'
+import { CASE_BUDGET } from './campaign-parts.ts'
 
-const CASE_FILE = 'case.json'
 const RESULT_FILE = 'result.json'
 const PRINTS_FILE = 'event-prints.txt'
 
 /** Runs the case again, and writes all its files except the reports into a new folder below `out`. */
-export function keepCase(planned: Case, parts: CaseParts, out: string, name: string): FinishedRun {
+export function keepCase(
+  planned: Case,
+  parts: CaseParts,
+  out: string,
+  name: string,
+  plugins: readonly UserCode[] = [],
+): FinishedRun {
   const startedAt = new Date()
   const prints = new EventPrints()
   const roles = parts.system.raft && new RoleRecorder(parts.system.raft, nodeNames(planned.nodes))
@@ -44,7 +58,14 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
     ...(roles && { observe: roles }),
     onEvent: (cluster) => prints.note(cluster),
   })
-  const store = RunStore.create(out, scenarioOf(planned, name), startedAt)
+  // `ordeal check` loads no system of a user's, so the scenario keeps the level that the system promises.
+  const isolation = TRANSACTION in parts.workload.schema ? parts.system.isolation?.(planned.settings) : undefined
+  const scenario = {
+    ...scenarioOf(planned, name),
+    ...(plugins.length > 0 && { plugins: plugins.map(({ from }) => from) }),
+    ...(isolation !== undefined && { isolation }),
+  }
+  const store = RunStore.create(out, scenario, startedAt)
   try {
     for (const op of run.history.ops()) store.append(op)
     store.writeJson(CASE_FILE, withoutTurns(planned, run.history) as unknown as Json)
@@ -52,16 +73,16 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
     store.writeJson(RESULT_FILE, run.result as unknown as Json)
     store.writeText(PRINTS_FILE, encodePrints(prints.all))
     storeFailures(store, run.cluster.failures())
-    keepSigned(store, { plugins: [] })
+    keepSigned(store, { plugins })
   } finally {
     store.close()
   }
   const circumstances = {
     versions: { ...ownVersions(), ...run.cluster.versions },
     startedAt: startedAt.toISOString(),
-    replay: `ordeal replay ${quoted(displayPath(store.directory))}`,
+    replay: replayOf(store.directory),
   }
-  const record = recordOf(planned, name, run, circumstances)
+  const record = { ...recordOf(planned, name, run, circumstances), scenario }
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
   const whole = {
     ...withRecheck({ ...record, declared: declaredBy(parts, planned) }, run.history),
@@ -70,9 +91,28 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }
 }
 
-/** Returns true if the folder holds a stored case. */
-export function isCaseRun(directory: string): boolean {
-  return existsSync(join(directory, CASE_FILE))
+function replayOf(directory: string): string {
+  return `ordeal replay ${quoted(displayPath(directory))}`
+}
+
+/** Checks the history as the campaign did. What only the live case could see, such as the monitors' findings, is carried over. */
+export function judgeStoredCase(
+  { directory, scenario, record: stored }: StoredRun,
+  history: History,
+  only?: readonly string[],
+  budget: Budget = CASE_BUDGET,
+): RunRecord {
+  const { planned, result } = readCase(directory)
+  const unrecorded = { versions: {}, startedAt: 'unknown', replay: replayOf(directory) }
+  const record = stored ?? recordOf(planned, scenario.name, { result, history }, unrecorded)
+  const workload = workloadNamed(scenario.workload)
+  const checked = checkCase(
+    { workload, check: (names, _, facts) => compose(only ?? names, history, facts, budget) },
+    history,
+    { finalReads: planned.finalReads && hasEnded(result), isolation: runFacts(scenario, workload).isolation },
+  )
+  const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
+  return judge(scenario, history, results, circumstancesOf(record))
 }
 
 function wholeCase(json: unknown): Case {
@@ -82,22 +122,16 @@ function wholeCase(json: unknown): Case {
   return planned
 }
 
-/**
- * Reads a stored campaign case with its result and history. Throws UsageError NOT_A_CASE or CASE_FORMAT, or
- * UNKNOWN_OPTION if the case has an unknown simulator parameter.
- */
-export function readCaseRun(directory: string): StoredRunOfCase {
-  if (!isCaseRun(directory)) {
-    throw new UsageError('NOT_A_CASE', `${directory} is not the folder of a case: it has no ${CASE_FILE}`, {
-      hint: 'Give a folder that `ordeal explore` or `ordeal shrink` wrote, such as runs/latest.',
-      facts: { directory },
-    })
-  }
-  const text = (file: string) => readFileSync(join(directory, file), 'utf8')
+/** Throws UsageError CASE_FORMAT, or UNKNOWN_OPTION if the case has an unknown simulator parameter. */
+export function readCase(directory: string): Pick<StoredRunOfCase, 'planned' | 'result'> {
   return {
     planned: readParsed(join(directory, CASE_FILE), wholeCase),
-    result: JSON.parse(text(RESULT_FILE)) as CaseResult,
-    prints: decodePrints(text(PRINTS_FILE)),
-    historyText: text(HISTORY_FILE),
+    result: readParsed(join(directory, RESULT_FILE), (json) => json as CaseResult),
   }
+}
+
+/** Also reads the events and the history, with which a replay is compared. */
+export function readCaseRun(directory: string): StoredRunOfCase {
+  const text = (file: string) => readFileSync(join(directory, file), 'utf8')
+  return { ...readCase(directory), prints: decodePrints(text(PRINTS_FILE)), historyText: text(HISTORY_FILE) }
 }

@@ -42,7 +42,7 @@ export function attemptInContainers(
 }
 
 async function tryOnce(
-  { scenario, plan: given }: PreparedAttempt,
+  { scenario, plan: given, copies }: PreparedAttempt,
   system: ContainerSystem,
   out: string,
   observer: Observer,
@@ -61,7 +61,7 @@ async function tryOnce(
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
   writePlan(store, plan)
-  keepSigned(store, { plugins: codeOf(plan.plugins ?? []) })
+  keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
   onBegun?.(store.directory)
   onStep('starting')
   await runContainerAttempt({

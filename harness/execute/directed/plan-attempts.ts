@@ -9,13 +9,14 @@ import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
 import { acceptsAnyFunction, optionsOfRun, unsupported, type Workload, workloadFor } from '../../contracts/workload.ts'
-import { UsageError } from '../../core/errors.ts'
+import { invariant, UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
+import type { UserCode } from '../../plugins/import-plugin.ts'
 import { readsRaftLogs } from '../../run/directed/attempt-clients.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
@@ -42,6 +43,8 @@ export type PreparedAttempt = {
   readonly system: System
   /** The plan for the first execution of the scenario's script. The plans of repetitions and retries derive from it. */
   readonly plan: AttemptSpec
+  /** The plugins, if they were loaded from the copies in a stored folder. */
+  readonly copies?: readonly UserCode[]
 }
 
 const DEFAULT_SYSTEM = 'etcd'
@@ -87,6 +90,17 @@ type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm
 /** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
 export function attemptPlanOf(plan: AttemptSpec): PreparedAttempt {
   return { scenario: scenarioNamed(plan.scenario), system: systemNamed(plan.system), plan }
+}
+
+/** Plans a stored try again. Anybody may have edited its file, so its choices pass the same checks as options do. */
+export function planAgain(stored: AttemptSpec): PreparedAttempt {
+  const { plugins: plugin = [], sameImages: sameImage = [], system, version, image, settings, seed = 0 } = stored
+  const set = Object.entries(settings).map((pair) => pair.join('='))
+  const options = { plugin, system, sameImage, set, ...(version && { version }), ...(image && { image }) }
+  const [prepared] = planScripts([`${stored.scenario}:${stored.form}`], options, seed)
+  invariant(prepared !== undefined, 'a named form is planned or refused')
+  const { limits, load, attempt } = stored
+  return { ...prepared, plan: { ...prepared.plan, ...(limits && { limits }), ...(load && { load }), attempt } }
 }
 
 /** Returns the command line that repeats the attempt. */

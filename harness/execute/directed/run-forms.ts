@@ -1,9 +1,11 @@
 /** The command line, suites, vitest and bisect all run directed scenarios through this file. */
 import { countsOf, type FormAttempts, formOf, type Tries } from '../../../reports/form-attempts.ts'
+import type { ContainerSystem } from '../../contracts/container-system.ts'
 import type { Observer } from '../observer.ts'
 import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
 import type { PreparedAttempt } from './plan-attempts.ts'
+import { simulateAndKeep } from './simulated-attempt.ts'
 import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
 
 export type FormResult = {
@@ -30,14 +32,28 @@ export async function* runForms(
     const attempts: Tries[] = []
     for (let i = 1; i <= repeat; i++) {
       const label = `${scenario.name}:${plan.form}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
-      const waits = new Waits(observer)
-      const onStep = (text: string) => waits.observer.onStep?.(`${label}${text}`)
-      attempts.push(
-        await attemptInContainers(each, system, out, { ...waits.observer, onStep }).finally(() => waits.stop()),
-      )
+      attempts.push(await labelledAttempt(label, { ...each, system }, out, observer))
     }
     yield { attempts: formOf(plan, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
   }
+}
+
+/** Repeats a stored try. The simulator repeats exactly that try, and a real cluster gets the usual number of tries. */
+export async function repeatTry(prepared: PreparedAttempt, out: string, observer: Observer): Promise<Tries> {
+  const { system, plan } = prepared
+  if (system.runtime === 'sim') return [simulateAndKeep(prepared, out, observer)]
+  return labelledAttempt(`${plan.scenario}:${plan.form}`, { ...prepared, system }, out, observer)
+}
+
+function labelledAttempt(
+  label: string,
+  prepared: PreparedAttempt & { readonly system: ContainerSystem },
+  out: string,
+  observer: Observer,
+): Promise<Tries> {
+  const waits = new Waits(observer)
+  const onStep = (text: string) => waits.observer.onStep?.(`${label}${text}`)
+  return attemptInContainers(prepared, prepared.system, out, { ...waits.observer, onStep }).finally(() => waits.stop())
 }
 
 /**

@@ -82,13 +82,13 @@ export function simulateAndKeep(
   observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
-  const { scenario, plan } = attemptPlan
+  const { scenario, plan, copies } = attemptPlan
   const finished = simulateTry(attemptPlan, startedAt, ownVersions())
   const name = `${scenario.name}-${plan.form}`
   const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
   try {
     storeAttempt(finished, store)
-    keepSigned(store, { plugins: codeOf(plan.plugins ?? []) })
+    keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
   } finally {
     store.close()
   }

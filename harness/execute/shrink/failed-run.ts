@@ -18,13 +18,13 @@ import { withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
 import { runFacts } from '../../run/judge/run-facts.ts'
-import { readHistoryFile, readRun, type StoredRun } from '../../run/store/reader.ts'
+import type { StoredRun } from '../../run/store/reader.ts'
 import { PLAN_FILE, SHRUNK_FILE } from '../../run/store/store.ts'
 import { writtenPlan } from '../../run/written-plan.ts'
 import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
 import { workloadNamed } from '../../workloads/index.ts'
-import { recordOfRun } from '../stored-run.ts'
+import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type ClusterShape, stepsOf } from './roles.ts'
 import type { Witnesses } from './suspects.ts'
 import { compareSize, nodesOf, type Timeline, timelineOf } from './timeline.ts'
@@ -45,11 +45,10 @@ export type FailedRun = {
 export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
 
 /** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid, and whatever `ordeal run FOLDER` would throw. */
-export async function readFailedRun(folder: string, options: FailedRunOptions): Promise<FailedRun> {
-  const run = readRun(folder)
+export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): Promise<FailedRun> {
+  const folder = run.directory
   const stored = await planStoredRun(folder, options.trustPlugins === true, undefined, false)
-  const { history } = readHistoryFile(run.historyPath)
-  const record = recordOfRun(run, history)
+  const { record, history } = recorded(run)
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? leadAnomaly(all)?.name)
   const isSimulated = systemNamed(stored.scenario.system).runtime === 'sim'

@@ -9,7 +9,7 @@ import type { Json } from '../../core/json.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptTimings } from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { type RunStore, SCRIPT_FILE } from '../store/store.ts'
+import { type RunStore, SCRIPT_FILE, storedKind } from '../store/store.ts'
 
 const ATTEMPT_FILE = 'play.json'
 
@@ -42,28 +42,26 @@ export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: Script
   store.writeJson(ATTEMPT_FILE, { ...facts, story: notes } as unknown as Json)
 }
 
-/** Returns true if the folder holds an attempt of a directed scenario. */
-export function isScriptRun(directory: string): boolean {
-  return existsSync(join(directory, SCRIPT_FILE))
-}
-
 export type StoredAttempt = {
   readonly plan: AttemptSpec
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
 }
 
-/**
- * Reads the plan and the recorded details of a directed scenario's attempt from its folder. Throws UsageError
- * NOT_A_SCRIPT, SCRIPT_CUT_OFF, RECORD_FORMAT or NOT_JSON.
- */
-export function readAttempt(directory: string): StoredAttempt {
-  if (!isScriptRun(directory))
+/** Reads what an attempt ran. Throws UsageError NOT_A_SCRIPT, RECORD_FORMAT or NOT_JSON. */
+export function readAttemptSpec(directory: string): AttemptSpec {
+  if (storedKind(directory) !== 'attempt')
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, { facts: { directory } })
-  const plan = readJson(directory, SCRIPT_FILE) as AttemptSpec
-  if (plan.format !== SCRIPT_RECORD_FORMAT)
+  const plan = readJson(directory, SCRIPT_FILE) as AttemptSpec | null
+  if (plan?.format !== SCRIPT_RECORD_FORMAT)
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
       facts: { directory },
     })
+  return plan
+}
+
+/** Also reads how the attempt went. Throws UsageError SCRIPT_CUT_OFF if it did not end. */
+export function readAttempt(directory: string): StoredAttempt {
+  const plan = readAttemptSpec(directory)
   if (!existsSync(join(directory, ATTEMPT_FILE)))
     throw new UsageError(
       'SCRIPT_CUT_OFF',

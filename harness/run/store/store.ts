@@ -28,6 +28,8 @@ export const HISTORY_FILE = 'history.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 /** An attempt of a directed scenario has this file in place of scenario.json. */
 export const SCRIPT_FILE = 'script.json'
+/** A case of a campaign has this file beside a scenario.json that only describes it. */
+export const CASE_FILE = 'case.json'
 export const SCHEDULE_FILE = 'schedule.json'
 export const PLAN_FILE = 'plan.yaml'
 export const SHRUNK_FILE = 'shrunk.yaml'
@@ -217,7 +219,16 @@ function guarded<Result>(path: string, write: () => Result): Result {
   }
 }
 
-/** Returns true if the folder holds a run. */
+export type StoredKind = 'run' | 'attempt' | 'case'
+
+/** Returns what the folder holds, or undefined if it is no stored folder. */
+export function storedKind(directory: string): StoredKind | undefined {
+  if (existsSync(join(directory, SCRIPT_FILE))) return 'attempt'
+  if (existsSync(join(directory, CASE_FILE))) return 'case'
+  return isRun(directory) ? 'run' : undefined
+}
+
+/** Returns true if the folder has the files of a run, as that of a case does too. */
 export function isRun(directory: string): boolean {
   return existsSync(join(directory, SCENARIO_FILE))
 }

@@ -186,7 +186,8 @@ describe('the output folder of a suite', { timeout: 300_000 }, () => {
     expect(exitCode, stderr).toBe(1)
     const before = read('runs/suite/result.json')
     const repeat = (JSON.parse(before) as SuiteResult).cells[0]?.runs[0]?.failure?.repeat ?? ''
-    expect(await spawned(repeat.replace('ordeal ', '').replace(/'.*'/, 'mine'))).toMatchObject({ exitCode: 1 })
+    expect(repeat).toMatch(/^ordeal explore --plugin \S*mine.mjs --system mine /)
+    expect(await spawned(repeat.replace('ordeal ', ''))).toMatchObject({ exitCode: 1 })
     expect(read('runs/suite/result.json')).toBe(before)
   })
 })

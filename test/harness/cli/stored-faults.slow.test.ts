@@ -104,13 +104,13 @@ describe('ordeal run FOLDER', () => {
     expect((await ran('--nemesis', join(latest, 'plan.yaml'), ...LIGHT)).record.replay).not.toContain('latest')
   })
 
-  it('names the command for the folder of a case, of an attempt and of a suite', async () => {
+  it('names the command for a file of a case or an attempt, and for the folder of a suite', async () => {
     const path = withFiles({ 'suite.yaml': 'time: 1s\nrate: 20\nnemesis: none' })
     const drawn = drawCase(1, subjectOf('raft-kv'), { settings: {} })
     keepCase(drawn, partsOf(drawn), path('case'), 'case')
-    expect(await refusal(path('case/latest'))).toContain(`ordeal replay ${path('case/latest')}`)
+    expect(await refusal(path('case/latest/scenario.json'))).toContain(`ordeal run ${path('case/latest')}`)
     await ordealHere(['guarantees', 'leader-crash-after-commit:small', '--system', 'raft-kv', '--out', path('attempt')])
-    expect(await refusal(path('attempt/latest'))).toContain('ordeal guarantees leader-crash-after-commit')
+    expect(await refusal(path('attempt/latest/script.json'))).toContain(`ordeal run ${path('attempt/latest')}`)
     await ordealHere(['suite', path('suite.yaml'), '--out', path('suite')])
     expect(await refusal(path('suite'))).toMatch(/ordeal suite \S*suite\.yaml/)
   })

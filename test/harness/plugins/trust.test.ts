@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { keepSigned, SIGNATURE_FILE } from '../../../harness/plugins/signature.ts'
-import { mayPinImages, requireTrust, untrustedDemands } from '../../../harness/plugins/trust.ts'
+import { requireTrust, trustedPart, untrustedDemands } from '../../../harness/plugins/trust.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const PIN = `etcd:3@sha256:${'a'.repeat(64)}`
@@ -41,6 +41,8 @@ function signedAsBefore(directory, names) {
   return write(directory, { [SIGNATURE_FILE]: `${signature.digest('hex')}\n` })
 }
 
+const mayPinImages = (directory, { sameImages }) =>
+  'sameImages' in trustedPart({ directory, loadsCopies: true }, { sameImages })
 const untrusted = (directory, scenario = SCENARIO) => untrustedDemands({ directory, loadsCopies: true }, scenario)
 const BOTH = ['execute "./mine.ts"', 'start the image "mine:dev"']
 

@@ -11,10 +11,10 @@ import {
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
-import { isScriptRun, readAttempt, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
+import { readAttempt, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
-import { RunStore } from '../../../../harness/run/store/store.ts'
+import { RunStore, storedKind } from '../../../../harness/run/store/store.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-'))
@@ -101,7 +101,7 @@ describe('an attempt in containers', () => {
     expect(record.facts[1]?.sentence).toBe('5 events')
     expect(record.results.map(({ checker, verdict }) => [checker, verdict])).toEqual([['linearizability', 'valid']])
     expect(Object.keys(record.story.operations)).toEqual(['write', 'final-n1', 'final-n2', 'final-n3'])
-    expect(isScriptRun(directory)).toBe(true)
+    expect(storedKind(directory)).toBe('attempt')
     expect(readdirSync(join(directory, 'evidence')).sort()).toEqual(['about.json', 'n1', 'n2', 'n3'])
     expect([cluster.stopped(), cluster.opened()]).toEqual([true, 0])
   })

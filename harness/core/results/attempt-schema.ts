@@ -1,0 +1,25 @@
+/** Validates the script.json of an attempt before it runs again. */
+import * as v from 'valibot'
+import { parseFile } from '../file-schema.ts'
+import { scenarioSchema } from '../scenario.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from './script-record.ts'
+
+const attemptSchema = v.strictObject({
+  format: v.literal(SCRIPT_RECORD_FORMAT),
+  ...v.pick(scenarioSchema, ['plugins', 'system', 'version', 'image', 'sameImages', 'settings', 'nodes', 'limits'])
+    .entries,
+  scenario: v.string(),
+  form: v.string(),
+  load: v.optional(v.pick(scenarioSchema, ['workload', 'rate', 'concurrency'])),
+  seed: v.optional(scenarioSchema.entries.seed),
+  attempt: v.pipe(v.number(), v.integer(), v.minValue(1)),
+})
+
+/** Throws UsageError SCENARIO_FORMAT, which names the first invalid field. */
+export function parseAttemptSpec(json: unknown): AttemptSpec {
+  return parseFile(attemptSchema, json, {
+    code: 'SCENARIO_FORMAT',
+    what: 'stored attempt',
+    hint: 'Correct that field, or run the scenario with `ordeal guarantees`.',
+  }) as AttemptSpec
+}

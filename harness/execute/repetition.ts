@@ -1,0 +1,36 @@
+/** Prepares what `ordeal run PATH` repeats. It makes every refusal, and starts nothing. */
+import { join } from 'node:path'
+import type { Case } from '../core/case.ts'
+import { parseAttemptSpec } from '../core/results/attempt-schema.ts'
+import { inFile } from '../run/store/reader.ts'
+import { SCRIPT_FILE, storedKind } from '../run/store/store.ts'
+import type { PreparedRun } from '../scenario/run-plan.ts'
+import { planStoredRun } from '../scenario/stored-plan.ts'
+import { partsOf } from './campaign/campaign-parts.ts'
+import { keepCase, readCase } from './campaign/stored-case.ts'
+import { type PreparedAttempt, planAgain } from './directed/plan-attempts.ts'
+import type { FinishedRun } from './finished-run.ts'
+import { admit, openStored, type Trust } from './stored-folder.ts'
+
+export type Repetition =
+  | { readonly kind: 'run'; readonly prepared: PreparedRun }
+  | { readonly kind: 'attempt'; readonly prepared: PreparedAttempt }
+  | { readonly kind: 'case'; readonly planned: Case; readonly execute: (out: string) => FinishedRun }
+
+/** `path` is a stored folder of any kind, or a scenario file. */
+export async function repetitionOf(path: string, trust: Trust): Promise<Repetition> {
+  // The planner needs only the scenario of a run, so a run repeats even if its record is damaged.
+  if ((storedKind(path) ?? 'run') === 'run')
+    return { kind: 'run', prepared: await planStoredRun(path, trust.trustPlugins === true, trust.onMessage) }
+  const stored = openStored(path)
+  if (stored.kind === 'attempt') {
+    const file = join(path, SCRIPT_FILE)
+    const parsed = inFile(file, () => parseAttemptSpec(stored.plan))
+    const { spec, plugins } = await admit(path, parsed, trust)
+    return { kind: 'attempt', prepared: { ...inFile(file, () => planAgain(spec)), copies: plugins } }
+  }
+  const { spec, plugins } = await admit(path, stored.scenario, trust)
+  const { planned } = readCase(path)
+  const parts = partsOf(planned)
+  return { kind: 'case', planned, execute: (out) => keepCase(planned, parts, out, spec.name, plugins) }
+}
