@@ -1,5 +1,9 @@
 /** Collects and counts the attempts of one form of a directed scenario. */
+
+import { expectedText, isExpected, kindsOf } from '../harness/core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
+import type { Expectation } from '../harness/core/scenario.ts'
+import { mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 
 /** A try whose files were kept. `folder` holds these files and the report. */
 export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
@@ -13,6 +17,8 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly seconds: number
   /** For each try that was repeated, this has the reason why it did not reach the situation. */
   readonly missed?: readonly string[]
+  /** The names of the refuted facts and the anomalies of an invalid attempt. */
+  readonly kinds?: readonly string[]
 }
 
 /** The attempts of one form of a scenario. Only the try in `shown` is printed in detail. */
@@ -37,10 +43,32 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
       const { outcome, verdict, timings } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
       const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
-      return [{ outcome, verdict, tries: tries.length, seconds, missed }]
+      return [{ outcome, verdict, tries: tries.length, seconds, missed, kinds: kindsOf(record) }]
     }),
     shown: last.find(({ record }) => record.verdict !== 'valid') ?? last.at(-1),
   }
+}
+
+/** Returns the worst verdict of all attempts, and the names of everything that they found. */
+export function foundIn(forms: readonly FormAttempts[]): {
+  readonly verdict: Verdict
+  readonly kinds: readonly string[]
+} {
+  const all = forms.flatMap(({ results }) => results)
+  return {
+    verdict: mergeVerdicts(all.map(({ verdict }) => verdict)),
+    kinds: [...new Set(all.flatMap(({ kinds = [] }) => kinds))],
+  }
+}
+
+export type Compared = { readonly isMet: boolean; readonly sentence: string }
+
+/** An expectation is about all attempts together, because a defect seldom shows in every form and seed. */
+export function comparedWith(expected: Expectation, forms: readonly FormAttempts[]): Compared {
+  const { verdict, kinds } = foundIn(forms)
+  const isMet = isExpected(expected, verdict, kinds)
+  const found = `the verdict is ${verdict}${kinds.length === 0 ? '' : ` (${kinds.join(', ')})`}`
+  return { isMet, sentence: `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.` }
 }
 
 export type AttemptCounts = {

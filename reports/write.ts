@@ -3,12 +3,14 @@
  * #469, a missing plotting tool made runs unknown). Every report that works is written, and the failures are returned.
  */
 
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import type { Compared, FormAttempts } from './form-attempts.ts'
 import type { ReportedForm } from './guarantee-cases.ts'
+import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
 import { htmlReport } from './html/page.ts'
 import { guaranteesPage } from './html/script/guarantees-page.ts'
 import { scriptReport } from './html/script/page.ts'
@@ -65,12 +67,13 @@ export function writeReports(
 }
 
 /**
- * Writes the record and the page of an attempt of a directed scenario, and returns the reports that could not be
+ * Writes the record, the JUnit file and the page of an attempt of a directed scenario, and returns the reports that could not be
  * written.
  */
 export function writeScriptReports(directory: string, record: ScriptRecord, history: History): readonly FailedReport[] {
   return [
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
+    ...written(directory, 'junit.xml', () => tryJunit(record)),
     ...written(directory, 'report.html', () => scriptReport(record, history)),
   ]
 }
@@ -86,6 +89,24 @@ export function writeGuaranteesPage(
   const pageOf = (folder: string) =>
     [...relative(out, folder).split(sep), 'report.html'].map(encodeURIComponent).join('/')
   return written(out, GUARANTEES_FILE, () => guaranteesPage({ forms, startedAt, pageOf }))
+}
+
+const GUARANTEES_JUNIT = 'guarantees.xml'
+
+export function removeGuaranteesJunit(out: string): void {
+  try {
+    rmSync(join(out, GUARANTEES_JUNIT))
+  } catch {
+    // Either there is none, or the first write into this folder will report the problem.
+  }
+}
+
+export function writeGuaranteesJunit(
+  out: string,
+  forms: readonly FormAttempts[],
+  compared?: Compared,
+): readonly FailedReport[] {
+  return written(out, GUARANTEES_JUNIT, () => guaranteesJunit(forms, compared))
 }
 
 function written(directory: string, file: string, render: () => string): readonly FailedReport[] {

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { FormAttempts } from '../../reports/form-attempts.ts'
+import { type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { writeReports } from '../../reports/write.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
@@ -12,9 +12,9 @@ import { runCase } from '../campaign/run-case.ts'
 import type { System } from '../contracts/system.ts'
 import { invariant, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
+import { isExpected, kindsOf } from '../core/results/expectation.ts'
 import type { JudgedRun } from '../core/results/suite-result.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { mergeVerdicts } from '../core/verdict.ts'
 import {
   partsOf,
   pluginsOfCampaign,
@@ -41,7 +41,7 @@ import { expectationOf, integer } from '../scenario/option-values.ts'
 import { type PreparedRun, runPlanner } from '../scenario/run-plan.ts'
 import { asTyped, settingArgs } from './cell-options.ts'
 import type { Cell } from './cells.ts'
-import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, statusOfRun } from './judged-run.ts'
+import { type CellRun, failureOfRun, failureOfScript, judgedRun, statusOfRun } from './judged-run.ts'
 
 export type CellContext = Observer & {
   readonly out: string
@@ -127,14 +127,14 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
     imagesKey: imagesKeyOf(plan),
     getImages: (observer) => getImages(system, plan, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
-      const forms = await formsUntilInvalid(planScripts(names, options, seed), out, observer)
-      const verdict = mergeVerdicts(forms.flatMap(({ results }) => results.map((result) => result.verdict)))
+      const forms = await formsUntilInvalid(planScripts(names, options, seed), expected?.anomaly, out, observer)
+      const { verdict, kinds } = foundIn(forms)
       const worst = forms.find(({ shown }) => shown?.record.verdict === verdict)
       invariant(worst?.shown !== undefined, 'the first attempt of a form is kept')
       const { record, folder } = worst.shown
       const folders = forms.flatMap(({ shown }) => shown?.folder ?? [])
       const run = {
-        ...judgedRun({ seed, verdict, kinds: kindsOf(record) }, expected, () => failureOfScript(record, worst)),
+        ...judgedRun({ seed, verdict, kinds }, expected, () => failureOfScript(record, worst)),
         ...fingerprintOf(system, folders),
       }
       if (keeps(run.status)) return { ...run, folder }
@@ -146,6 +146,7 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
 
 async function formsUntilInvalid(
   plans: readonly PreparedAttempt[],
+  anomaly: string | undefined,
   out: string,
   observer: Observer,
 ): Promise<readonly FormAttempts[]> {
@@ -159,8 +160,9 @@ async function formsUntilInvalid(
       unjudged = undefined
       forms.push(attempts)
       // Stop at the first variant of the scenario that is invalid, because an error in a later variant would cause a
-      // retry and lose this verdict.
-      if (attempts.shown?.record.verdict === 'invalid') break
+      // retry and lose this verdict. An expected anomaly may still show in a later variant.
+      const { verdict, kinds } = foundIn([attempts])
+      if (isExpected({ verdict: 'invalid', anomaly }, verdict, kinds)) break
     }
   } catch (error) {
     throw observer.signal?.aborted ? error : finalIfRecorded(error, unjudged)

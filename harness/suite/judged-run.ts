@@ -8,14 +8,13 @@ import { storedReasonsOf } from '../../reports/run-sentences.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped } from '../../reports/visible.ts'
-import { CHECKERS_FACT, concludeFacts } from '../core/fact.ts'
 import type { History } from '../core/history/history.ts'
-import { anomaliesOf } from '../core/results/case-result.ts'
+import { brokenIn, expectedText, isExpected } from '../core/results/expectation.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
 import type { Failure, JudgedRun } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
-import { namesOf, type Verdict } from '../core/verdict.ts'
+import type { Verdict } from '../core/verdict.ts'
 
 const CAUSE_LENGTH = 800
 const WITNESS_LENGTH = 4_000
@@ -32,8 +31,7 @@ export function statusOfRun(
   { verdict, kinds }: Found,
   expected: Expectation = { verdict: 'valid' },
 ): JudgedRun['status'] {
-  if (verdict === expected.verdict && (expected.anomaly === undefined || kinds.includes(expected.anomaly)))
-    return 'passed'
+  if (isExpected(expected, verdict, kinds)) return 'passed'
   return verdict === 'unknown' ? 'unknown' : 'failed'
 }
 
@@ -45,31 +43,13 @@ export function judgedRun(found: Found, expected: Expectation | undefined, expla
   const status = statusOfRun(found, expected)
   if (status === 'passed') return { ...found, status }
   const { cause, witness, ...rest } = explain()
-  const missed =
-    expected &&
-    `Expected ${[expected.verdict, expected.anomaly ?? []].flat().join(':')}, but the verdict is ${found.verdict}.`
+  const missed = expected && `Expected ${expectedText(expected)}, but the verdict is ${found.verdict}.`
   const failure = {
     ...rest,
     cause: clipped(`${missed ?? ''} ${cause}`.trim(), CAUSE_LENGTH),
     witness: clipped(witness, WITNESS_LENGTH),
   }
   return { ...found, status, failure }
-}
-
-export function kindsOf(
-  record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,
-): readonly string[] {
-  return brokenIn(record).flatMap(namesOf)
-}
-
-/**
- * Returns a directed scenario's violated assertions (`facts`), followed by the checkers' anomalies. The assertions
- * count only if the scenario reached the situation that it is meant to test.
- */
-function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
-  const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
-  // The anomalies say more than the fact that only sums them up.
-  return [...violated.filter(({ name }) => name !== CHECKERS_FACT), ...anomaliesOf({ results })]
 }
 
 export function failureOfRun(record: RunRecord, history: History): Failure {

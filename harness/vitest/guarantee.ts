@@ -1,8 +1,9 @@
 /**
  * Declares a directed scenario as a vitest test. It passes if every form (variant) of the scenario forces the intended
- * situation and the guarantee holds there.
+ * situation and the guarantee holds there, or else if the result is the one that `expect` names.
  */
 
+import { comparedWith, type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
@@ -10,6 +11,7 @@ import { runForms } from '../execute/directed/run-forms.ts'
 import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { getImages } from '../runtime/start.ts'
+import { expectationOf } from '../scenario/option-values.ts'
 import { settingArgs } from '../suite/cell-options.ts'
 import { declareAtCaller } from './declare.ts'
 import { failure, NO_TIMEOUT, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
@@ -29,6 +31,8 @@ export type GuaranteeTest = {
   readonly repeat?: number
   /** The seed of the first attempt. Only a simulated system accepts a seed. */
   readonly seed?: number
+  /** The worst verdict of all attempts: 'valid', 'unknown', 'invalid', or 'invalid:NAME' with a fact or an anomaly. */
+  readonly expect?: string
   readonly out?: string
 }
 
@@ -41,6 +45,7 @@ const OPTIONS: { readonly [name in keyof GuaranteeTest]-?: 1 } = {
   settings: 1,
   repeat: 1,
   seed: 1,
+  expect: 1,
   out: 1,
 }
 
@@ -51,20 +56,20 @@ const OPTIONS: { readonly [name in keyof GuaranteeTest]-?: 1 } = {
 export function guarantee(name: string, options: GuaranteeTest): void {
   declareAtCaller(guarantee, (test) => {
     refuseUnknown('guarantee()', options, OPTIONS)
-    const { scenario, settings = {}, repeat = 1, seed, out = 'runs', ...others } = options
+    const { scenario, settings = {}, repeat = 1, seed, expect, out = 'runs', ...others } = options
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
+      const expected = expectationOf(expect ?? 'valid')
       const set = settingArgs(settings)
       const typed = { ...others, set, ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
       const plans = planScripts(names, named, SEED)
       for (const { system } of plans) await skipWithoutEngine(system, skip)
-      const run = async (observer: Observer): Promise<readonly string[]> => {
-        const failed: string[] = []
-        for await (const { attempts } of runForms(plans, { repeat, out }, observer))
-          if (attempts.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(attempts, false))
-        return failed
+      const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
+        const forms: FormAttempts[] = []
+        for await (const { attempts } of runForms(plans, { repeat, out }, observer)) forms.push(attempts)
+        return forms
       }
-      const failed = await runInTest(
+      const forms = await runInTest(
         { signal, onTestFinished },
         {
           timeoutMs: repeat * timeoutOf({ scenario }),
@@ -73,7 +78,10 @@ export function guarantee(name: string, options: GuaranteeTest): void {
           run,
         },
       )
-      if (failed.length > 0) throw failure(failed.join('\n'))
+      const { isMet, sentence } = comparedWith(expected, forms)
+      if (isMet) return
+      const failed = forms.filter((form) => foundIn([form]).verdict !== 'valid').map((form) => formText(form, false))
+      throw failure([...(expect === undefined ? [] : [sentence]), ...failed].join('\n'))
     })
   })
 }

@@ -16,6 +16,11 @@ export const FAMILY = `{
   heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }`
 
+/** Returns the source of a plugin with a copy of a built-in system, named 'mine'. */
+export function renamedSystem(original: string): string {
+  return `import { SYSTEMS } from 'ordeal'\nexport default { ...SYSTEMS.find(({ name }) => name === '${original}'), name: 'mine' }`
+}
+
 export const LIGHT = ['--rate', '30', '--seed', '1']
 
 /** Writes the files into a new folder, and returns a function that gives the path of each. */

@@ -8,6 +8,7 @@ import { campaignText } from '../../../reports/text/campaign.ts'
 import { Tally } from '../../campaign/tally.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { CampaignRecord } from '../../core/results/campaign-record.ts'
+import { isExpected } from '../../core/results/expectation.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import {
   pluginsOfCampaign,
@@ -113,7 +114,6 @@ async function campaignOf(typed: ExploreOptions): Promise<Campaign> {
 function exitCode(record: CampaignRecord, expected: Expectation | undefined): number {
   if (expected === undefined) return EXIT[record.verdict]
   const { verdict, failing } = record
-  const names = failing.flatMap(({ anomaly, cause }) => [anomaly?.name, ...(cause?.anomalies ?? [])])
-  const named = expected.anomaly === undefined || names.includes(expected.anomaly)
-  return exitCodeOf({ verdict, expectationMet: verdict === expected.verdict && named })
+  const names = failing.flatMap(({ anomaly, cause }) => [anomaly?.name ?? [], cause?.anomalies ?? []].flat())
+  return exitCodeOf({ verdict, expectationMet: isExpected(expected, verdict, names) })
 }

@@ -4,25 +4,31 @@
  */
 
 import { join } from 'node:path'
-import { type FormAttempts, formOf } from '../../../reports/form-attempts.ts'
+import { comparedWith, type FormAttempts, formOf, foundIn } from '../../../reports/form-attempts.ts'
 import { type ReportedForm, resultOf } from '../../../reports/guarantee-cases.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
-import { GUARANTEES_FILE, writeGuaranteesPage } from '../../../reports/write.ts'
+import {
+  GUARANTEES_FILE,
+  removeGuaranteesJunit,
+  writeGuaranteesJunit,
+  writeGuaranteesPage,
+} from '../../../reports/write.ts'
 import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
 import { planOnSystems } from '../../execute/directed/plan-on-systems.ts'
 import { type FormResult, repeatTry, runForms } from '../../execute/directed/run-forms.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
-import { integer } from '../../scenario/option-values.ts'
+import { expectationOf, integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
-import { EXIT, worstExitCode } from '../exit-codes.ts'
+import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
 
 export type GuaranteesOptions = ScriptOptions & {
   readonly repeat?: string
+  readonly expect?: string
   readonly out: string
   readonly json?: boolean
 }
@@ -37,6 +43,9 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const { names, options } = await loadNamedScripts(args, ofAll)
   const plans = planOnSystems(names, systems, options, randomSeed(), printMessage)
   const repeat = integer('repeat', options.repeat ?? '1', 1, REPEAT_MAX)
+  const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
+  // If this command ends in an error, a build server must not find the result of an earlier one.
+  removeGuaranteesJunit(options.out)
   const forms: FormResult[] = []
   const colour = coloursOn(process.stdout)
   await interruptible(
@@ -50,13 +59,11 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     () => removingAndKeptIn(options.out),
   )
   indexRuns(options.out, MESSAGES)
+  const all = forms.map(({ attempts }) => attempts)
+  const compared = expected && comparedWith(expected, all)
+  warnOfUnwritten(options.out, writeGuaranteesJunit(options.out, all, compared), MESSAGES)
   if (plans.length > 1) {
-    const reported = plans.flatMap((each) =>
-      reportedForm(
-        each,
-        forms.map(({ attempts }) => attempts),
-      ),
-    )
+    const reported = plans.flatMap((each) => reportedForm(each, all))
     const failed = writeGuaranteesPage(options.out, reported, startedAt)
     warnOfUnwritten(options.out, failed, MESSAGES)
     if (options.json !== true) printColoured(formsTable(reported, colour))
@@ -64,7 +71,8 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
       print(`\nreport: ${displayPath(join(options.out, GUARANTEES_FILE))}\n`)
   }
   if (options.json === true) print(`${JSON.stringify(forms.flatMap(({ json }) => json))}\n`)
-  return worstExitCode(forms.flatMap(({ attempts }) => attempts.results.map(({ verdict }) => EXIT[verdict])))
+  if (compared !== undefined) printMessage(compared.sentence)
+  return exitCodeOf({ verdict: foundIn(all).verdict, ...(compared && { expectationMet: compared.isMet }) })
 }
 
 /** Serves `ordeal run FOLDER` for an attempt. As for a run, the JSON is one record: that of the try that counts. */

@@ -32,7 +32,8 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .option('--by <way>', 'only forms that use messages (a proxy between the nodes), packets, or clients')
     .option('--repeat <count>', 'attempts of each form (default: 1)')
     .option('--seed <integer>', 'seed of the first simulated attempt; the next ones count up (default: random)')
-    .option('--out <folder>', 'where attempts are kept', 'runs')
+    .option('--expect <verdict>', 'exit 0 only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY]')
+    .option('--out <folder>', 'where attempts and the JUnit file guarantees.xml are kept', 'runs')
     .option(
       '--json',
       'print as JSON: for each attempt the list of its tries, as whole records; for each simulated form its counts',

@@ -107,6 +107,14 @@ export type ScriptRecord = {
   readonly replay: string
 }
 
+/** The script of a directed scenario is executed at most this many times per attempt, each time on a fresh cluster. */
+const TRIES_MAX = 5
+
+/** Returns true if another try follows this one. None is needed if it reached its situation, or a checker found a violation anyway. */
+export function isRetried({ outcome, verdict }: Pick<ScriptRecord, 'outcome' | 'verdict'>, attempt: number): boolean {
+  return outcome === 'not reached' && verdict !== 'invalid' && attempt < TRIES_MAX
+}
+
 /** Returns the reason why a try did not reach its situation, or undefined if it did. */
 export function whyNotReached(record: Pick<ScriptRecord, 'stopped' | 'facts'>): string | undefined {
   const missed = record.facts.find(({ kind, status }) => kind === 'reached' && status !== 'proved')

@@ -3,10 +3,12 @@
  * threads can judge thousands and return just the outcomes. An attempt whose files are wanted is simply run again.
  */
 
+import type { AttemptResult } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
 import { Random } from '../../core/random.ts'
+import { kindsOf } from '../../core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
@@ -23,26 +25,14 @@ import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { attemptPlanOf, type PreparedAttempt, replayOf } from './plan-attempts.ts'
 
-/**
- * The result of one simulated attempt of a directed scenario. The script is run again if it misses the situation that
- * it should force. `tries` counts these executions, and the last one decides the outcome.
- */
-export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
-  readonly tries: number
-  /** The simulated seconds that the last execution of the script took. */
-  readonly seconds: number
-  /** For each try that was repeated, this has the reason why it did not reach the situation. */
-  readonly missed?: readonly string[]
-}
-
-type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'stopped' | 'timings'>
+type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings'>
 
 /**
  * A task for a worker thread: `count` attempts of the plan, with seeds that count up from the plan's seed plus `first`.
  */
 export type SimulationTask = { readonly plan: AttemptSpec; readonly first: number; readonly count: number }
 
-export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedAttempt[]> {
+export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
   await loadPlugins(plan.plugins ?? []) // Load the plan's plugins, because a new worker thread has none yet.
   return Array.from({ length: count }, (_, i) => simulate(attemptPlanOf(nthAttempt(plan, first + i))))
 }
@@ -59,14 +49,15 @@ export function nthAttempt(plan: AttemptSpec, i: number): AttemptSpec {
 export function simulate(
   attemptPlan: PreparedAttempt,
   judgeTry: (tryPlan: PreparedAttempt) => JudgedTry = judgeInMemory,
-): SimulatedAttempt {
+): AttemptResult {
   const reasons: string[] = []
   return simulateUntilReached((attempt) => {
     const judged = judgeTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
     const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
-    return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed }
+    const found = verdict === 'invalid' && { kinds: kindsOf(judged) }
+    return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
   })
 }
 

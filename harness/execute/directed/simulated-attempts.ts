@@ -5,18 +5,11 @@
 
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
-import type { FormAttempts, Tries } from '../../../reports/form-attempts.ts'
+import type { AttemptResult, FormAttempts, Tries } from '../../../reports/form-attempts.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
 import type { Observer } from '../observer.ts'
 import type { PreparedAttempt } from './plan-attempts.ts'
-import {
-  nthAttempt,
-  type SimulatedAttempt,
-  type SimulationTask,
-  serveSimulations,
-  simulate,
-  simulateAndKeep,
-} from './simulated-attempt.ts'
+import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'
 
 /** A worker thread gets this many attempts at a time, which is about 100 ms of work. */
 const PARCEL = 20
@@ -78,7 +71,7 @@ function keepAttempt(
   attemptPlan: PreparedAttempt,
   out: string,
   observer: Observer,
-): { readonly result: SimulatedAttempt; readonly tries: Tries } {
+): { readonly result: AttemptResult; readonly tries: Tries } {
   const tries: Tries[number][] = []
   const result = simulate(attemptPlan, (tryPlan) => {
     const kept = simulateAndKeep(tryPlan, out, observer)
@@ -93,7 +86,7 @@ async function* attemptsOf(plans: readonly PreparedAttempt[], repeat: number, si
   const parcels =
     plans.length * repeat < ATTEMPTS_FOR_THREADS
       ? servedHere(tasksOf(plans, repeat, 1), signal)
-      : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(plans, repeat, PARCEL), {
+      : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(plans, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
           signal,

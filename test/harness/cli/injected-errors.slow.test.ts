@@ -13,6 +13,7 @@ import { runScenario } from '../../../harness/run/run-scenario.ts'
 import { writeBundle } from '../../../harness/run/store/bundle.ts'
 import { getImages, removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { renamedSystem } from '../../support/plan-runs.ts'
 
 vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
 vi.mock('../../../harness/run/store/bundle.ts', { spy: true })
@@ -174,10 +175,7 @@ describe('the output folder of a suite', { timeout: 300_000 }, () => {
   })
 
   it('is not changed by the command that repeats a failure of a campaign on a plugin system', async () => {
-    write(
-      'mine.mjs',
-      "import { SYSTEMS } from 'ordeal'\nexport default { ...SYSTEMS.find(({ name }) => name === 'raft-kv'), name: 'mine' }",
-    )
+    write('mine.mjs', renamedSystem('raft-kv'))
     write(
       'a.yaml',
       '{ name: a, campaign: true, plugin: ./mine.mjs, system: mine, settings: { bug: ack-on-leader-write } }',

@@ -4,7 +4,6 @@ import { createServer, type Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { planStoredRun } from '../../../harness/scenario/stored-plan.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { FAMILY, LIGHT } from '../../support/plan-runs.ts'
 
@@ -39,8 +38,8 @@ function received(kind, fieldsOf) {
     writeFileSync(join(folder, name), text)
     return join(folder, name)
   }
-  const code = (name) =>
-    file(name, `(await import('node:fs')).writeFileSync(${JSON.stringify(mark)}, '')\nexport default ${FAMILY}`)
+  const code = (name, exported = FAMILY) =>
+    file(name, `(await import('node:fs')).writeFileSync(${JSON.stringify(mark)}, '')\nexport default ${exported}`)
   const name = kind === 'attempt' ? 'script.json' : 'scenario.json'
   const fields = fieldsOf({ file, code, command: `touch ${mark}` })
   file(name, JSON.stringify({ ...JSON.parse(readFileSync(join(folder, name), 'utf8')), ...fields }))
@@ -84,6 +83,7 @@ const FIELDS = {
   containers: () => etcd({ attached: { containers: ['db1', 'db2', 'db3'] } }),
   servers: () => etcd({ attached: { servers: ['127.0.0.1:1'] } }),
   'a compose file': ({ file }) => etcd({ attached: { compose: file('compose.yaml', 'services: {}') } }),
+  'the variables of a compose file': () => etcd({ attached: { variables: { IMAGE: 'theirs.test/image' } } }),
   ...Object.fromEntries(
     ['client', 'before', 'kill', 'start'].map((name) => [
       `the command ${name}`,
@@ -108,43 +108,95 @@ const reading = (folder) => [
   ['report', folder],
   ['bundle', folder],
   ['replay', folder],
+  ['report', dirname(folder), '--index'],
+  ['merge', folder],
+  ['suite', folder],
+  ['guarantees', folder, '--system', 'raft-kv'],
 ]
 
-const withOut = (args) => (['run', 'bisect', 'shrink'].includes(args[0]) ? [...args, '--out', temporaryFolder()] : args)
+const withOut = (args) =>
+  ['run', 'bisect', 'shrink', 'merge', 'suite', 'guarantees'].includes(args[0])
+    ? [...args, '--out', temporaryFolder()]
+    : args
+
+const REFUSAL = expect.stringMatching(/It would:\n +\S[\s\S]*--trust-plugins/)
+const NOT_JUDGED = expect.stringMatching(/Judging it would:\n +execute /)
+
+/** Tries every command, and returns its exit code and messages under its words without the folder. */
+async function answersTo(folder, isUntouched) {
+  const said = {}
+  for (const args of [...repeating(folder), ...reading(folder)]) {
+    const { exitCode, stderr } = await ordealHere(withOut(args), env())
+    expect(isUntouched(), args.join(' ')).toBe(true)
+    said[args.filter((word) => word !== folder).join(' ')] = [exitCode, stderr]
+  }
+  return said
+}
+
+function withPlanFile({ code, file }) {
+  file('plan.yaml', steps(code('../extra.mjs')))
+  return {}
+}
 
 describe('a folder from another machine', () => {
   it.each(Object.keys(FIELDS))('executes and starts nothing if a run names %s', async (field) => {
     const { folder, isUntouched } = received('run', FIELDS[field])
     for (const args of repeating(folder)) {
       const { exitCode, stderr } = await ordealHere(withOut(args), env())
-      const refusal = expect.stringMatching(/It would:\n +\S[\s\S]*--trust-plugins/)
-      expect([exitCode, stderr, isUntouched()], args.join(' ')).toEqual([2, refusal, true])
+      expect([exitCode, stderr, isUntouched()], args.join(' ')).toEqual([2, REFUSAL, true])
     }
     for (const args of reading(folder)) {
-      await ordealHere(args, env())
+      await ordealHere(withOut(args), env())
       expect(isUntouched(), args.join(' ')).toBe(true)
     }
     expect((await ordealHere(['report', folder], env())).exitCode).toBe(0)
   })
 
-  it.each(['attempt', 'case'].flatMap((kind) => Object.keys(PLUGINS).map((field) => [kind, field])))(
-    'executes nothing if its %s names %s',
-    async (kind, field) => {
-      const unknown = kind === 'attempt' ? { scenario: 'theirs' } : {}
-      const { folder, isUntouched } = received(kind, (tools) => ({ ...PLUGINS[field](tools), ...unknown }))
-      for (const args of [...repeating(folder), ...reading(folder)]) {
-        await ordealHere(withOut(args), env())
-        expect(isUntouched(), args.join(' ')).toBe(true)
-      }
-      expect((await ordealHere(['check', folder], env())).stderr).toMatch(/Judging it would:\n +execute /)
-    },
-  )
+  it.each(Object.keys(FIELDS))('executes and starts nothing if a case names %s', async (field) => {
+    const { folder, isUntouched } = received('case', FIELDS[field])
+    const said = await answersTo(folder, isUntouched)
+    for (const command of ['run', 'run --dry-run', 'replay', 'shrink'])
+      expect(said[command], command).toEqual([2, REFUSAL])
+    if (field in PLUGINS) expect(said.check).toEqual([0, NOT_JUDGED])
+  })
+
+  it.each(Object.keys(FIELDS))('executes and starts nothing if an attempt names %s', async (field) => {
+    const { folder, isUntouched } = received('attempt', (tools) => ({
+      ...FIELDS[field](tools),
+      ...(field in PLUGINS && { workload: undefined, scenario: 'theirs' }),
+    }))
+    const said = await answersTo(folder, isUntouched)
+    // An attempt has no fields for faults or for a cluster of the user's.
+    const refusal = field in PLUGINS || field === 'an image' ? REFUSAL : expect.stringContaining('unknown field')
+    for (const command of ['run', 'run --dry-run']) expect(said[command], command).toEqual([2, refusal])
+    if (field in PLUGINS) expect(said.check).toEqual([0, NOT_JUDGED])
+  })
+
+  it.each(['attempt', 'case'])('executes no family that a plan in the folder of its %s names', async (kind) => {
+    const { folder, isUntouched } = received(kind, withPlanFile)
+    const { stderr } = await ordealHere(withOut(['run', '--nemesis', join(folder, 'plan.yaml')]), env())
+    expect([stderr, isUntouched()]).toEqual([REFUSAL, true])
+  })
+
+  it.each([
+    ['run', 'attempt'],
+    ['run', 'case'],
+    ['replay', 'case'],
+    ['shrink', 'case'],
+  ])('lets %s execute the plugin of its %s with --trust-plugins', async (command, kind) => {
+    const { folder, isUntouched } = received(kind, ({ code }) => ({ plugins: [code('extra.mjs', '[]')] }))
+    await ordealHere(withOut([command, folder, '--trust-plugins']), env())
+    expect(isUntouched()).toBe(false)
+  })
+
+  it.each(['run', 'attempt'])('cannot name an image through the version of its %s', async (kind) => {
+    const { folder, isUntouched } = received(kind, () => etcd({ version: `3.7.3@sha256:${'a'.repeat(64)}` }))
+    const { exitCode, stderr } = await ordealHere(withOut(['run', folder]), env())
+    expect([exitCode, stderr, isUntouched()]).toEqual([2, expect.stringContaining('VERSION'), true])
+  })
 
   it('executes no family that its edited plan.yaml names', async () => {
-    const { folder, isUntouched } = received('run', ({ code, file }) => {
-      file('plan.yaml', steps(code('../extra.mjs')))
-      return {}
-    })
+    const { folder, isUntouched } = received('run', withPlanFile)
     for (const args of [[folder], [folder, '--dry-run'], ['--nemesis', join(folder, 'plan.yaml')]]) {
       const { stderr } = await ordealHere(withOut(['run', ...args]), env())
       expect([stderr, isUntouched()]).toEqual([expect.stringContaining('--trust-plugins'), true])
@@ -167,13 +219,18 @@ describe('a folder from another machine', () => {
     expect(isUntouched()).toBe(false)
   })
 
-  it('repeats on the usual image, because a digest could name any image of this engine', async () => {
+  it.each([
+    ['run', 'scenario'],
+    ['attempt', 'plan'],
+  ])('repeats its %s on the usual image, because a digest could name any image of this engine', async (kind, field) => {
     const sameImages = [`etcd:3@sha256:${'a'.repeat(64)}`]
-    const { folder } = received('run', () => etcd({ sameImages }))
-    const messages = []
-    const { scenario } = await planStoredRun(folder, false, (line) => messages.push(line))
-    expect([scenario.sameImages, messages]).toEqual([undefined, [expect.stringContaining('the usual images')]])
-    expect((await planStoredRun(folder, true)).scenario.sameImages).toEqual(sameImages)
+    const { folder } = received(kind, () => etcd({ sameImages }))
+    const planned = async (...flags) => {
+      const { stdout, stderr } = await ordealHere(['run', folder, '--dry-run', '--json', ...flags], env())
+      return [JSON.parse(stdout)[field].sameImages, stderr]
+    }
+    expect(await planned()).toEqual([undefined, expect.stringContaining('the usual images')])
+    expect(await planned('--trust-plugins')).toEqual([sameImages, ''])
   })
 
   it.each(['run', 'attempt', 'case'])('carries a signature if it holds a new %s', (kind) => {

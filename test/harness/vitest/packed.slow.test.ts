@@ -120,10 +120,12 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
         "import { guarantee, scenarios } from 'ordeal/vitest'",
         "scenarios('m', { time: '2s', rate: 100, nemesis: 'none', seeds: [1, 2], matrix: { expect: ['valid', 'invalid'] } })",
         "guarantee('g', { scenario: 'leader-crash', system: 'raft-kv' })",
+        "guarantee('e', { scenario: 'leader-crash-after-commit:small', system: 'raft-kv', expect: 'invalid' })",
       ]
       writeFileSync(join(APP, 'matrix.test.ts'), code.join('\n'))
       const { text } = runVitest('matrix.test.ts', { ORDEAL_SHARD: '2/2' })
-      expect(text).toMatch(/2 failed \| 1 passed \| 2 skipped/)
+      expect(text).toMatch(/3 failed \| 1 passed \| 2 skipped/)
+      expect(text).toMatch(/^::error file=.*line=4,.*Expected invalid, but the verdict is valid/m)
       expect(text).toMatch(/^::error file=.*seed 2,line=2,.*Expected invalid, but the verdict is valid/m)
       expect(text).toMatch(/^::error file=.*line=3,.*Valid values: .*leader-crash-after-commit/m)
     },

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { failureOfRun } from '../../../harness/suite/judged-run.ts'
 import { scenarioText } from '../../../harness/vitest/failure-text.ts'
-import { scenario } from '../../../harness/vitest.ts'
+import { guarantee, scenario } from '../../../harness/vitest.ts'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { play } from '../../support/simulate.ts'
@@ -36,6 +36,14 @@ describe('a scenario as a test', () => {
     time: '2s',
     seed: 1,
     expect: 'invalid:write-skew',
+    out: OUT,
+  })
+
+  guarantee('passes when a directed scenario is violated as expected', {
+    scenario: 'minority-write-rolled-back',
+    system: 'raft-kv',
+    settings: { bug: 'ack-on-leader-write' },
+    expect: 'invalid',
     out: OUT,
   })
 

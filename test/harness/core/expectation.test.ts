@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { fact, proved, refuted } from '../../../checkers/raft/facts/sentences.ts'
-import { kindsOf } from '../../../harness/suite/judged-run.ts'
+import { kindsOf } from '../../../harness/core/results/expectation.ts'
 
 it('counts a refuted fact as a failure only if the scenario reached its situation', () => {
   const anomalies = [{ name: 'stale-read', sentence: '', ops: [] }]

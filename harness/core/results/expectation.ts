@@ -1,0 +1,32 @@
+/** Compares what was found with what `--expect` asked for. */
+import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
+import type { Expectation } from '../scenario.ts'
+import { namesOf, type Verdict } from '../verdict.ts'
+import { anomaliesOf, type FoundAnomaly } from './case-result.ts'
+import type { ScriptRecord } from './script-record.ts'
+
+export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
+  return verdict === expected.verdict && (expected.anomaly === undefined || kinds.includes(expected.anomaly))
+}
+
+/** Returns the expectation as `--expect` takes it. */
+export function expectedText({ verdict, anomaly }: Expectation): string {
+  return anomaly === undefined ? verdict : `${verdict}:${anomaly}`
+}
+
+/** Returns the names that `invalid:NAME` matches. */
+export function kindsOf(
+  record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,
+): readonly string[] {
+  return brokenIn(record).flatMap(namesOf)
+}
+
+/**
+ * Returns a directed scenario's violated assertions (`facts`), followed by the checkers' anomalies. The assertions
+ * count only if the scenario reached the situation that it is meant to test.
+ */
+export function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]): readonly (Fact | FoundAnomaly)[] {
+  const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
+  // The anomalies say more than the fact that only sums them up.
+  return [...violated.filter(({ name }) => name !== CHECKERS_FACT), ...anomaliesOf({ results })]
+}

@@ -1,0 +1,48 @@
+/** Renders directed scenarios as JUnit XML, with a test case for each form. junit.ts explains the conventions. */
+import { isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
+import { type Compared, type FormAttempts, formOf, foundIn } from './form-attempts.ts'
+import { findingOf, formName, resultOf } from './guarantee-cases.ts'
+import { type Case, caseLines, countAttributes } from './junit.ts'
+
+/** If the command met its `--expect`, every form passes. */
+export function guaranteesJunit(forms: readonly FormAttempts[], compared?: Compared): string {
+  const cases = forms.map(caseOf)
+  if (compared === undefined) return xmlOf(cases)
+  const { isMet, sentence } = compared
+  const all: readonly Case[] = [
+    ...cases,
+    { name: 'expectation', result: 'failure', type: 'expectation', message: sentence, text: sentence },
+  ]
+  return xmlOf(isMet ? all.map((each) => ({ ...each, result: 'passed' })) : all)
+}
+
+/** A try that another one replaces is skipped, so that it does not fail a build that collects every junit.xml. */
+export function tryJunit(record: ScriptRecord): string {
+  const { plan } = record
+  const only = caseOf(formOf(plan, [[{ record, folder: '.' }]]))
+  const result = isRetried(record, plan.attempt) ? 'skipped' : only.result
+  return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
+}
+
+function caseOf(form: FormAttempts): Case {
+  const { plan, results, shown } = form
+  const name = [formName(plan), 'on', plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
+  const attributes = { time: results.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3) }
+  const { verdict, text: counts } = resultOf(form)
+  if (verdict === 'valid') return { name, attributes, result: 'passed' }
+  const message = [counts, findingOf(form) ?? []].flat().join(': ')
+  const text = shown === undefined ? message : `${message}\nReplay: ${shown.record.replay}`
+  const [type = verdict] = foundIn([form]).kinds
+  return { name, attributes, result: verdict === 'invalid' ? 'failure' : 'error', type, message, text }
+}
+
+function xmlOf(cases: readonly Case[]): string {
+  const counts = countAttributes(cases)
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<testsuites name="ordeal" ${counts}>
+  <testsuite name="guarantees" ${counts}>
+${cases.map((each) => caseLines(each, 'ordeal.guarantees')).join('\n')}
+  </testsuite>
+</testsuites>
+`
+}
