@@ -1,6 +1,6 @@
 /**
  * Serializes a run's record for record.json and `--json`. The same record always gives the same bytes, because the main
- * fields come in a fixed order and all other fields are sorted by name.
+ * fields come in a fixed order and the other fields are sorted by name, except where their order has a meaning.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
 
@@ -23,15 +23,26 @@ const ORDER: readonly (keyof RunRecord)[] = [
   'results',
 ]
 
+/** Reports list the entries of these fields in their own order, and show only the first figures of a checker. */
+const KEEP_THEIR_ORDER = ['settings', 'stats', 'versions']
+
 export function jsonReport(record: RunRecord): string {
+  return `${JSON.stringify(inStoredOrder(record), null, 2)}\n`
+}
+
+/** A report that is made from this record equals one that is made later from record.json. */
+export function inStoredOrder(record: RunRecord): RunRecord {
   const names = [...ORDER, ...Object.keys(record).sort()].filter((name) => name in record)
-  const ordered = Object.fromEntries(names.map((name) => [name, sorted(record[name as keyof RunRecord])]))
-  return `${JSON.stringify(ordered, null, 2)}\n`
+  return Object.fromEntries(names.map((name) => sortedField([name, record[name as keyof RunRecord]]))) as RunRecord
 }
 
 function sorted(json: unknown): unknown {
   if (Array.isArray(json)) return json.map(sorted)
   if (json === null || typeof json !== 'object') return json
   const entries = Object.entries(json).sort(([a], [b]) => (a < b ? -1 : 1))
-  return Object.fromEntries(entries.map(([name, inner]) => [name, sorted(inner)]))
+  return Object.fromEntries(entries.map(sortedField))
+}
+
+function sortedField([name, value]: [string, unknown]): [string, unknown] {
+  return [name, KEEP_THEIR_ORDER.includes(name) ? value : sorted(value)]
 }

@@ -14,7 +14,7 @@ import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
 import { htmlReport } from './html/page.ts'
 import { guaranteesPage } from './html/script/guarantees-page.ts'
 import { scriptReport } from './html/script/page.ts'
-import { jsonReport } from './json.ts'
+import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
 import type { LogWindow, RunLog } from './log-window.ts'
 import { readNodeLogs, readRunLog } from './read-node-logs.ts'
@@ -62,7 +62,7 @@ export function writeReports(
   const folder = here.startsWith('..') ? undefined : here
   const hasPlanFile = existsSync(join(directory, 'plan.yaml'))
   return Object.entries(renderers).flatMap(([file, render]) =>
-    written(directory, file, () => render(record, history, logs, folder, hasPlanFile, runLog)),
+    written(directory, file, () => render(inStoredOrder(record), history, logs, folder, hasPlanFile, runLog)),
   )
 }
 

@@ -39,7 +39,7 @@ describe('ordeal guarantees', () => {
 
   it.each([
     ['invalid', 0, ['passed', 'passed', 'passed', 'passed']],
-    ['invalid:FACTNAME', 0, ['passed', 'passed', 'passed', 'passed']],
+    ['invalid:entry-survives', 0, ['passed', 'passed', 'passed', 'passed']],
     ['invalid:write-skew', 1, ['passed', 'failure', 'passed', 'failure']],
   ])('ends a violation under --expect %s with exit code %i', async (expected, code, results) => {
     const { exitCode, read } = await stored(`${VIOLATED} --expect ${expected}`)
@@ -123,7 +123,9 @@ describe('the folder of a case', () => {
 
 describe('ordeal explore', () => {
   it('keeps a failure that follows ten kept valid cases, which all stay valid when they are checked', async () => {
-    const { stdout, out } = await stored('explore LATE --workers 1 --keep --until-failure --json')
+    const { stdout, out } = await stored(
+      'explore --bug log-check-by-length --first-seed 3 --seeds 11 --workers 1 --keep --until-failure --json',
+    )
     const { verdicts, failing } = JSON.parse(stdout)
     expect([verdicts.valid >= 10, failing[0].folder]).toEqual([true, expect.any(String)])
     const exitCodes = []
@@ -147,6 +149,17 @@ describe('ordeal replay', () => {
 })
 
 describe('ordeal suite', () => {
+  it('meets an expectation that only a later form of a scenario shows, as ordeal guarantees does', async () => {
+    const cell = {
+      scenario: 'leader-crash-after-commit',
+      system: 'raft-kv',
+      settings: { bug: 'new-leader-drops-uncommitted' },
+      expect: 'invalid:laggards-received-it',
+      seeds: [1],
+    }
+    expect((await stored(`suite ${withFiles({ 'a.json': JSON.stringify(cell) })('a.json')}`)).exitCode).toBe(0)
+  })
+
   it.each([
     ['5', true],
     ['1..5', false],
