@@ -50,7 +50,8 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
   const verdict = VERDICTS.find((each) => each === rest['verdict'])
   if (verdict === undefined) return brokenRow(path, 'its record has no verdict')
   const anomalies = anomalyNames(results)
-  const [worst] = anomalies.toSorted((a, b) => severityOf(a) - severityOf(b))
+  const leading = anomalyNames(list(results).filter((result) => fields(result)['isMonitor'] !== true))
+  const [worst] = (leading.length > 0 ? leading : anomalies).toSorted((a, b) => severityOf(a) - severityOf(b))
   const reasons = [
     ...list(rest['reasons']),
     rest['stopped'],

@@ -2,6 +2,7 @@
 
 import { inPlainWords } from '../harness/core/plain-words.ts'
 import { quoted } from '../harness/core/replay-command.ts'
+import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import { NEMESIS_CHECKER, type OpCounts, type RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
 import { count, counted, listed, seconds } from './format.ts'
@@ -47,6 +48,14 @@ export function checksOf({ results }: Pick<RunRecord, 'results'>): readonly Chec
   return results.filter(({ checker }) => checker !== PLAN_CHECKER && checker !== NEMESIS_CHECKER)
 }
 
+/** Replaces the results of the monitors that found nothing with one that counts them, since a terminal has no room for twelve. */
+export function withMonitorsCounted(results: readonly CheckResult[]): readonly CheckResult[] {
+  const shown = results.filter(({ isMonitor, verdict }) => !isMonitor || verdict === 'invalid')
+  const valid = results.filter(({ isMonitor, verdict }) => isMonitor && verdict === 'valid')
+  const [first] = valid
+  return first === undefined ? shown : [...shown, { ...first, checker: counted(valid.length, 'Raft monitor') }]
+}
+
 /** Returns the results that are about the system. `stats` says only that the test was not empty, which is no guarantee. */
 export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly CheckResult[] {
   return checksOf(record).filter(({ checker }) => checker !== 'stats')
@@ -54,9 +63,11 @@ export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly Check
 
 /** Returns a text such as 'linearizability (stale-read); 1 held', which counts the guarantees that held. */
 export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string): string {
-  const broken = record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
+  const invalid = record.results.filter(({ verdict }) => verdict === 'invalid')
+  const broken = leadingResults(invalid).map(({ checker }) => checker)
+  const inside = invalid.length === broken.length ? '' : `, ${counted(invalid.length - broken.length, 'Raft monitor')}`
   const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
-  return `${listed(broken)} (${anomalies})${held === 0 ? '' : `; ${held} held`}`
+  return `${listed(broken)} (${anomalies})${inside}${held === 0 ? '' : `; ${held} held`}`
 }
 
 /** Says in one line how hard the run tried, such as '8 120 operations succeeded under faults, 3 failovers, 2 restarts'. */

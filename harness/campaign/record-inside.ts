@@ -37,7 +37,7 @@ function explaining(findings: readonly Finding[], { results }: RunRecord): reado
   return hasWitness || harms.length > 0 ? harms : findings
 }
 
-function focusFinding({ checker, timeUs, places, sentence }: Finding): FocusFinding {
+export function focusFinding({ checker, timeUs, places, sentence }: Finding): FocusFinding {
   return {
     checker,
     timeNs: timeUs * 1000,

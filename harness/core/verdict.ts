@@ -77,6 +77,8 @@ export type CycleEdge = {
 /** The result of one checker. `reason` is given if the verdict is unknown or the checker does not apply. */
 export type CheckResult = {
   readonly checker: string
+  /** This is set if a monitor of a simulated run or attempt gave the result. The history alone cannot give it again. */
+  readonly isMonitor?: true
   /** 'not-applicable' does not count towards the run's verdict. */
   readonly verdict: Verdict | 'not-applicable'
   readonly reason?: string

@@ -1,13 +1,17 @@
-/** Runs a scenario, and adds to its record what happened inside the nodes. That explains a verdict and never changes it. */
+/**
+ * Runs a scenario, and adds to its record what happened inside the nodes. The monitors of a simulated Raft system take part
+ * in the verdict, and all the rest only explains it.
+ */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { watchOf } from '../../checkers/compose.ts'
 import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
+import { focusFinding } from '../campaign/record-inside.ts'
 import type { InsideEvidence } from '../contracts/checker.ts'
 import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
 import type { System } from '../contracts/system.ts'
 import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
-import { leadAnomaly } from '../core/results/lead-anomaly.ts'
+import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { withInside } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
@@ -17,6 +21,7 @@ import type { SimObserver } from '../runtime/sim/observer.ts'
 import { focusOfRecord } from '../trace/focus-of-record.ts'
 import { InsideRecorder } from '../trace/inside-recorder.ts'
 import { RoleRecorder } from '../trace/role-recorder.ts'
+import { type MonitoredCluster, startMonitored } from './monitored-cluster.ts'
 
 /** The repeated run that records events inside the nodes stops this long after the violation, unless the fate of a write is still open. */
 const AFTER_VIOLATION_NS = 200e6
@@ -41,18 +46,27 @@ async function runWithLogs(parts: RunParts): Promise<RunResult> {
 
 async function runWithRecorders(system: SimSystem, raft: SimRaft, parts: RunParts): Promise<RunResult> {
   const { nodes, settings, seed } = parts.scenario
+  const start = (observe: SimObserver) => tryToStart(system, { nodes, settings, seed, keepTrace: false, observe })
+  const roles = new RoleRecorder(raft, nodeNames(nodes))
+  let monitored: MonitoredCluster | undefined
   let originUs = 0
-  const start = (observe: SimObserver) => {
-    const cluster = tryToStart(system, { nodes, settings, seed, keepTrace: false, observe })
+  const create = () => {
+    monitored = parts.scenario.monitors && startMonitored(raft, settings, start, [roles])
+    const cluster = monitored?.cluster ?? start(roles)
     originUs = cluster.startUs
     return cluster
   }
-  const roles = new RoleRecorder(raft, nodeNames(nodes))
-  const { hasLeader } = parts.runtime
-  const run = await runScenario({ ...parts, runtime: { kind: 'sim', hasLeader, create: () => start(roles) } })
+  const run = await runScenario({
+    ...parts,
+    runtime: { kind: 'sim', hasLeader: parts.runtime.hasLeader, create },
+    check: async (recorded, facts) => [...(await parts.check(recorded, facts)), ...(monitored?.results() ?? [])],
+  })
   const { history } = run
   const record: RunRecord = { ...run.record, nodeRoles: roles.finish(originUs, run.record.durationNs) }
-  const focus = focusOfRecord(record, history, [], raft)
+  // A long run has many findings, so the recording follows a monitor only to the one that leads the report.
+  const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
+  const findings = monitored?.findings().filter(({ sentence }) => sentence === lead?.sentence) ?? []
+  const focus = focusOfRecord(record, history, findings.map(focusFinding), raft)
   if (record.verdict !== 'invalid' || focus === undefined) return { record, history }
   const recorder = new InsideRecorder(raft, focus, originUs)
   const cluster = start(recorder)

@@ -154,6 +154,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     ...length,
     deadlineMs: duration('deadline', options.deadline ?? DEFAULTS.deadline),
     seed: options.seed === undefined ? randomSeed : integer('seed', options.seed, 0, SEED_MAX),
+    ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     ...(options.stopOnViolation === true ? { stopOnViolation: true } : {}),
     ...(options.expect === undefined ? {} : { expect: expectationOf(options.expect) }),
   }

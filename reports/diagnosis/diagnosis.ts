@@ -5,7 +5,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
-import { leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
+import { leadAnomaly, leadingResults } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { IsolationWitness } from '../../harness/core/verdict.ts'
 import { crashPointCause } from '../crash-points.ts'
@@ -50,7 +50,8 @@ const MOST_OPERATIONS = 40
 
 /** Returns the diagnosis of an invalid run, or undefined if the run has no anomaly. */
 export function diagnosisOf(record: RunRecord, history: History): Diagnosis | undefined {
-  const all = [...distinctAnomalies(record)].sort((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
+  const leading = distinctAnomalies({ ...record, results: leadingResults(record.results) })
+  const all = leading.toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const [worst] = all
   if (record.verdict !== 'invalid' || worst === undefined) return undefined
   const first = leadAnomaly(all.map(({ anomaly }) => anomaly))
@@ -77,7 +78,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...(isCalm(record, operations) ? ['It happened before the first fault.'] : []),
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
-    ...insideSentences(record, write, copies),
+    ...insideSentences(record, write, copies, lead.anomaly),
     ...consumerSentences(record, history, lead.anomaly),
     ...promiseSentences(record, faults, lead.anomaly.name, operations),
   ].join(' ')
@@ -85,7 +86,10 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   return {
     headline: headlineOf(worst.anomaly),
     names: [...new Set([worst.anomaly.name, lead.anomaly.name])],
-    what: contradiction === undefined ? sentenceOf(lead) : contradictionText(lead.anomaly.key, contradiction, isLost),
+    what:
+      contradiction === undefined
+        ? sentenceOf(record, lead)
+        : contradictionText(lead.anomaly.key, contradiction, isLost),
     ...(why === '' ? {} : { why }),
     ...(guess === undefined ? {} : { guess }),
     lead,
@@ -163,6 +167,7 @@ function contradictionText(key: string | undefined, contradiction: Contradiction
   return `${subject}: ${known}. ${seen}${isLost ? `, and no later answer shows ${now}` : ''}.`
 }
 
-function sentenceOf({ anomaly: { sentence } }: DistinctAnomaly): string {
-  return asSentence(clipped(sentence, SENTENCE_LENGTH))
+function sentenceOf({ results }: RunRecord, { anomaly }: DistinctAnomaly): string {
+  const isOfMonitor = results.some(({ isMonitor, anomalies }) => isMonitor && anomalies.includes(anomaly))
+  return asSentence(clipped(isOfMonitor ? spelledOut(anomaly.sentence) : anomaly.sentence, SENTENCE_LENGTH))
 }

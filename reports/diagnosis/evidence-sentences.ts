@@ -19,12 +19,14 @@ export function insideSentences(
   { inside, finalLogs, results }: RunRecord,
   write: string | undefined,
   copies: EntryCopies | undefined,
+  lead: Anomaly,
 ): readonly string[] {
   if (inside !== undefined && copies !== undefined)
     return [lossSentence(inside, copies, `log entry ${copies.index} (${write})`)]
   const isLoss = results.some(({ anomalies }) => anomalies.some(({ name }) => LOSSES.includes(name)))
   const loss = isLoss && inside?.lostWrite !== undefined ? [`A write was lost: ${inside.lostWrite.proof}.`] : []
-  if (inside?.gist !== undefined) return [spelledOut(inside.gist), ...loss]
+  // The gist may be a monitor's finding, which the report has already given as what happened.
+  if (inside?.gist !== undefined && !inside.gist.includes(lead.sentence)) return [spelledOut(inside.gist), ...loss]
   if (inside !== undefined) return loss
   if (finalLogs?.transaction !== undefined) return [`Compared with the markers: ${finalLogs.transaction}.`]
   if (finalLogs?.log !== undefined && finalLogs.writes.length === 1)
@@ -38,7 +40,7 @@ export function insideSentences(
 /** Spells out the notation (term, index), because the report's first screen has no legend for it. */
 export function spelledOut(sentence: string): string {
   return sentence.replaceAll(
-    /\((\d+), (\d+)\)(?: (\S+=\w+|no-op|configuration))?/g,
+    /(?:the entry )?\((\d+), (\d+)\)(?: (\S+=\w+|no-op|configuration))?/g,
     (_, term, index, what) => `log entry ${index} of term ${term}${what ? ` (${what})` : ''}`,
   )
 }

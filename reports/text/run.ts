@@ -43,6 +43,7 @@ import {
   shrinkCommand,
   stoppedLines,
   VERDICT_SYMBOL,
+  withMonitorsCounted,
 } from '../run-sentences.ts'
 import { stageTimes, totalTime } from '../timings.ts'
 import { clipped, visibleLine } from '../visible.ts'
@@ -258,7 +259,7 @@ function reasonLines(record: RunRecord, paint: Paint): string[] {
 function figureLines(record: RunRecord, paint: Paint): string[] {
   const { all, byFunction } = record.counts
   const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeText(counts)})`)
-  const applied = checksOf(record).filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = withMonitorsCounted(checksOf(record)).filter(({ verdict }) => verdict !== 'not-applicable')
   const faults = faultTotals(record)
   const changes = record.leaderChanges
   const effort = effortText(record)

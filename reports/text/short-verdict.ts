@@ -18,7 +18,15 @@ import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { operationLabel, operationsOf } from '../operation-view.ts'
-import { brokenText, checksOf, effortText, outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
+import {
+  brokenText,
+  checksOf,
+  effortText,
+  outcomeText,
+  reasonsOf,
+  stoppedLines,
+  withMonitorsCounted,
+} from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
 /** If a run has more kinds of fault than this, only their totals are shown. */
@@ -78,7 +86,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     leftOut,
   } = record
   const leadership = leadershipRows(record)
-  const applied = checksOf({ results }).filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = withMonitorsCounted(checksOf({ results })).filter(({ verdict }) => verdict !== 'not-applicable')
   return [
     { label: 'checked', text: applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing' },
     { label: 'isolation', text: levelSentences(record).join(' ') },

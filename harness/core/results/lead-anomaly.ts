@@ -3,7 +3,7 @@
  * focuses on the same anomaly, so that all parts of the report agree.
  */
 
-import type { Anomaly } from '../verdict.ts'
+import type { Anomaly, CheckResult } from '../verdict.ts'
 import { severityOf } from './anomaly-kinds.ts'
 
 /**
@@ -13,4 +13,10 @@ import { severityOf } from './anomaly-kinds.ts'
 export function leadAnomaly(anomalies: readonly Anomaly[]): Anomaly | undefined {
   const worstFirst = anomalies.toSorted((a, b) => severityOf(a.name) - severityOf(b.name))
   return worstFirst.find(({ ops }) => ops.length > 0) ?? worstFirst[0]
+}
+
+/** Leaves out the results of monitors if another check found an anomaly, because what clients saw comes first. */
+export function leadingResults(results: readonly CheckResult[]): readonly CheckResult[] {
+  const others = results.filter(({ isMonitor }) => !isMonitor)
+  return others.some(({ anomalies }) => anomalies.length > 0) ? others : results
 }

@@ -12,7 +12,7 @@ import type { FaultPlan } from '../../core/plan/step.ts'
 import { planText } from '../../core/plan/write.ts'
 import { scenarioName } from '../../core/replay-command.ts'
 import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.ts'
-import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
+import { leadAnomaly, leadingResults } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
@@ -50,7 +50,8 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   const stored = await planStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { record, history } = recorded(run)
   const all = record.results.flatMap(({ anomalies }) => anomalies)
-  const anomaly = chosenAnomaly(folder, record, options.anomaly ?? leadAnomaly(all)?.name)
+  const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
+  const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
   const isSimulated = systemNamed(stored.scenario.system).runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   const original = timelineOf(written, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
@@ -122,7 +123,9 @@ function stopsAt({ name }: FoundAnomaly, record: RunRecord): boolean {
   if (scenario.stopOnViolation === true) return true
   const workload = workloadNamed(scenario.workload)
   const isWatched = watchOf(workload.checkers, runFacts(scenario, workload)) !== undefined
-  return isWatched && anomaliesOf(record).every((each) => namesOf(each).includes(name))
+  return (
+    isWatched && anomaliesOf({ results: leadingResults(record.results) }).every((each) => namesOf(each).includes(name))
+  )
 }
 
 /** The plan goes through its text, so that each try runs exactly what the user will get. */

@@ -26,7 +26,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
 
 /**
  * Returns the extra check results for a stored run that is judged again. A history that was cut off adds one with the
- * verdict unknown. Results that only the live run could produce, such as a crashed node, are copied from the old
+ * verdict unknown. Results that only the live run could produce, such as a crash or a monitor's, are copied from the old
  * record, unless the user chose only `some` checkers. A disk that died is always copied.
  */
 export function seenByTheRun(
@@ -37,7 +37,9 @@ export function seenByTheRun(
 ): readonly CheckResult[] {
   const why = whyCutOff(history, record)
   const asked = new Set([...checked.map(({ checker }) => checker), RECOVERY, ...(why === undefined ? [] : [HISTORY])])
-  const seen = (record?.results ?? []).filter(({ checker }) => (some ? checker === LOST_DISK : !asked.has(checker)))
+  const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
+    some ? checker === LOST_DISK : isMonitor || !asked.has(checker),
+  )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
   return [...seen, { checker: HISTORY, verdict: 'unknown', reason, anomalies: [], stats: {} }]
@@ -75,7 +77,10 @@ export function judge(
   const { notRecovered, ...circumstances } = given
   const named = withLostWrite(unknownIfDiskLost(checked), given.inside?.lostWrite)
   const results = notRecovered === undefined ? named : [...named, notLive(notRecovered)]
-  const counting = results.filter(({ verdict }) => verdict !== 'not-applicable')
+  // Monitors say nothing about what clients saw, so they cannot make a run valid to which no checker applies.
+  const counting = results.filter(({ verdict, isMonitor }) =>
+    isMonitor ? verdict === 'invalid' : verdict !== 'not-applicable',
+  )
   const verdict = mergeVerdicts(counting.map((result) => result.verdict as Verdict))
   const summary = summarize(history)
   const availability = availabilityOf(history, summary.faults, scenario.concurrency, summary.durationNs)
@@ -95,7 +100,9 @@ export function judge(
       ...counting.flatMap(({ checker, verdict, reason }) =>
         verdict === 'unknown' ? [`${checker}: ${reason ?? 'unknown'}`] : [],
       ),
-      ...(counting.length === 0 ? results.map(({ checker, reason }) => `${checker} does not apply: ${reason}`) : []),
+      ...(counting.length === 0
+        ? results.flatMap(({ checker, reason, isMonitor }) => (isMonitor ? [] : `${checker} does not apply: ${reason}`))
+        : []),
     ],
     results,
     ...(scenario.expect === undefined ? {} : { expectationMet: meets(scenario.expect, verdict, results) }),

@@ -15,6 +15,7 @@ import { ordeal, SHIM } from '../support/ordeal.ts'
 import { recorded } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 import { campaignSpeed } from './campaign-speed.ts'
+import { plainRunSpeed } from './plain-run-speed.ts'
 import { unseenRound } from './unseen-round.ts'
 
 const OTHER_NODE = 22
@@ -146,6 +147,7 @@ export const CASES = {
   'bugs-unseen': unseenRound,
   'explore-10000-seeds': clean,
   'campaign-speed': campaignSpeed,
+  'plain-run-speed': plainRunSpeed,
   'simulator-speed': scriptCase(
     'simulator/measure-speed.ts',
     [],

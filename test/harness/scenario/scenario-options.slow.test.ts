@@ -26,6 +26,7 @@ describe('the scenario of `ordeal run`', () => {
   it('has a default for every choice when no option is given', () => {
     expect(made()).toEqual({
       format: 1,
+      monitors: true,
       name: 'raft-kv-register-kill-partition',
       pace: 'adaptive',
       system: 'raft-kv',

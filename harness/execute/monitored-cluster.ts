@@ -1,0 +1,57 @@
+/** Starts the simulated Raft cluster of a run or an attempt with the monitors of Raft's safety properties. */
+import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
+import { monitorOf } from '../../checkers/raft/monitor/raft-monitor.ts'
+import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
+import { BufferedObserver } from '../campaign/buffered-observer.ts'
+import { together } from '../campaign/observers.ts'
+import type { Settings } from '../contracts/options.ts'
+import type { PortStep } from '../contracts/ports.ts'
+import type { SimRaft } from '../contracts/sim-system.ts'
+import type { CheckResult } from '../core/verdict.ts'
+import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
+import type { SimObserver } from '../runtime/sim/observer.ts'
+
+export type MonitoredCluster = {
+  readonly cluster: ObservableSimCluster
+  results(): readonly CheckResult[]
+  findings(): readonly Finding[]
+}
+
+/**
+ * Raft assumes stable storage. A correct node may restart without what a lying or damaged disk had confirmed, and may then
+ * mislead the others. So all monitors stop at such a restart, and only the violations before it count. Campaigns need no
+ * such rule, because they draw only the faults that the system promises to tolerate.
+ */
+export function startMonitored(
+  raft: SimRaft,
+  settings: Settings,
+  start: (observe: SimObserver) => ObservableSimCluster,
+  others: readonly SimObserver[] = [],
+): MonitoredCluster {
+  const monitor = monitorOf(raft, settings)
+  const buffer = new BufferedObserver()
+  const damaged = new Set<string>()
+  let whyStopped: string | undefined
+  const started = (node: string): void => {
+    if (!damaged.has(node)) return
+    whyStopped ??= `${node} restarted on a disk that had lied or was damaged, and Raft assumes stable storage`
+    buffer.attach({ step() {}, sent() {}, started() {}, ended() {} })
+  }
+  const cluster = start(together([{ started }, buffer, ...others]))
+  buffer.attach(watchCluster(raft, monitor, cluster.startUs))
+  const perform = (step: PortStep): void => {
+    if (step.port === 'disk' && (step.do === 'lie' || step.do === 'flip'))
+      for (const node of step.nodes) damaged.add(node)
+    cluster.ports.perform(step)
+  }
+  return {
+    cluster: { ...cluster, ports: { ...cluster.ports, perform } },
+    results: () =>
+      monitor.rows().map((row) => ({
+        ...row,
+        ...(whyStopped !== undefined && row.verdict !== 'invalid' && { verdict: 'not-applicable', reason: whyStopped }),
+        isMonitor: true,
+      })),
+    findings: () => monitor.findings,
+  }
+}
