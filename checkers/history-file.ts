@@ -5,15 +5,14 @@
 import {
   type CheckedHistory,
   type CheckOptions,
-  type CommandAnswer,
   type CommandOptions,
-  checkText,
+  checkHistory,
   detectFormat,
   type FirstState,
   type Format,
   formatOf,
+  historyIn,
   historyOptions,
-  historyText,
   MalformedHistory,
   modelOf,
   type NemesisEvent,
@@ -27,12 +26,12 @@ import {
   WrongOption,
   WrongValue,
 } from 'porcupine-ts'
-import { checkTextInWorkers, readHistoryText } from 'porcupine-ts/workers'
-import { UsageError } from '../harness/core/errors.ts'
+import { checkHistoryInWorkers, readHistoryText } from 'porcupine-ts/workers'
+import { EnvironmentError, UsageError } from '../harness/core/errors.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 
 export { showProgress } from 'porcupine-ts/workers'
-export { type CheckedHistory, historyText, type NemesisEvent, nemesisInText, shortened }
+export { type CheckedHistory, type NemesisEvent, nemesisInText, shortened }
 
 /** A refusal keeps this many characters at each end. That is all of it, unless it quotes a long name. */
 export const REFUSAL_END = 250
@@ -80,23 +79,29 @@ export function budgetIn(options: CommandOptions): Pick<CheckOptions, 'steps' | 
   }
 }
 
-/**
- * Returns the given format, or detects it from `start`, the beginning of the file. The fallback is ordeal's own format.
- */
-export function formatOfFile(format: string | undefined, start: string): Format {
+/** Detects the format from the beginning of a file. The fallback is ordeal's own format. */
+export function formatOfFile(start: string): Format {
   try {
-    return formatOf(format) ?? detectFormat(start)
+    return detectFormat(start)
   } catch (error) {
     if (error instanceof MalformedHistory) return 'jsonl'
     throw error
   }
 }
 
-/**
- * Reads a history file. Throws UsageError HISTORY_MALFORMED if it is not text, and passes on errors of the file system.
- */
-export function readFileText(path: string): string {
-  return refusing(path, () => readHistoryText(path))
+/** Reads a history file, unless its `contents` are given. Throws UsageError HISTORY_MALFORMED if it is not text. */
+export function readFileText(path: string, contents?: Uint8Array): string {
+  return reading(path, () => refusing(path, () => readHistoryText(path, contents)))
+}
+
+/** Calls `act`, and turns an error of the file system into EnvironmentError UNREADABLE. */
+export function reading<Read>(path: string, act: () => Read): Read {
+  try {
+    return act()
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause
+    throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, { cause, facts: { path } })
+  }
 }
 
 export type FileOperations = ParsedText
@@ -113,29 +118,29 @@ export function initialIn(initial: string | undefined): Value | undefined {
   return refusing('', () => historyOptions({ initial }).initial)
 }
 
-/**
- * Checks the text of a history file. Throws UsageError HISTORY_MALFORMED (with the line number), MODEL_MISSING,
- * UNKNOWN_MODEL or UNKNOWN_FORMAT.
- */
-export function checkFileText(path: string, text: string | FileOperations, options: CommandOptions): CommandAnswer {
-  return refusing(path, () => checkText(path, text, options))
+/** Checks the operations of a file, in `workers` threads if that is given. `refuse` translates its errors. */
+export async function checkAgainstModel(
+  read: FileOperations,
+  { model, initial, steps, memory, timeLimit, validate }: CommandOptions,
+  workers: number | undefined,
+): Promise<CheckedHistory> {
+  const options = { model, initial, steps, memory, timeLimit, validate }
+  if (workers !== undefined) return checkHistoryInWorkers(read, { ...options, workers })
+  return checkHistory(read, modelOf(model), historyOptions(options))
 }
 
-/** Does what `checkFileText` does, but spreads the keys over `workers` threads. It rejects with the same errors. */
-export async function checkFileTextInWorkers(
-  path: string,
-  text: string | FileOperations,
-  options: CommandOptions & { readonly workers: number },
-): Promise<CommandAnswer> {
+/** Returns true if the model can read the text of a history. */
+export function fitsModel(text: string, model: string | undefined): boolean {
   try {
-    return await checkTextInWorkers(path, text, options)
+    return historyIn(text, modelOf(model), {}).operations.length > 0
   } catch (error) {
-    return refuse(path, error)
+    if (error instanceof MalformedHistory) return false
+    throw error
   }
 }
 
 /** Calls `act`, and turns an input error of porcupine-ts into a UsageError that names the file. */
-export function refusing<Answer>(path: string, act: () => Answer): Answer {
+function refusing<Answer>(path: string, act: () => Answer): Answer {
   try {
     return act()
   } catch (error) {

@@ -10,6 +10,17 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, IsolationWitness } from '../harness/core/verdict.ts'
 import { value } from './format.ts'
 
+/** A transaction as its box shows it. The edges of a cycle refer to it by `index`, and each of `facts` is a line below its name. */
+export type DrawnTransaction = {
+  readonly index: number
+  readonly name: string
+  readonly outcome: 'ok' | 'fail' | 'info'
+  readonly facts: readonly string[]
+  readonly statements: readonly Statement[]
+}
+
+export type DrawnWitness = Pick<IsolationWitness, 'cycle' | 'isMinimal' | 'keys'>
+
 const ELEMENTS_SHOWN = 6
 
 const LEVEL_NAMES: { readonly [name in IsolationName]?: string } = {

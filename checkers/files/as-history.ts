@@ -3,7 +3,7 @@ import type { Budget, Checker } from '../../harness/contracts/checker.ts'
 import { History } from '../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { type FileAnomaly, type FileOperation, type Numbering, operationText, originOf } from './workload.ts'
+import { type FileAnomaly, type FileOperation, type Numbering, originOf, witnessOf } from './workload.ts'
 
 /** An operation of a file, with the function and the values that the checker expects. */
 export type Reworded = {
@@ -48,8 +48,8 @@ export function checkedBy(
   return {
     anomalies: anomalies.map(({ name, sentence, ops }) => ({
       name,
-      sentence: values.restore(sentence).replace(/^the set: /, ''),
-      operations: [...new Set(ops.map(operationAt))].map(operationText),
+      sentence: values.restore(sentence),
+      ...witnessOf([...new Set(ops.map(operationAt))]),
     })),
     doubt: reason,
   }

@@ -8,9 +8,9 @@ import {
   type FileWorkload,
   isFinalRead,
   notUnderstood,
-  operationText,
   originOf,
   verdictOf,
+  witnessOf,
 } from './workload.ts'
 
 const REPORTED_MAX = 3
@@ -59,7 +59,7 @@ function wrongSum(adds: readonly FileOperation[], read: FileOperation, steps: nu
   const others =
     open.length === 0 ? '' : `, and no choice of the ${open.length} adds that may have happened makes up the difference`
   const sentence = `the final read of ${originOf(read)} is ${seen}, but the adds that were acknowledged before it began sum to ${certain}${others}`
-  return [{ name: 'wrong-sum', sentence, operations: [operationText(read)] }]
+  return [{ name: 'wrong-sum', sentence, ...witnessOf([read]) }]
 }
 
 function integerOf(operation: FileOperation, value: unknown): number {

@@ -6,7 +6,7 @@ import { checkOperations, JsonReader, MalformedHistory, type Operation, type Val
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { ETCD, type EtcdRequest, type EtcdResponse, type Step, type StepResult } from './etcd-model.ts'
 import { etcdAnswering, revisionGoingBack, withUnreadValuesAlike } from './etcd-revisions.ts'
-import { type FileVerdict, verdictOf } from './workload.ts'
+import { type CountedVerdict, RAN_OUT, verdictOf } from './workload.ts'
 
 /** The name is empty for a single file, which the caller names. */
 export type ReportFile = { readonly name: string; readonly text: string }
@@ -16,7 +16,6 @@ type Fields = { readonly [name: string]: Value }
 /** A violation shows this many of the operations before it. */
 const SHOWN = 4
 const START_CHARACTERS = 1 << 12
-const RAN_OUT = { steps: '--steps', bytes: '--memory', aborted: '--time-limit', deadline: '--time-limit' } as const
 
 /** Returns true if a text begins as an operations.json does. */
 export function isEtcdReport(text: string): boolean {
@@ -28,15 +27,11 @@ export function isEtcdReport(text: string): boolean {
  * Judges the files together. `isWhole` means that no client is known or likely to be missing. Throws MalformedHistory,
  * whose reason names the file.
  */
-export function judgeEtcdReport(
-  files: readonly ReportFile[],
-  isWhole: boolean,
-  budget: Budget,
-): FileVerdict & { readonly counts: string } {
+export function judgeEtcdReport(files: readonly ReportFile[], isWhole: boolean, budget: Budget): CountedVerdict {
   const all = files.flatMap(operationsIn)
   const operations = all.filter((each) => each !== undefined).sort((a, b) => a.call - b.call)
   const answered = operations.filter(({ output }) => output !== undefined).length
-  const counts = `${answered} operations ok, ${operations.length - answered} unknown`
+  const counts = { ok: answered, fail: 0, info: operations.length - answered }
   const notes = [
     `Not judged: watches, and ${all.length - operations.length} reads of old revisions, compactions and defragmentations.`,
   ]
@@ -54,7 +49,10 @@ export function judgeEtcdReport(
   }
   const invalid = (name: string, sentence: string, shown: readonly Recorded[], ...more: string[]) => {
     const described = shown.map(({ place, input, output }) => `${place}: ${ETCD.describe(input, output)}`)
-    return { ...verdictOf([{ name, sentence, operations: described }], undefined, [...more, ...notes]), counts }
+    return {
+      ...verdictOf([{ name, sentence, operations: described, places: [] }], undefined, [...more, ...notes]),
+      counts,
+    }
   }
   const back = revisionGoingBack(operations)
   if (back !== undefined)

@@ -7,16 +7,15 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import { judgeSteps } from '../log/judge-steps.ts'
 import { NONE, type StepOperation } from '../log/steps.ts'
 import { CommitHabit, KAFKA_FILES, notesOn, stepOperationOf, stepsIn } from './kafka.ts'
-import { type FileOperation, type FileVerdict, Numbering, verdictOf } from './workload.ts'
+import { type CountedVerdict, type FileOperation, Numbering, verdictOf } from './workload.ts'
 
 type Event = PairedOperation['invocation']
 type Begun = { readonly invocation: Event; readonly call: number; ended?: { event: Event; at: number } }
-export type JudgedPieces = FileVerdict & { readonly counts: { ok: number; fail: number; info: number } }
 
 const UTF_8 = new TextDecoder()
 
 /** Each piece of the file must end with a line. Returns undefined if the general reader must judge the file. */
-export function judgePieces(pieces: Iterable<Uint8Array>, budget: Budget): JudgedPieces | undefined {
+export function judgePieces(pieces: Iterable<Uint8Array>, budget: Budget): CountedVerdict | undefined {
   const counts = { ok: 0, fail: 0, info: 0 }
   const functions = new Set<string>()
   const values = new Numbering()

@@ -23,8 +23,8 @@ import {
   type FileWorkload,
   Numbering,
   notUnderstood,
-  operationText,
   verdictOf,
+  witnessOf,
 } from './workload.ts'
 
 const STEPS = 'a list of [:send key value] and [:poll {key [[offset value] ...]}]'
@@ -53,9 +53,7 @@ function judge(given: readonly FileOperation[], budget: Budget): FileVerdict {
     .map(({ name, sentence, invocations }) => ({
       name,
       sentence: values.restore(sentence),
-      operations: [...new Set(invocations)]
-        .sort((a, b) => a - b)
-        .map((nth) => operationText(asEnded(inFile[nth] as FileOperation))),
+      ...witnessOf([...new Set(invocations)].sort((a, b) => a - b).map((nth) => asEnded(inFile[nth] as FileOperation))),
     }))
   const disputed = findings.find((finding) => !rechecked.has(placeOf(finding)))
   const dispute = disputed && `the checker found ${disputed.name}, but the recheck does not; please report this`

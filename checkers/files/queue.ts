@@ -17,18 +17,10 @@ export const QUEUE_FILES: FileWorkload = {
       values,
       budget,
     )
-    return verdictOf(
-      // The place of a loss among its publisher's messages needs the processes, which the checker was not given.
-      anomalies.map((each) => ({
-        ...each,
-        sentence: each.sentence.replace(/ \(\w+ of its publisher's messages\)$/, ''),
-      })),
-      doubt ?? queues.find((each) => each.doubt !== undefined)?.doubt,
-      [
-        ...queues.flatMap(({ notes }) => notes),
-        ...(anomalies.some(({ name }) => name === 'delivered-though-failed') ? [failureNote('enqueue')] : []),
-      ],
-    )
+    return verdictOf(anomalies, doubt ?? queues.find((each) => each.doubt !== undefined)?.doubt, [
+      ...queues.flatMap(({ notes }) => notes),
+      ...(anomalies.some(({ name }) => name === 'delivered-though-failed') ? [failureNote('enqueue')] : []),
+    ])
   },
 }
 

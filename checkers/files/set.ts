@@ -14,9 +14,9 @@ import {
   isFinalRead,
   Numbering,
   notUnderstood,
-  operationText,
   originOf,
   verdictOf,
+  witnessOf,
 } from './workload.ts'
 
 const REPORTED_MAX = 3
@@ -99,6 +99,6 @@ function incompleteFinalReads(set: readonly FileOperation[], values: Numbering):
     const add = set.find((each) => isAdd(each) && each.end < read.call && !shown.has(values.of(each.asked)))
     if (add === undefined) return []
     const sentence = `${JSON.stringify(add.asked)} was added by ${originOf(add)}, but the final read of ${originOf(read)} lacks it`
-    return [{ name: 'lost-element', sentence, operations: [add, read].map(operationText) }]
+    return [{ name: 'lost-element', sentence, ...witnessOf([add, read]) }]
   })
 }

@@ -2,8 +2,9 @@
  * Defines what it takes to judge the file of a Jepsen or Maelstrom workload whose guarantee is not linearizability. The
  * answers name operations by their lines, since that is how the reader finds them in the file.
  */
-import { MalformedHistory, type PairedOperation, type Value } from 'porcupine-ts'
+import { MalformedHistory, type PairedOperation, type PairedOperations, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
+import type { OpCounts } from '../../harness/core/results/record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 
 /** An operation of a file, with its key taken out of its values. `call` and `end` order it among the others. */
@@ -19,13 +20,31 @@ export type FileOperation = {
   readonly recorded: PairedOperation
 }
 
-export type FileAnomaly = { readonly name: string; readonly sentence: string; readonly operations: readonly string[] }
+export type Place = { readonly line: number; readonly column?: number | undefined }
+
+export type FileAnomaly = {
+  readonly name: string
+  readonly sentence: string
+  /** The operations of the witness as text, and the places where they begin. */
+  readonly operations: readonly string[]
+  readonly places: readonly Place[]
+}
 
 export type FileVerdict = {
   readonly verdict: Verdict
   readonly reason?: string
   readonly anomalies: readonly FileAnomaly[]
   readonly notes: readonly string[]
+}
+
+export type CountedVerdict = FileVerdict & { readonly counts: OpCounts }
+
+/** The option that raises each limit of a search. */
+export const RAN_OUT: { readonly [limit: string]: string } = {
+  steps: '--steps',
+  bytes: '--memory',
+  aborted: '--time-limit',
+  deadline: '--time-limit',
 }
 
 export type FileWorkload = {
@@ -55,15 +74,45 @@ export function failureNote(f: string): string {
   return `Jepsen's checker accepts the value of a failed ${f}. If the ${f} may have happened, record it as :info.`
 }
 
-/** Describes an operation, for example as `process 3 (lines 7 to 9)`. */
-export function originOf({ recorded: { invocation, completion } }: FileOperation): string {
-  const { process, line } = invocation
-  const lines =
-    completion === undefined || completion.line === line ? `line ${line}` : `lines ${line} to ${completion.line}`
-  return `${String(process).startsWith('line ') ? 'a client' : `process ${process}`} (${lines})`
+export function countsOf({ operations, failed }: PairedOperations): OpCounts {
+  const ok = operations.reduce((sum, { completion }) => sum + Number(completion !== undefined), 0)
+  return { ok, fail: failed.length, info: operations.length - ok }
 }
 
-export function operationText(operation: FileOperation): string {
+export function notesOnReading({
+  isByTime,
+  tornLine,
+}: {
+  isByTime?: boolean
+  tornLine?: number | undefined
+}): string[] {
+  return [
+    ...(isByTime ? ['The lines are not in the order of their times; the times were used.'] : []),
+    ...(tornLine === undefined ? [] : [`Line ${tornLine}, the last one, was cut short and is left out.`]),
+  ]
+}
+
+/** Says where an operation is, for example as `lines 7 to 9`. An operation on line 0 stands for the first state. */
+export function linesText({ line, column = 1 }: Place, end: Place | undefined): string {
+  if (line === 0) return 'before the history'
+  if (column > 1) return `line ${line} column ${column}`
+  return end === undefined || end.line === line ? `line ${line}` : `lines ${line} to ${end.line}`
+}
+
+type Events = { readonly invocation: PairedOperation['invocation']; readonly completion?: Place | undefined }
+
+/** Describes an operation, for example as `process 3 (lines 7 to 9)`. */
+export function originOf({ recorded: { invocation, completion } }: { readonly recorded: Events }): string {
+  const { process, line } = invocation
+  const who = line === 0 ? '--initial' : String(process).startsWith('line ') ? 'a client' : `process ${process}`
+  return `${who} (${linesText(invocation, completion)})`
+}
+
+export function witnessOf(operations: readonly FileOperation[]): Pick<FileAnomaly, 'operations' | 'places'> {
+  return { operations: operations.map(operationText), places: operations.map(({ recorded }) => recorded.invocation) }
+}
+
+function operationText(operation: FileOperation): string {
   const { invocation, asked, answered = asked } = operation.recorded
   return `${originOf(operation)}: ${operation.outcome} ${invocation.f} ${JSON.stringify(answered)}`
 }

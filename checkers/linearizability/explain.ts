@@ -5,7 +5,7 @@ import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Finding, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
-import { operationText, subject } from './anomalies/sentences.ts'
+import { describerOf, operationText, subject } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
 import { cutAfter, minimize } from './witness.ts'
@@ -21,12 +21,8 @@ export function explain(
   budget: Budget,
 ): KnownAnomaly {
   const failed = keyHistory.operations[violation.failed] as KeyOperation
-  const prefix = cutAfter(keyHistory.operations, failed.return ?? Number.POSITIVE_INFINITY)
-  const deed = (operation: KeyOperation) => ({
-    operation,
-    effect: historyModel.effect(operation.input, operation.output),
-  })
-  const suspect: Suspect = { history, historyModel, keyHistory, failed: deed(failed), deeds: prefix.map(deed) }
+  const suspect = suspectOf(describerOf(history), historyModel, keyHistory, failed)
+  const prefix = suspect.deeds.map(({ operation }) => operation)
   const finding = firstNamed(suspect) ?? unnamed(suspect, violation, minimize(historyModel, prefix, budget))
   return {
     name: finding.name,
@@ -36,7 +32,21 @@ export function explain(
   }
 }
 
-function firstNamed(suspect: Suspect): Finding | undefined {
+export function suspectOf(
+  describe: Suspect['describe'],
+  historyModel: RegisterModel,
+  keyHistory: KeyHistory,
+  failed: KeyOperation,
+): Suspect {
+  const prefix = cutAfter(keyHistory.operations, failed.return ?? Number.POSITIVE_INFINITY)
+  const deed = (operation: KeyOperation) => ({
+    operation,
+    effect: historyModel.effect(operation.input, operation.output),
+  })
+  return { describe, historyModel, keyHistory, failed: deed(failed), deeds: prefix.map(deed) }
+}
+
+export function firstNamed(suspect: Suspect): Finding | undefined {
   for (const find of NAMED_ANOMALIES) {
     const finding = find(suspect)
     if (finding !== undefined) return finding
@@ -44,13 +54,10 @@ function firstNamed(suspect: Suspect): Finding | undefined {
   return undefined
 }
 
-function unnamed(
-  { history, keyHistory, failed }: Suspect,
-  { deepestState }: Violation,
-  witness: readonly KeyOperation[],
-): Finding {
+function unnamed(suspect: Suspect, { deepestState }: Violation, witness: readonly KeyOperation[]): Finding {
+  const { keyHistory, failed } = suspect
   const sentence =
-    `${subject(keyHistory.key)}: no order of these ${witness.length} operations explains that ${operationText(history, failed)}; ` +
+    `${subject(keyHistory.key)}: no order of these ${witness.length} operations explains that ${operationText(suspect, failed)}; ` +
     `the longest order of what came before ends with ${deepestState.replace(/^null/, 'nothing')}`
   return { name: 'nonlinearizable', sentence, operations: witness }
 }

@@ -22,9 +22,9 @@ import { withoutUnseen } from './unseen.ts'
 import { watchLinearizability } from './watch.ts'
 
 /** At most this many violated keys are explained. All of them are counted. */
-const ANOMALIES_MAX = 10
+export const ANOMALIES_MAX = 10
 /** The step limit for shrinking the witness of one key. */
-const WITNESS_STEPS = 5_000_000
+export const WITNESS_STEPS = 5_000_000
 
 const NAME = 'linearizability'
 

@@ -19,7 +19,7 @@ import type { KeyOperation, RegisterModel } from './history-model.ts'
  */
 export function cutAfter(operations: readonly KeyOperation[], failedReturn: number): readonly KeyOperation[] {
   return operations
-    .filter(({ call }) => call < failedReturn)
+    .filter(({ call }) => call <= failedReturn)
     .map((operation) => {
       if (operation.return === undefined || operation.return <= failedReturn) return operation
       const { return: _, ...pending } = operation

@@ -20,7 +20,8 @@ export function findings(
   fates: readonly Fate[],
 ): readonly KnownAnomaly[] {
   const { columns } = history
-  const name = set.key === undefined ? 'the set' : `set '${set.key}'`
+  // The only set of another tool's file needs no name.
+  const name = set.key !== undefined ? `set '${set.key}': ` : columns.origin === undefined ? 'the set: ' : ''
   const key = set.key === undefined ? {} : { key: set.key }
   const addsOf = (element: number) => set.adds.filter((add) => add.element === element).map((add) => add.invocation)
 
@@ -34,7 +35,7 @@ export function findings(
     const last = (set.reads[missing.last] as Read).invocation
     const shownAgain = anomaly === 'stale-read' ? set.reads.slice(missing.last + 1).find(shows(element)) : undefined
     const sentence =
-      `${name}: ${element} was ${isAdd ? 'added' : 'read'} by ${whoWhen(history, known)}, ` +
+      `${name}${element} was ${isAdd ? 'added' : 'read'} by ${whoWhen(history, known)}, ` +
       `but ${readsText(missing.count)} that began after that did not show it, ` +
       `the last by ${whoWhen(history, last)}; ` +
       (shownAgain === undefined
@@ -51,7 +52,7 @@ export function findings(
   const odd = (oddities: readonly Oddity[], anomaly: AnomalyName, why: (oddity: Oddity) => string) =>
     oddities.slice(0, REPORTED_MAX).map((oddity): KnownAnomaly => {
       const { element, invocation } = oddity
-      const sentence = `${name}: ${whoWhen(history, invocation)} read ${element}${why(oddity)}`
+      const sentence = `${name}${whoWhen(history, invocation)} read ${element}${why(oddity)}`
       const before = addsOf(element).filter((add) => add < (columns.pair[invocation] as number))
       return { name: anomaly, sentence, ops: opsOf(history, [...before, invocation]), ...key }
     })

@@ -127,7 +127,9 @@ function lossAnomalies(
     name,
     sentence:
       `message ${message} ${sentence} ${whoWhen(history, invocation)}, ` +
-      `but no consumer ever received it, and at the end the queue is empty (${place} of its publisher's messages)`,
+      `but no consumer ever received it, and at the end the queue is empty` +
+      // A history that was made from another tool's file does not keep its processes.
+      (history.columns.origin === undefined ? ` (${place} of its publisher's messages)` : ''),
     ops: opsOf(history, proof === undefined ? [invocation] : [invocation, proof]),
     ...(key === undefined ? {} : { key }),
   }))

@@ -6,9 +6,15 @@
 import type { History } from '../../harness/core/history/history.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import type { Anomaly, CycleEdge, IsolationWitness } from '../../harness/core/verdict.ts'
+import type { Anomaly, CycleEdge } from '../../harness/core/verdict.ts'
 import { counted, seconds } from '../format.ts'
-import { anomalyText, levelText, statementText } from '../isolation-sentences.ts'
+import {
+  anomalyText,
+  type DrawnTransaction,
+  type DrawnWitness,
+  levelText,
+  statementText,
+} from '../isolation-sentences.ts'
 import { decimalsFor, type OperationView, operationsOf } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { card, note } from './blocks.ts'
@@ -22,17 +28,6 @@ const MOST_IN_A_ROW = 4
 const MOST_OUTSIDE_CYCLE = 8
 const MOST_STATEMENTS = 32
 const OUTCOMES = { ok: 'committed', fail: 'aborted', info: 'outcome unknown' } as const
-
-/** A transaction as its box shows it. The edges of a cycle refer to it by `index`, and each of `facts` is a line below its name. */
-export type DrawnTransaction = {
-  readonly index: number
-  readonly name: string
-  readonly outcome: keyof typeof OUTCOMES
-  readonly facts: readonly string[]
-  readonly statements: readonly Statement[]
-}
-
-export type DrawnWitness = Pick<IsolationWitness, 'cycle' | 'isMinimal' | 'keys'>
 
 /** Returns undefined if the anomaly is not about transactions. */
 export function transactionsPicture(history: History, { ops, isolation }: Anomaly): Markup | undefined {

@@ -5,7 +5,6 @@
  */
 
 import type { Scalar } from 'porcupine-ts'
-import type { History } from '../../../harness/core/history/history.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Version } from '../history-model.ts'
 
@@ -13,7 +12,8 @@ import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Version }
 export type Deed = { readonly operation: KeyOperation; readonly effect: RegisterEffect }
 
 export type Suspect = {
-  readonly history: History
+  /** Says who made an operation and when. `did` is empty, or says after a space what it did. */
+  readonly describe: (operation: KeyOperation, did: string) => string
   readonly historyModel: RegisterModel
   readonly keyHistory: KeyHistory
   /** The first operation whose return no linearization can explain. */

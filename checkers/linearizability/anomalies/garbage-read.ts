@@ -7,16 +7,16 @@ import type { Finding, Suspect } from './finding.ts'
 import { operationText, subject } from './sentences.ts'
 
 export function garbageRead(suspect: Suspect): Finding | undefined {
-  const { history, historyModel, keyHistory, failed } = suspect
+  const { historyModel, keyHistory, failed } = suspect
   const value = failed.effect.observes?.value
   if (value === undefined || value === null) return undefined
   const written = keyHistory.operations.map(({ input, output }) => historyModel.effect(input, output).writes?.value)
   if (written.includes(value)) return undefined
-  const opening = `${subject(keyHistory.key)}: ${operationText(history, failed)}`
+  const opening = `${subject(keyHistory.key)}: ${operationText(suspect, failed)}`
   const alike = written.find((other) => other !== undefined && String(other) === String(value))
   // A write that began after the read had ended cannot be where the value came from.
   const firstFailed = keyHistory.failedValues.get(value)
-  return firstFailed !== undefined && firstFailed < (failed.operation.return ?? Number.POSITIVE_INFINITY)
+  return firstFailed !== undefined && firstFailed <= (failed.operation.return ?? Number.POSITIVE_INFINITY)
     ? {
         name: 'aborted-read',
         sentence: `${opening}, but the operations that would have written ${value} all failed`,

@@ -2,19 +2,21 @@
 import type { RegisterInput } from 'porcupine-ts'
 import { type History, NO_NAME } from '../../../harness/core/history/history.ts'
 import type { KeyOperation, Version } from '../history-model.ts'
-import type { Deed } from './finding.ts'
+import type { Deed, Suspect } from './finding.ts'
 
 /** Describes an operation, for example as `process 4 read 3 at revision 7 on n2 (1.203 s to 1.215 s)`. */
-export function operationText(history: History, deed: Deed): string {
-  return `${actor(history, deed.operation)} ${did(deed)}${place(history, deed.operation)}`
+export function operationText({ describe }: Suspect, deed: Deed): string {
+  return describe(deed.operation, ` ${did(deed)}`)
 }
 
-export function actor({ columns }: History, { call }: KeyOperation): string {
-  return `process ${columns.process[call]}`
+export function describerOf(history: History): Suspect['describe'] {
+  const { process, origin } = history.columns
+  if (origin !== undefined) return ({ call }, deed) => origin(call) + deed
+  return (operation, deed) => `process ${process[operation.call]}${deed}${place(history, operation)}`
 }
 
 /** Describes the node and time of an operation, with a leading space, for example as ` on n2 (1.203 s to 1.215 s)`. */
-export function place({ columns }: History, operation: KeyOperation): string {
+function place({ columns }: History, operation: KeyOperation): string {
   const node = columns.node[operation.call] as number
   const seconds = (index: number) => `${((columns.time[index] as number) / 1e9).toFixed(3)} s`
   // The end time comes from the history, so it is also shown for an operation whose return was cut from the witness.

@@ -6,18 +6,18 @@
  * real time gives part of that order for values that were written only once.
  */
 import { type Deed, type Finding, isBefore, onlyWriter, type Suspect, shown } from './finding.ts'
-import { actor, operationText, place, subject, version } from './sentences.ts'
+import { operationText, subject, version } from './sentences.ts'
 
 export function staleRead(suspect: Suspect): Finding | undefined {
   const { failed, deeds } = suspect
   if (failed.effect.observes === undefined || failed.effect.writes !== undefined) return undefined
   const newer = newerVersion(failed, deeds)
   if (newer === undefined) return undefined
-  const { history, keyHistory } = suspect
+  const { keyHistory } = suspect
   const seen = failed.effect.observes
   const due = shown(newer)
   const sentence =
-    `${subject(keyHistory.key)}: ${operationText(history, failed)}, although ${operationText(history, newer)} before that began; ` +
+    `${subject(keyHistory.key)}: ${operationText(suspect, failed)}, although ${operationText(suspect, newer)} before that began; ` +
     `it should have seen ${due === undefined ? 'that' : version(due)} or later`
   const writers = [seen.value, due?.value ?? null].map((value) => onlyWriter(deeds, value))
   const proof = [...writers, newer, failed].flatMap((deed) => (deed === undefined ? [] : [deed.operation]))
@@ -30,7 +30,7 @@ export function staleRead(suspect: Suspect): Finding | undefined {
  * P4).
  */
 export function lostUpdate(suspect: Suspect): Finding | undefined {
-  const { history, keyHistory, failed, deeds } = suspect
+  const { keyHistory, failed, deeds } = suspect
   const { observes, writes } = failed.effect
   if (observes === undefined || writes === undefined) return undefined
   const writer = onlyWriter(deeds, observes.value)
@@ -46,8 +46,8 @@ export function lostUpdate(suspect: Suspect): Finding | undefined {
   if (replacement === undefined) return undefined
   const begun = rival === undefined ? 'before that began' : 'as well'
   const sentence =
-    `${subject(keyHistory.key)}: ${operationText(history, failed)}, although ${operationText(history, replacement)} ${begun} and ` +
-    `${observes.value} was written only once, by ${actor(history, writer.operation)}${place(history, writer.operation)}`
+    `${subject(keyHistory.key)}: ${operationText(suspect, failed)}, although ${operationText(suspect, replacement)} ${begun} and ` +
+    `${observes.value} was written only once, by ${suspect.describe(writer.operation, '')}`
   return { name: 'lost-update', sentence, operations: [writer.operation, replacement.operation, failed.operation] }
 }
 

@@ -7,7 +7,13 @@
  *     ])
  */
 export { checkEvents, type HistoryEvent, operationsOf } from './check-events.ts'
-export { type CheckedHistory, checkHistory, type HistoryOptions, type ToldOperation } from './check-history.ts'
+export {
+  type CheckedHistory,
+  checkHistory,
+  type HistoryOptions,
+  historyIn,
+  type ToldOperation,
+} from './check-history.ts'
 export { checkOperations } from './check-operations.ts'
 export { checkParts, mergedOutcome, type PartOutcome } from './check-parts.ts'
 export {

@@ -1,7 +1,7 @@
 /**
  * Runs the command `check` with the parts decided in worker threads. Parsing and output are the same as in `checkText`.
  */
-import { certainlyIn, historyIn, toldHistory } from '../src/check-history.ts'
+import { type CheckedHistory, certainlyIn, historyIn, toldHistory } from '../src/check-history.ts'
 import {
   answered,
   COMMAND_OPTIONS,
@@ -21,6 +21,14 @@ export async function checkTextInWorkers(
   text: string | ParsedText,
   options: CommandOptions & { readonly workers: number },
 ): Promise<CommandAnswer> {
+  return answered(file, await checkHistoryInWorkers(text, options), options)
+}
+
+/** Does what `checkTextInWorkers` does, but returns the result as data. */
+export async function checkHistoryInWorkers(
+  text: string | ParsedText,
+  options: CommandOptions & { readonly workers: number },
+): Promise<CheckedHistory> {
   refuseUnknownOptions(options, [...COMMAND_OPTIONS, 'workers'])
   const shipped = modelOf(options.model)
   const { deadline, validate = true, ...given } = historyOptions(options)
@@ -36,5 +44,5 @@ export async function checkTextInWorkers(
   const outcome = await check(history.operations)
   const certain = certainlyIn(history, outcome)
   const again = certain === undefined ? undefined : await check(certain)
-  return answered(file, toldHistory(history, shipped, outcome, again, { validate }), options)
+  return toldHistory(history, shipped, outcome, again, { validate })
 }

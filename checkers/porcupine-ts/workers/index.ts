@@ -4,7 +4,7 @@
  */
 export type { PartOutcome } from '../src/check-parts.ts'
 export { checkOperationsInWorkers, checkPartsInWorkers, type WorkerOptions } from './check-in-workers.ts'
-export { checkTextInWorkers } from './check-text.ts'
+export { checkHistoryInWorkers, checkTextInWorkers } from './check-text.ts'
 export type { ModelSource } from './model-source.ts'
 export { showProgress } from './progress.ts'
 export { readHistoryText } from './read-file.ts'

@@ -10,15 +10,15 @@ const BYTES_MAX = 500 * 2 ** 20
 
 /**
  * Reads and decodes a history file. Throws MalformedHistory if the file is not text or is larger than 500 MB, and
- * passes on errors of the file system.
+ * passes on errors of the file system. A caller that has already read the file gives its `contents`.
  */
-export function readHistoryText(path: string): string {
-  const { size } = statSync(path)
+export function readHistoryText(path: string, contents?: Uint8Array): string {
+  const size = contents?.length ?? statSync(path).size
   if (size > BYTES_MAX) {
-    refuseBinary(startOf(path), path)
+    refuseBinary(contents ?? startOf(path), path)
     throw tooLarge(size)
   }
-  const stored = readFileSync(path)
+  const stored = contents ?? readFileSync(path)
   const bytes = stored[0] === 0x1f && stored[1] === 0x8b ? unpacked(stored) : stored
   refuseBinary(bytes, path)
   return withoutFence(decodeHistory(bytes))

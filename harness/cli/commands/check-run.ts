@@ -11,6 +11,7 @@ import { textReport } from '../../../reports/text/run.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import { assertOptionNames, type CheckOptions, refuseWorkers, withinBudget } from '../../execute/check/check-options.ts'
 import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { planPathIn } from '../../execute/finished-run.ts'
@@ -23,7 +24,6 @@ import { HISTORY_FILE, storedKind } from '../../run/store/store.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { coloursOn, print, printColoured, printMessage } from '../terminal/output.ts'
-import { assertOptionNames, type CheckOptions, refuseWorkers, wholeLines, withinBudget } from './check-options.ts'
 
 /** Checks a stored folder, or returns undefined if the caller should read the path as another tool's history. */
 export async function checkStored(given: string, options: CheckOptions): Promise<number | undefined> {
@@ -35,7 +35,7 @@ export async function checkStored(given: string, options: CheckOptions): Promise
       hint: "Give a file, a folder such as runs/latest, a Jepsen test's folder with its history.edn, or an etcd robustness report.",
     })
   }
-  if (options.onAnswer !== undefined)
+  if (options.report !== undefined)
     throw new UsageError(
       'BAD_OPTION',
       `--report is for a history without a run, and ${directory} is the folder of a run`,
@@ -70,7 +70,11 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
   // Validate the checker names only now, because a plugin of the run may define them.
   if (canJudge) checker?.forEach(checkerNamed)
-  const history = wholeLines(path, readHistoryFile(path))
+  const { history, tornBytes } = readHistoryFile(path)
+  if (tornBytes > 0)
+    printMessage(
+      `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
+    )
   const record = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')
   const page = { ...planPathIn(directory), ...(existsSync(reportPath) && { reportPath: displayPath(reportPath) }) }

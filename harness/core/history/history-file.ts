@@ -59,6 +59,8 @@ export class HistoryParser {
   /** The bytes after the last newline, which wait for the next chunk. */
   #rest: Uint8Array = NOTHING
   #lines = 0
+  /** For each blank line, the number of ops before it. */
+  readonly #blanks: number[] = []
   /** True if the ops of this file have times. The first op decides for the whole file. */
   #timed: boolean | undefined
 
@@ -81,6 +83,17 @@ export class HistoryParser {
     return { history: this.#builder.finish(), tornBytes: torn ? tail.length : 0 }
   }
 
+  /** Returns the number of the line that holds the op with this index. */
+  lineOf(index: number): number {
+    let [from, to] = [0, this.#blanks.length]
+    while (from < to) {
+      const middle = (from + to) >>> 1
+      if ((this.#blanks[middle] as number) <= index) from = middle + 1
+      else to = middle
+    }
+    return index + 1 + from
+  }
+
   /** Adds the op of the line that starts at `start`, and returns the start of the next line. */
   #line(bytes: Uint8Array, start: number): number {
     this.#lines++
@@ -98,7 +111,7 @@ export class HistoryParser {
       this.#timed ??= fields['time'] !== undefined
       this.#steps.share(fields['value'])
       this.#builder.add(opOfLine(fields, this.#lines, this.#builder.length, this.#timed), this.#lines)
-    }
+    } else this.#blanks.push(this.#builder.length)
     return end + 1
   }
 

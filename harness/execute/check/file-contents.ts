@@ -1,71 +1,33 @@
-/** Reads a checked file once more, for the operations and faults that its page shows. */
-import { statSync } from 'node:fs'
-import { isEtcdReport } from '../../../checkers/files/etcd-report.ts'
-import {
-  type FileOperations,
-  type NemesisEvent,
-  nemesisInText,
-  readFileOperations,
-  readFileText,
-} from '../../../checkers/history-file.ts'
+/** Lists the operations and faults of a checked file, as its page shows them. */
+import { type FileOperations, type NemesisEvent, nemesisInText } from '../../../checkers/history-file.ts'
+import { transactionName } from '../../../checkers/isolation/jepsen-keys.ts'
+import { nameAt, type Reading } from '../../../reports/checked-file.ts'
 import { value } from '../../../reports/format.ts'
-import type { FileContents, FileFault, FileOperation } from '../../../reports/html/file/checked-file.ts'
+import type { FileContents, FileFault, FileOperation } from '../../../reports/html/file/drawn-file.ts'
 import { keysIn, statementsIn, statementsText } from '../../../reports/html/timeline/pack.ts'
 import { clipped } from '../../../reports/visible.ts'
 import { UsageError } from '../../core/errors.ts'
+import { DRAWN_BYTES_MAX, type HistorySource } from './history-source.ts'
 
 type Paired = FileOperations['operations'][number]
 
-export type ReadContents = FileContents & {
-  /** The operations with their events, in the order of the file. */
-  readonly recorded: ReadonlyMap<FileOperation, Paired>
-  /** Returns the operation whose invocation is at this place. Without a column, it must be the only one on its line. */
-  at(line: number, column?: number): FileOperation | undefined
-}
-
-/** How the check read the values: as transactions with names, as pairs of a key and a value, or as they are. */
-export type Reading = 'transactions' | 'keyed' | 'plain'
-
-/** Larger files are checked in pieces, and reading all their operations at once could exhaust the memory. */
-const TEXT_MAX = 64 * 2 ** 20
 const VALUE_LENGTH = 80
 
-/** Returns the contents, or a note on why the page lacks them. Returns undefined for etcd's reports, which have another layout. */
-export function contentsOf(
-  path: string,
-  format: string | undefined,
-  reading: Reading,
-): ReadContents | string | undefined {
-  const stats = statSync(path)
-  if (stats.isDirectory()) return undefined
-  if (!stats.isFile()) return 'The page has no timeline, because the history cannot be read a second time.'
+/** Returns the contents, or a note on why the page lacks them. */
+export function contentsOf(source: HistorySource, reading: Reading): FileContents | string {
   try {
-    const text = stats.size > TEXT_MAX ? undefined : readFileText(path)
-    if (text === undefined || text.length > TEXT_MAX)
+    if (source.size > DRAWN_BYTES_MAX || source.text().length > DRAWN_BYTES_MAX)
       return 'The page has no timeline, because the history is larger than 64 MB.'
-    if (isEtcdReport(text)) return undefined
-    const read = readFileOperations(path, text, format)
-    return joined(read, nemesisInText(text, read.format), reading)
+    const read = source.operations()
+    const all = [...read.operations, ...read.failed].sort((a, b) => inFileOrder(a.invocation, b.invocation))
+    return {
+      operations: all.map((paired) => operationOf(paired, read, reading)).sort((a, b) => a.call - b.call),
+      faults: faultsOf(nemesisInText(source.text(), read.format), placing(all)),
+      hasRealTime: read.lacksRealTime !== true,
+    }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     return `The page has no timeline: ${error.message}.`
-  }
-}
-
-function joined(read: FileOperations, nemesis: readonly NemesisEvent[], reading: Reading): ReadContents {
-  const all = [...read.operations, ...read.failed].sort((a, b) => inFileOrder(a.invocation, b.invocation))
-  const recorded = new Map(all.map((paired) => [operationOf(paired, read, reading), paired]))
-  const byLine = Map.groupBy(recorded.keys(), (operation) => recorded.get(operation)?.invocation.line)
-  const columnOf = (operation: FileOperation) => recorded.get(operation)?.invocation.column ?? 1
-  return {
-    operations: [...recorded.keys()].sort((a, b) => a.call - b.call),
-    faults: faultsOf(nemesis, placing(all)),
-    hasRealTime: read.lacksRealTime !== true,
-    recorded,
-    at(line, column) {
-      const found = (byLine.get(line) ?? []).filter((each) => column === undefined || columnOf(each) === column)
-      return found.length === 1 ? found[0] : undefined
-    },
   }
 }
 
@@ -80,10 +42,6 @@ function located({ invocation: { key }, asked, answered = null }: Paired, readin
   const isPair = reading === 'keyed' && key === undefined && Array.isArray(asked) && asked.length === 2
   if (!isPair || typeof asked[0] === 'object') return { key, asked, answered }
   return { key: asked[0], asked: asked[1], answered: Array.isArray(answered) ? answered[1] : null }
-}
-
-function lineOf({ line, column }: Place): string {
-  return column === undefined ? String(line) : `${line}:${column}`
 }
 
 function operationOf(paired: Paired, { lacksSessions }: FileOperations, reading: Reading): FileOperation {
@@ -108,18 +66,20 @@ function operationOf(paired: Paired, { lacksSessions }: FileOperations, reading:
   const hasStatements = reading === 'transactions' || (reading === 'keyed' && key === undefined)
   const statements = hasStatements ? statementsIn(outcome === 'ok' ? answered : asked) : []
   const isTransaction = statements.length > 0
-  const name = reading === 'transactions' ? `T${lineOf(invocation)} ` : ''
+  const name = reading === 'transactions' ? transactionName(paired) : nameAt(invocation)
+  const text = isTransaction ? statementsText(statements, outcome === 'ok') : `${clipped(f, 32)}${argument}`
   return {
+    name,
     place: last === undefined || last.line === line ? first : `lines ${line} to ${last.line}`,
     process: lacksSessions ? undefined : clipped(String(process), 40),
     key: key === undefined ? undefined : String(key),
     keys: key === undefined ? keysIn(statements) : [String(key)],
-    asked: name + (isTransaction ? statementsText(statements, outcome === 'ok') : `${clipped(f, 32)}${argument}`),
+    asked: reading === 'transactions' ? `${name} ${text}` : text,
     result: isTransaction && outcome === 'ok' ? 'ok' : results[outcome],
     outcome,
     call: paired.call,
     end: paired.return ?? ended?.at,
-    lines: last === undefined ? [lineOf(invocation)] : [lineOf(invocation), lineOf(last)],
+    lines: last === undefined ? [nameAt(invocation)] : [nameAt(invocation), nameAt(last)],
   }
 }
 

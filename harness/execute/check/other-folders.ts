@@ -1,6 +1,11 @@
 /** Finds the history in a folder that another tool wrote. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { reading } from '../../../checkers/history-file.ts'
+import { UsageError } from '../../core/errors.ts'
+import { HISTORY_FILE, isRun } from '../../run/store/store.ts'
+import { type CheckOptions, namesNoJudge } from './check-options.ts'
+import type { HistoryPlace } from './history-source.ts'
 
 /**
  * The files of a Jepsen test that hold its history, the most complete first. The binary stores come last, so that they
@@ -13,12 +18,32 @@ const JEPSEN_FILES = [
 ]
 const ETCD_CLIENT = /^client-\d+$/
 const ETCD_FILE = 'operations.json'
+/** Of a folder of transactions, the first of these files is read. Without any, it is in Cobra's format, with a log for each session. */
+export const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl', 'history.json', 'history.txt']
+
+/** Finds the history at a path. If `mayBeStored` is set, the path is first tried as a folder that ordeal wrote. */
+export function findHistory(path: string, options: CheckOptions): HistoryPlace & { readonly mayBeStored?: boolean } {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory()
+  if (isFolder === undefined) throw new UsageError('NOT_FOUND', `there is no file ${path}`, { facts: { path } })
+  if (isFolder ? isRun(path) : basename(path) === HISTORY_FILE && isRun(dirname(path)))
+    return { path, mayBeStored: true }
+  const etcdFiles = reading(path, () => etcdFilesAt(path))
+  if (etcdFiles.length > 0 || !isFolder) return { path, etcdFiles }
+  const [ofJepsen, ...others] = reading(path, () => jepsenFilesIn(path))
+  if (others.length > 0)
+    throw new UsageError('NOT_A_RUN', `${path} holds ${others.length + 1} tests, and no link latest chooses one`, {
+      hint: `Give the folder of one, such as ${dirname(others.at(-1) ?? '')}`,
+    })
+  if (ofJepsen !== undefined) return { path: ofJepsen }
+  const file = FILES_IN_FOLDER.map((name) => join(path, name)).find(existsSync) ?? path
+  return { path, file, mayBeStored: !(namesNoJudge(options) && isFolderOfTransactions(path)) }
+}
 
 /**
  * Returns the history in the folder of a Jepsen or Maelstrom test. Of a whole store, it returns that of `latest`. An
  * archive often loses that link, so it then returns the history of every test, in store/NAME/TIME or in NAME/TIME.
  */
-export function jepsenFilesIn(folder: string): readonly string[] {
+function jepsenFilesIn(folder: string): readonly string[] {
   // These are the files of dbcop and of ordeal, whose readers look for them.
   if (
     ['history.bincode', 'history.jsonl'].some((name) => existsSync(join(folder, name))) &&
@@ -49,7 +74,7 @@ function foldersIn(folder: string): readonly string[] {
  * Returns the operations.json of every client if the path is an etcd robustness report, or a client's folder or file in
  * one. One client's operations alone would seem to read what nobody wrote.
  */
-export function etcdFilesAt(path: string): readonly string[] {
+function etcdFilesAt(path: string): readonly string[] {
   const folder = basename(path) === ETCD_FILE ? dirname(path) : path
   if (!statSync(folder).isDirectory()) return []
   const report = ETCD_CLIENT.test(basename(resolve(folder))) ? join(folder, '..') : folder
@@ -67,6 +92,6 @@ export function hasAllEtcdClients([file = '']: readonly string[]): boolean {
 }
 
 /** Returns true if the folder has dbcop's history or Cobra's logs. */
-export function isFolderOfTransactions(folder: string): boolean {
+function isFolderOfTransactions(folder: string): boolean {
   return readdirSync(folder).some((name) => /^(?:history\.bincode|T?\d+\.log)$/i.test(name))
 }

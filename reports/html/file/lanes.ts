@@ -10,7 +10,7 @@ import { BAND_COLOURS } from '../lanes.ts'
 import type { Markup } from '../markup.ts'
 import { liveTimeline, type WitnessName } from '../timeline/controls.ts'
 import { orderRows, packFitting, shortName, type TimelineRows, witnessRow } from '../timeline/pack.ts'
-import type { FileFault, FileFinding, FileOperation, FileOrder } from './checked-file.ts'
+import type { FileFault, FileFinding, FileOperation, FileOrder } from './drawn-file.ts'
 
 const EVENT_NS = 1000
 
@@ -38,7 +38,7 @@ export function fileLanes({ operations, faults, findings, orders }: Drawn): Mark
     axis = axisOf(kept, faults)
     const witnesses = witnessed.map((finding) => {
       const own = finding.operations.map(index).sort((a, b) => a - b)
-      return witnessRow({ key: keyOf(finding), sentence: finding.what }, own, rowOf)
+      return witnessRow({ key: keyOf(finding), sentence: finding.sentence }, own, rowOf)
     })
     return { ...columnsOf(kept, axis), orders: orderRows(keyOrders, rowOf), witnesses, lines: [], events: axis.names }
   })

@@ -2,6 +2,7 @@
  * Renders the page of a history that belongs to no run. It has the views and the timeline of a run's page, but says
  * nothing of a system, nodes or times, which such a file does not show. Its size is bounded for a file of any size.
  */
+import { headlineOf } from '../../../harness/core/results/anomaly-kinds.ts'
 import { count, counted } from '../../format.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped } from '../../visible.ts'
@@ -15,7 +16,7 @@ import { type Column, table } from '../table.ts'
 import { STILL_NOTE, timelineLink } from '../timeline/controls.ts'
 import { TRANSACTION_STYLE, witnessFigure } from '../transactions.ts'
 import { inViews } from '../views.ts'
-import type { CheckedFile, FileContents, FileFault, FileFinding, FileOperation } from './checked-file.ts'
+import type { DrawnFile, FileContents, FileFault, FileFinding, FileOperation } from './drawn-file.ts'
 import { fileLanes, witnessName } from './lanes.ts'
 import { faultsAround, faultText, keyed, witnessPicture } from './witness-picture.ts'
 
@@ -40,9 +41,10 @@ const FILE_STYLE = constantMarkup(`
 .flowing td.mono { overflow-wrap: anywhere; }
 `)
 
-export function filePage(file: CheckedFile): string {
-  const { path, verdict, contents, findings, notes } = file
+export function filePage(file: DrawnFile): string {
+  const { path, verdict, contents, findings } = file
   const isInvalid = verdict === 'invalid'
+  const notes = isInvalid ? [...file.reasons, ...file.notes] : file.notes
   const listed = findingList(file, isInvalid ? 1 : 0)
   const faults = faultExcerpt(contents?.faults ?? [], findings[0])
   const summary = [
@@ -64,10 +66,7 @@ export function filePage(file: CheckedFile): string {
   })
 }
 
-function timelineCard(
-  { verdict, contents, findings, orders = [] }: CheckedFile,
-  faults: readonly FileFault[],
-): Content {
+function timelineCard({ verdict, contents, findings, orders }: DrawnFile, faults: readonly FileFault[]): Content {
   if (contents?.hasRealTime !== true || contents.operations.length === 0) return undefined
   // The anomalies of a valid history are allowed, so the timeline does not mark them.
   const marked = verdict === 'valid' ? [] : findings.slice(0, MOST_FINDINGS)
@@ -82,21 +81,26 @@ function shortened(text: string): string {
   return clipped(text, SENTENCE_LENGTH)
 }
 
-function banner(file: CheckedFile): Markup {
-  const { path, verdict, checked, lead, figures, findings, contents } = file
+function banner(file: DrawnFile): Markup {
+  const { path, verdict, checked, level, reasons, findings, contents } = file
   const [first] = verdict === 'invalid' ? findings : []
-  const headline = (first && file.headline) ?? HEADLINES[verdict]
-  const all = figures.map(([name, number, remark]) => keyFigure(name, count(number), remark))
+  const headline = first === undefined ? HEADLINES[verdict] : first.headline || headlineOf(first.name)
+  const { ok, fail, info } = file.counts
+  const names = level === undefined ? ['Operations', 'Ok', 'Failed'] : ['Transactions', 'Committed', 'Aborted']
+  const figures = [
+    [ok + fail + info, ok, fail].map((number, nth) => keyFigure(names[nth] as string, count(number))),
+    keyFigure('Unknown', count(info), level === undefined ? 'may have happened' : 'may have committed'),
+  ]
   return verdictCard(verdict, clipped(headline, 200), `${path} · checked for ${checked}`, [
     first && finding(first, contents, true, 1),
     verdict === 'valid' &&
       html`<p class="lead">This history shows no violation; another history of the same system may.</p>`,
-    lead.map((text) => html`<p class="lead">${shortened(text)}</p>`),
-    all.length > 0 && html`<dl class="figures">${all}</dl>`,
+    verdict !== 'invalid' && reasons.map((text) => html`<p class="lead">${shortened(text)}</p>`),
+    html`<dl class="figures">${figures}</dl>`,
   ])
 }
 
-function findingList({ findings, verdict, contents }: CheckedFile, from: number): Content {
+function findingList({ findings, verdict, contents }: DrawnFile, from: number): Content {
   if (findings.length <= from) return undefined
   const articles = findings.slice(from, MOST_FINDINGS).map((each, nth) => {
     const body = finding(each, contents, verdict === 'invalid', from + nth + 1)
@@ -109,13 +113,16 @@ function findingList({ findings, verdict, contents }: CheckedFile, from: number)
 }
 
 function finding(found: FileFinding, contents: FileContents | undefined, isViolation: boolean, number: number): Markup {
-  const { what, why, operations, transactions, quoted } = found
+  const { name, sentence, meaning, operations, transactions } = found
+  const called = transactions === undefined && `This is called ${name}${meaning === undefined ? '' : `: ${meaning}`}.`
+  const why = [found.why, called].filter(Boolean).join(' ')
+  const quoted = transactions === undefined && operations.length === 0 ? found.proof : undefined
   const faults = isViolation && contents?.hasRealTime === true ? faultsAround(contents.faults, operations) : []
   const named = faults.slice(-MOST_FAULTS_NAMED).map((fault) => faultText(fault, 120))
   const more = faults.length > named.length ? `; and ${count(faults.length - named.length)} earlier` : ''
   const sentences = [
-    html`<dt>What</dt><dd class="witness-sentence">${shortened(what)}</dd>`,
-    why !== undefined && definition('Why', shortened(why)),
+    html`<dt>What</dt><dd class="witness-sentence">${shortened(sentence)}</dd>`,
+    why !== '' && definition('Why', shortened(why)),
     named.length > 0 && definition('Nemesis', `${named.join('; ')}${more}.`),
   ]
   return lines(

@@ -9,7 +9,7 @@ import { CHARACTER, LANES_END, LANES_START } from '../lane-labels.ts'
 import { AXIS_HEIGHT, BAND_COLOURS, STRIP_HEIGHT, WIDTH } from '../lanes.ts'
 import { type Content, html, lines, type Markup } from '../markup.ts'
 import { drawing, legend, legendEntry, operationEntry, path, rect, svgText, withTooltip } from '../svg.ts'
-import type { FileFault, FileOperation } from './checked-file.ts'
+import type { FileFault, FileOperation } from './drawn-file.ts'
 
 const LANE = 42
 const MOST_STRIPS = 4

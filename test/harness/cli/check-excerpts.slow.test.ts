@@ -63,7 +63,9 @@ describe('an excerpt that lacks some invocations', () => {
 
   it('is read without processes too', async () => {
     const text = '{:type :ok :f :write :value 1}\n{:type :invoke :f :read}\n{:type :ok :f :read :value 2}\n'
-    expect(await ofText('h.edn', text, '--model', 'register')).toEqual(says(1, 'write 1  (line 1)'))
+    expect(await ofText('h.edn', text, '--model', 'register', '--json')).toEqual(
+      says(1, '"write 1","invoked":1,"completed":1'),
+    )
   })
 })
 

@@ -26,8 +26,8 @@ describe('ordeal check of a file', () => {
   it('detects the format, splits the history by key, and reports the line that cannot be explained', async () => {
     const { exitCode, stdout } = await ordealHere(['check', fileOf(STACK), '--model', 'stack'])
     expect(exitCode).toBe(1)
-    expect(stdout).toContain('VIOLATION')
-    expect(stdout).toContain('Key "a": no order explains the history up to line 4')
+    expect(stdout).toContain('INVALID')
+    expect(stdout).toContain('key "a": no order explains the history up to line 4')
     const valid = fileOf(STACK.with(3, STACK[3]?.replace('nil', '1') ?? ''))
     expect((await ordealHere(['check', valid, '--model', 'stack', '--format', 'jepsen-edn'])).exitCode).toBe(0)
   })
@@ -233,10 +233,11 @@ describe('porcupine-ts check', () => {
     return { status, stdout, stderr }
   }
 
-  it('prints the same output as ordeal check, with the same exit code', async () => {
+  it('prints the JSON of ordeal check without its summary, with the same exit code', async () => {
     const path = fileOf(STACK)
-    const ours = await ordealHere(['check', path, '--model', 'stack'])
-    expect(run('check', path, '--model', 'stack')).toEqual({ status: 1, stdout: ours.stdout, stderr: '' })
+    const args = ['check', path, '--model', 'stack', '--json']
+    const { summary: _, ...ours } = JSON.parse((await ordealHere(args)).stdout)
+    expect(run(...args)).toEqual({ status: 1, stdout: `${JSON.stringify(ours)}\n`, stderr: '' })
   })
 
   it('shows progress on stderr once the check has taken two seconds', () => {

@@ -1,7 +1,7 @@
 /** These tests give `ordeal check` the files and folders of Jepsen, Maelstrom and etcd's robustness tests. */
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { timeLimitOf } from '../../../harness/cli/commands/check-options.ts'
+import { timeLimitOf } from '../../../harness/execute/check/check-options.ts'
 import { checked, folderOf, ofOps, ofText, says } from '../../support/checked-files.ts'
 import { ednOf, inTurn } from '../../support/jepsen-text.ts'
 import { ordealHere } from '../../support/ordeal-command.ts'
@@ -85,10 +85,8 @@ describe('total-queue on a Jepsen history', () => {
   ]
 
   it('gives a drain that logs its own dequeues to the queue models too', async () => {
-    expect(await ofOps([...filled, ...draining('"a"', '"b"')], '--model', 'fifo-queue')).toEqual(
-      says(0, 'LINEARIZABLE'),
-    )
-    expect(await ofOps([...filled, ...draining('"a"')], '--model', 'fifo-queue')).toEqual(says(1, 'VIOLATION'))
+    expect(await ofOps([...filled, ...draining('"a"', '"b"')], '--model', 'fifo-queue')).toEqual(says(0, '✓ VALID'))
+    expect(await ofOps([...filled, ...draining('"a"')], '--model', 'fifo-queue')).toEqual(says(1, '✗ INVALID'))
   })
 
   it.each([

@@ -266,7 +266,7 @@ describe('ordeal check of a third-party history', () => {
 
   it('judges the ops before a torn last line, and reports that line', async () => {
     const path = fileOf(STALE.slice(0, 4), '{"process":0,"ty')
-    const { exitCode, stderr } = await ordealHere([
+    const { exitCode, stdout } = await ordealHere([
       'check',
       path,
       '--model',
@@ -275,7 +275,7 @@ describe('ordeal check of a third-party history', () => {
       'linearizability',
     ])
     expect(exitCode).toBe(0)
-    expect(stderr).toContain('torn (16 bytes)')
+    expect(stdout).toContain('the last one, was cut short and is left out')
   })
 
   it('refuses an unknown model and suggests a similar name', async () => {

@@ -2,12 +2,10 @@
 
 import { assertNames, budgetIn, showProgress } from '../../../checkers/history-file.ts'
 import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
+import type { FileHead } from '../../../reports/checked-file.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
-import type { History } from '../../core/history/history.ts'
-import type { ParsedHistory } from '../../core/history/history-file.ts'
-import type { FileAnswer } from '../../execute/check/file-answer.ts'
-import { printMessage } from '../terminal/output.ts'
+import type { HistorySource } from './history-source.ts'
 
 export type CheckOptions = {
   readonly checker?: readonly string[]
@@ -41,9 +39,15 @@ export type CheckOptions = {
   readonly timeLimit?: string
   /** The HTML file to write for the history of another tool. */
   readonly report?: string
-  /** If a page is wanted, these receive the answer, and each note that is printed after it. */
-  readonly onAnswer?: (answer: FileAnswer) => void
-  readonly onNote?: (note: string) => void
+}
+
+/** What a judge of a file is given. */
+export type Check = {
+  readonly source: HistorySource
+  readonly options: CheckOptions
+  readonly budget: Budget
+  /** This is called once, as soon as the verdict is known. */
+  onVerdict(head: FileHead): void
 }
 
 /** Throws if `--model` or `--format` has an unknown name, so that a typo is reported before a long history is read. */
@@ -53,16 +57,13 @@ export function assertOptionNames(options: CheckOptions): void {
 }
 
 /** Calls `check` with the limits from `--steps`, `--memory` and `--time-limit`, and shows progress if it takes long. */
-export async function withinBudget(
+export async function withinBudget<Result>(
   given: string,
   options: CheckOptions,
-  check: (budget: Budget) => Promise<number>,
-): Promise<number> {
-  const { deadline, ...limits } = budgetIn({
-    steps: options.steps,
-    memory: options.memory,
-    timeLimit: options.timeLimit,
-  })
+  check: (budget: Budget) => Promise<Result>,
+): Promise<Result> {
+  const { steps, memory, timeLimit } = options
+  const { deadline, ...limits } = budgetIn({ steps, memory, timeLimit })
   const budget = { ...DEFAULT_BUDGET, ...limits, ...(deadline === undefined ? {} : { signal: signalAfter(deadline) }) }
   const done = showProgress(`checking ${given}`)
   try {
@@ -103,12 +104,12 @@ export function refuseWorkers({ workers }: CheckOptions): void {
   })
 }
 
-export function wholeLines(path: string, { history, tornBytes }: ParsedHistory): History {
-  if (tornBytes > 0)
-    printMessage(
-      `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
-    )
-  return history
+export function namesNoJudge({ model, checker }: CheckOptions): boolean {
+  return model === undefined && checker === undefined
+}
+
+export function namesOtherChecker({ checker = [] }: CheckOptions): boolean {
+  return checker.some((name) => name !== 'linearizability')
 }
 
 /** Returns true if a plugin defined the model. */

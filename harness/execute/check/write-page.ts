@@ -1,39 +1,24 @@
-/** The part of `ordeal check` that writes the page which `--report` asks for. */
+/** Writes the page that `ordeal check --report` asks for. */
 import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import type { CheckedFile } from '../../../reports/checked-file.ts'
+import { drawnFile } from '../../../reports/html/file/drawn-file.ts'
 import { filePage } from '../../../reports/html/file/page.ts'
-import { visibleLine } from '../../../reports/visible.ts'
 import { writeWhole } from '../../../reports/write-whole.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
-import { checkedFile } from '../../execute/check/checked-file.ts'
-import type { FileAnswer } from '../../execute/check/file-answer.ts'
-import { print, printMessage } from '../terminal/output.ts'
-import type { CheckOptions } from './check-options.ts'
+import { contentsOf } from './file-contents.ts'
+import type { HistorySource } from './history-source.ts'
 
-/** Calls `check`, writes its answer as a page to `target`, and resolves with the exit code of the check. */
-export async function withPage(
-  given: string,
-  target: string,
-  options: CheckOptions,
-  check: (given: string, options: CheckOptions) => Promise<number>,
-): Promise<number> {
+/** Refuses a wrong target before a long check, and returns the function that writes the page after it. */
+export function pageWriter(given: string, target: string): (result: CheckedFile, source: HistorySource) => void {
   writing(target, () => assertTarget(given, target))
-  const [answers, notes]: [FileAnswer[], string[]] = [[], []]
-  const exitCode = await check(given, {
-    ...options,
-    onAnswer: (answer) => answers.push(answer),
-    onNote: (note) => notes.push(note),
-  })
-  for (const answer of answers) {
-    const page = filePage(checkedFile(answer, options.format, notes))
+  return (result, source) => {
+    const page = filePage(drawnFile(result, result.reading && contentsOf(source, result.reading)))
     writing(target, () => writeWhole(target, page))
-    if (options.json === true) printMessage(`report: ${visibleLine(target)}`)
-    else print(`Report: ${visibleLine(target)}\n`)
   }
-  return exitCode
 }
 
-/** A wrong target is refused before a long check. The ending keeps swapped arguments from overwriting a history. */
+/** The ending keeps swapped arguments from overwriting a history. */
 function assertTarget(given: string, target: string): void {
   const refuse = (problem: string) =>
     new UsageError('BAD_OPTION', `--report ${target}: ${problem}`, {

@@ -1,0 +1,94 @@
+/** Judges the files of other tools' workloads, which need no model. */
+import { relative } from 'node:path'
+import { judgeEtcdReport } from '../../../checkers/files/etcd-report.ts'
+import { judgeFile } from '../../../checkers/files/judge-file.ts'
+import { KAFKA_FILES } from '../../../checkers/files/kafka.ts'
+import { judgePieces } from '../../../checkers/files/kafka-pieces.ts'
+import { type CountedVerdict, countsOf, type FileWorkload, notesOnReading } from '../../../checkers/files/workload.ts'
+import { readFileText, shortened } from '../../../checkers/history-file.ts'
+import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
+import { type CheckedFile, nameAt } from '../../../reports/checked-file.ts'
+import { UsageError } from '../../core/errors.ts'
+import { type Check, type CheckOptions, namesOtherChecker, withinTime } from './check-options.ts'
+import { hasAllEtcdClients } from './other-folders.ts'
+
+export { isEtcdReport } from '../../../checkers/files/etcd-report.ts'
+export { FILE_WORKLOADS, shownBy, takes } from '../../../checkers/files/judge-file.ts'
+
+/** What is parsed from a piece this small is garbage before the collector has to move it. */
+const PIECE_BYTES = 1 << 16
+
+export function byWorkload({ source, options, budget }: Check, workload: FileWorkload): CheckedFile {
+  refuseOptions(workload.name, options)
+  const read = source.operations()
+  const judged = judgeFile(workload, read, budget)
+  const whole = { ...judged, counts: countsOf(read), notes: [...judged.notes, ...notesOnReading(read)] }
+  return resultOf(source.path, workload.name, `Checked: ${workload.promise}.`, whole)
+}
+
+/** Returns undefined unless the file is a Kafka history that can be judged in pieces. */
+export function byKafkaPieces({ source, options, budget }: Check): CheckedFile | undefined {
+  refuseOptions(KAFKA_FILES.name, options)
+  const judged = source.streamed((read) => judgePieces(piecesOf(read), budget))
+  return judged && resultOf(source.path, KAFKA_FILES.name, `Checked: ${KAFKA_FILES.promise}.`, judged)
+}
+
+/** Yields the file's bytes in whole lines. */
+function* piecesOf(read: ReadBytes): Generator<Uint8Array> {
+  for (let rest = Buffer.alloc(0), isLast = false; !isLast; ) {
+    const fresh = Buffer.allocUnsafe(Math.max(PIECE_BYTES, rest.length))
+    const bytes = Buffer.concat([rest, fresh.subarray(0, read(fresh))])
+    isLast = bytes.length === rest.length
+    const lines = bytes.subarray(0, isLast ? bytes.length : bytes.lastIndexOf('\n') + 1)
+    rest = bytes.subarray(lines.length)
+    if (lines.length > 0) yield lines
+  }
+}
+
+/** Judges the files of an etcd robustness report, or one such file that lies outside a report. */
+export function byEtcdModel({ source, options, budget }: Check): CheckedFile {
+  refuseOptions("etcd's own model", options, namesOtherChecker(options) ? ['checker'] : [])
+  const { path, etcdFiles } = source
+  const inReport = etcdFiles.map((file) => ({ name: relative(`${file}/../..`, file), text: readFileText(file) }))
+  const files = inReport.length > 0 ? inReport : [{ name: '', text: source.text() }]
+  const judged = judgeEtcdReport(
+    files,
+    inReport.length > 0 && hasAllEtcdClients(etcdFiles),
+    withinTime(budget, options),
+  )
+  const opening = `This is a report of etcd's robustness tests, so the model is etcd's key-value store. Files read: ${files.length}.`
+  const result = resultOf(path, 'linearizability', opening, judged)
+  const findings = result.findings.map((each) => ({ ...each, headline: 'The history is not linearizable' }))
+  return { ...result, findings, reading: undefined }
+}
+
+function refuseOptions(judge: string, options: CheckOptions, more: readonly (keyof CheckOptions)[] = []): void {
+  const name = (['model', 'initial', 'workers', 'isolation', ...more] as const).find(
+    (each) => options[each] !== undefined,
+  )
+  if (name !== undefined)
+    throw new UsageError('BAD_OPTION', `this history is judged by ${judge}, which takes no --${name}`, {
+      hint: `Leave out --${name}.`,
+    })
+}
+
+function resultOf(path: string, checker: string, opening: string, { counts, ...judged }: CountedVerdict): CheckedFile {
+  const notes = [opening, ...judged.notes]
+  const anomalies = judged.anomalies.map(({ places: _, ...released }) => released)
+  return {
+    path,
+    verdict: judged.verdict,
+    checked: checker,
+    counts,
+    reasons: judged.reason === undefined ? [] : [`No verdict: ${judged.reason}.`],
+    findings: judged.anomalies.map((each) => ({
+      ...each,
+      proof: each.operations,
+      operations: each.places.map(nameAt),
+    })),
+    notes,
+    reading: 'plain',
+    shortened,
+    jsonWith: (common) => `${JSON.stringify({ file: path, checker, ...judged, anomalies, notes, ...common })}\n`,
+  }
+}

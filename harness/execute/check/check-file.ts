@@ -1,0 +1,151 @@
+/** Chooses the judge of a history that belongs to no run, from the options and otherwise from what the file shows. */
+import { constants, gunzipSync } from 'node:zlib'
+import { refuse, shortened } from '../../../checkers/history-file.ts'
+import { MODELS } from '../../../checkers/linearizability/models/index.ts'
+import type { CheckedFile } from '../../../reports/checked-file.ts'
+import { UsageError } from '../../core/errors.ts'
+import { configFile } from '../../plugins/config-file.ts'
+import { byModel, isReadByModel } from './by-model.ts'
+import { assertOptionNames, type Check, isOwnModel, namesNoJudge, namesOtherChecker } from './check-options.ts'
+import { START_BYTES } from './history-source.ts'
+
+/** The first step of a transaction on lists or registers. A file of them can be too large to parse twice. */
+const FIRST_STEP = /(?::value\s|"value"\s*:|:txn\s)\s*\[\s*\[\s*"?:?(?:append|r|w)"?[\s,]/
+const MAY_LAG =
+  " Maelstrom's counters may lag until their final reads. If this is one, give its history.edn, which marks them."
+
+// Loading a judge takes longer than checking a small file, so each is loaded only when it is needed.
+const workloads = () => import('./by-workload.ts')
+const byIsolation = async (check: Check) => (await import('./by-isolation.ts')).byIsolation(check)
+
+export async function checkFile(check: Check): Promise<CheckedFile> {
+  const result = await asNamed(check).catch((error: unknown) => refuse(check.source.path, error))
+  // The judge of transactions has already announced its verdict, because its explanation can take much longer.
+  if (result.level === undefined) check.onVerdict(result)
+  return result
+}
+
+async function asNamed(check: Check): Promise<CheckedFile> {
+  const { source, options } = check
+  const { isolation, model, checker, plugin = [] } = options
+  if (source.etcdFiles.length > 0) return (await workloads()).byEtcdModel(check)
+  const hasOnlyTransactions =
+    source.isFolder ||
+    source.file !== source.path ||
+    /^(?:dbcop|cobra|plume|awdit)$/.test(source.format) ||
+    /\.bincode$/i.test(source.file)
+  if (isolation !== undefined || (hasOnlyTransactions && namesNoJudge(options))) return byIsolation(check)
+  if (plugin.length > 0 || configFile() !== undefined)
+    await (await import('../../plugins/plugins-of-options.ts')).loadNamed({ plugin })
+  if (checker !== undefined) checker.forEach((await import('../../../checkers/index.ts')).checkerNamed)
+  assertOptionNames(options)
+  // A plugin's checker may be meant to judge a file in ordeal's own format, and needs no model for that.
+  return model !== undefined || (plugin.length > 0 && isForAllCheckers(check)) ? asObject(check) : asShown(check)
+}
+
+async function asShown(check: Check): Promise<CheckedFile> {
+  const { source, options } = check
+  const { checker = [] } = options
+  if (checker.length === 0 && FIRST_STEP.test(plainStartOf(source.start))) return byIsolation(check)
+  const { byEtcdModel, byKafkaPieces, byWorkload, FILE_WORKLOADS, isEtcdReport, takes } = await workloads()
+  const named = checker.length === 1 ? FILE_WORKLOADS.find(({ name }) => name === checker[0]) : undefined
+  if (named === undefined && namesOtherChecker(options)) return asObject(check)
+  const isModelWanted = checker.length > 0 || options.initial !== undefined || options.workers !== undefined
+  const inPieces = source.fastReader === 'kafka' && (named?.name === 'log' || !isModelWanted) && byKafkaPieces(check)
+  if (inPieces) return named === undefined ? chosen(inPieces) : inPieces
+  const text = unlessOwn(check, () => source.text()) ?? ''
+  if (isEtcdReport(text)) return byEtcdModel(check)
+  if (checker.length === 0 && (await isOfTransactions(text))) return byIsolation(check)
+  if (unlessOwn(check, () => source.operations()) === undefined) return asObject(check)
+  if (named === undefined) return asOperationsShow(check, isModelWanted)
+  return isForAllCheckers(check) && !takes(named, source.operations()) ? asObject(check) : byWorkload(check, named)
+}
+
+async function asOperationsShow(check: Check, isModelWanted: boolean): Promise<CheckedFile> {
+  const { source, options } = check
+  const { byWorkload, shownBy } = await workloads()
+  const shown = shownBy(source.operations(), isModelWanted)
+  if (shown.type === 'transactions') return byIsolation(check)
+  if (shown.type === 'workload') return chosen(byWorkload(check, shown.workload))
+  if (shown.type === 'model') {
+    const { model } = shown
+    const result = await asObject({ ...check, options: { ...options, model } })
+    const mayLag = model === 'counter' && result.verdict === 'invalid' && !isModelWanted
+    return { ...result, choice: `Chose --model ${model}, which fits the file's operations.${mayLag ? MAY_LAG : ''}` }
+  }
+  const missing = (why: string, hint: string) => new UsageError('MODEL_MISSING', source.path + why, { hint })
+  if (shown.type === 'foreign') {
+    if (isForAllCheckers(check)) return asObject(check)
+    throw missing(
+      `: no model or checker knows all of its functions: ${shortened(shown.functions.join(', '))}`,
+      '`ordeal list models NAME` shows the functions of each --model. Rename yours to fit, or write a model with `ordeal new model`.',
+    )
+  }
+  if (shown.candidates.length === 0) return asObject(check)
+  const hint = `Add one of: ${shown.candidates.join(', ')}`
+  try {
+    if (isForAllCheckers(check)) return { ...(await asObject(check)), choice: `The file fits several models. ${hint}` }
+  } catch (error) {
+    if (!isMalformed(error)) throw error
+  }
+  throw missing(' fits several models, and does not show which was promised', hint)
+}
+
+/**
+ * All checkers judge a register history in ordeal's own format. The model alone judges other formats and objects, and a
+ * file that is written more freely than ordeal writes it, such as with named clients or with keys inside the values.
+ */
+async function asObject(check: Check): Promise<CheckedFile> {
+  if (!isForAllCheckers(check)) return byModel(check)
+  const mayBeFreer = check.options.model !== undefined && !namesOtherChecker(check.options)
+  try {
+    const result = (await import('./by-checkers.ts')).byCheckers(check)
+    if (!(mayBeFreer && result.isUnread && isReadByModel(check))) return result
+  } catch (error) {
+    if (!isMalformed(error)) throw error
+    const hint = `${error.hint}\nWith --model alone, clients with names, times that go back and numbers of 64 bits are read, too.`
+    if (!mayBeFreer) throw new UsageError(error.code, error.message, { hint, facts: error.facts })
+  }
+  return byModel(check)
+}
+
+function isForAllCheckers({ source, options: { model, initial } }: Check): boolean {
+  const isRegister = MODELS.some(({ name, effect }) => name === model && effect !== undefined)
+  return (
+    source.fastReader === 'own' && initial === undefined && (model === undefined || isRegister || isOwnModel(model))
+  )
+}
+
+function chosen(result: CheckedFile): CheckedFile {
+  const choice = `Chose ${result.checked}, which fits the file's operations. --model or --checker chooses another.`
+  return { ...result, choice }
+}
+
+/** Returns the start of the file's text if that is in UTF-8, whether the file is gzipped or not. */
+function plainStartOf(start: Buffer): string {
+  try {
+    return gunzipSync(start, { finishFlush: constants.Z_SYNC_FLUSH }).toString('utf8', 0, START_BYTES)
+  } catch {
+    return start.toString()
+  }
+}
+
+async function isOfTransactions(text: string): Promise<boolean> {
+  const { isDbcopText, textFormatOf } = await import('isolation-ts')
+  const start = text.slice(0, START_BYTES)
+  return FIRST_STEP.test(start) || textFormatOf(start) !== undefined || isDbcopText(text)
+}
+
+/** If the very first line of what looks like ordeal's own format is wrong, the reader of that format says why. */
+function unlessOwn<Read>(check: Check, read: () => Read): Read | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (isForAllCheckers(check) && isMalformed(error) && (error.facts['line'] ?? 1) === 1) return undefined
+    throw error
+  }
+}
+
+function isMalformed(error: unknown): error is UsageError {
+  return error instanceof UsageError && error.code === 'HISTORY_MALFORMED'
+}

@@ -1,0 +1,104 @@
+/** Gives the contents of a history file to its judge and to its page, and decides which fast reader may try it. */
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
+import {
+  type FileOperations,
+  formatOfFile,
+  readFileOperations,
+  readFileText,
+  reading,
+} from '../../../checkers/history-file.ts'
+import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
+
+/** `path` names the history in the answer, and `file` is read. They differ for a folder of transactions. */
+export type HistoryPlace = { readonly path: string; readonly file?: string; readonly etcdFiles?: readonly string[] }
+
+/** This much of the start of a file is enough to detect its format. */
+export const START_BYTES = 1 << 16
+/** A page draws no larger file, since holding all its operations at once could exhaust the memory. */
+export const DRAWN_BYTES_MAX = 64 * 2 ** 20
+export const BYTES_MAX = 500 * 2 ** 20
+/** A line of history.edn that invokes or completes an operation of Jepsen's kafka workload. */
+const KAFKA_LINE = /^(?:#jepsen\.history\.Op)?\{:.*:value \[\[:(?:send|poll)\b/m
+/** For smaller files a fast reader saves little time, and one that it gives up on is parsed twice. */
+const FAST_BYTES_MIN = { kafka: 1 << 18, transactions: 1 << 20 }
+
+export class HistorySource {
+  readonly path: string
+  readonly file: string
+  readonly etcdFiles: readonly string[]
+  readonly format: string
+  readonly isFolder: boolean
+  readonly size: number
+  readonly start: Buffer
+  /** The bytes stay in memory if a page will show them, or if they came from a pipe. */
+  readonly #held: Buffer | undefined
+  #text: string | undefined
+  #operations: FileOperations | undefined
+
+  constructor({ path, file = path, etcdFiles = [] }: HistoryPlace, options: { format?: string; report?: string }) {
+    const stats = reading(file, () => statSync(file))
+    this.path = path
+    this.file = file
+    this.etcdFiles = etcdFiles
+    this.format = options.format ?? 'auto'
+    this.isFolder = stats.isDirectory()
+    const isHeld = stats.isFIFO() || (stats.isFile() && options.report !== undefined && stats.size <= DRAWN_BYTES_MAX)
+    this.#held = isHeld ? reading(file, () => readFileSync(file)) : undefined
+    this.size = this.#held?.length ?? stats.size
+    const start = Buffer.alloc(START_BYTES)
+    this.start = start.subarray(0, this.isFolder ? 0 : this.streamed((read) => read(start)))
+  }
+
+  /** A fast reader takes only the regular files of one kind, and leaves any other to `operations`. */
+  get fastReader(): 'own' | 'kafka' | 'transactions' | undefined {
+    const { format, size } = this
+    const start = this.start.toString()
+    // Ordeal writes JSON objects in UTF-8, which rules out gzip, archives and UTF-16.
+    const isJson = /^\s*(?:\{|$)/.test(start) && !start.slice(0, 4).includes('\0')
+    if (isJson && (format === 'auto' ? formatOfFile(start) : format) === 'jsonl') return 'own'
+    if (format === 'auto' && size >= FAST_BYTES_MIN.kafka && KAFKA_LINE.test(start)) return 'kafka'
+    const mayBeEdn = format === 'auto' || format === 'jepsen-edn'
+    return mayBeEdn && size >= FAST_BYTES_MIN.transactions && size <= BYTES_MAX ? 'transactions' : undefined
+  }
+
+  streamed<Read>(use: (read: ReadBytes) => Read): Read {
+    if (this.#held !== undefined) return use(readerOf(this.#held))
+    const opened = reading(this.file, () => openSync(this.file, 'r'))
+    try {
+      return use((buffer) => reading(this.file, () => readSync(opened, buffer)))
+    } finally {
+      closeSync(opened)
+    }
+  }
+
+  bytes(): Buffer {
+    return this.#held ?? reading(this.file, () => readFileSync(this.file))
+  }
+
+  text(): string {
+    this.#text ??= readFileText(this.file, this.#held)
+    return this.#text
+  }
+
+  /** Returns what the general reader finds. Throws UsageError HISTORY_MALFORMED. */
+  operations(): FileOperations {
+    this.#operations ??= readFileOperations(this.file, this.text(), this.format)
+    return this.#operations
+  }
+
+  /** A judge calls this once it has its own form of the history, so that its search has the memory. */
+  release(): void {
+    if (this.#held !== undefined) return
+    this.#text = undefined
+    this.#operations = undefined
+  }
+}
+
+export function readerOf(bytes: Buffer): ReadBytes {
+  let at = 0
+  return (buffer) => {
+    const count = bytes.copy(buffer, 0, at)
+    at += count
+    return count
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * The result of checking a history that belongs to no run, whatever its format and its judge. The text, the JSON and the
+ * page are all made from it.
+ */
+import type { OpCounts } from '../harness/core/results/record.ts'
+import type { Verdict } from '../harness/core/verdict.ts'
+import type { DrawnTransaction, DrawnWitness } from './isolation-sentences.ts'
+
+/** An operation is named after the place where it begins, such as '7' or '7:35'. A transaction has a name such as 'T7'. */
+type OperationName = string
+
+export function nameAt({ line, column = 1 }: { line: number; column?: number | undefined }): OperationName {
+  return column === 1 ? String(line) : `${line}:${column}`
+}
+
+export type Finding = {
+  readonly name: string
+  readonly sentence: string
+  readonly why?: string | undefined
+  /** What the name means, if its checker says so. */
+  readonly meaning?: string | undefined
+  /** These replace the title and the headline that the page would derive from the name. */
+  readonly title?: string
+  readonly headline?: string | undefined
+  /** The terminal prints this in place of the name and the sentence, if the proof already contains the sentence. */
+  readonly label?: string
+  /** The lines that show the witness where it cannot be drawn. */
+  readonly proof: readonly string[]
+  readonly operations: readonly OperationName[]
+  /** The operation that no order explains, if the checker singles one out. */
+  readonly misfit?: OperationName
+  readonly transactions?: { readonly witness: DrawnWitness; readonly all: readonly DrawnTransaction[] }
+}
+
+/** A legal order of operations. If there is none, it is the longest that was found, up to `failed`. */
+export type Order<Operation = OperationName> = {
+  readonly operations: readonly Operation[]
+  readonly states?: () => readonly string[]
+  readonly failed?: { readonly operation: Operation; readonly state: string } | undefined
+}
+
+/** The part of a result that is known before its anomalies are explained. */
+export type FileHead = {
+  readonly path: string
+  readonly verdict: Verdict
+  /** What the history was checked for, such as 'linearizability against the model register'. */
+  readonly checked: string
+  /** Only a history of transactions has a level, which is null if none was promised. */
+  readonly level?: string | null
+  readonly counts: OpCounts
+}
+
+/** How the check read the values: as transactions with names, as pairs of a key and a value, or as they are. */
+export type Reading = 'transactions' | 'keyed' | 'plain'
+
+export type CheckedFile = FileHead & {
+  /** The sentences that explain the verdict. */
+  readonly reasons: readonly string[]
+  /** The anomalies. Those of a history that is not invalid are allowed, or break a level that nobody has promised. */
+  readonly findings: readonly Finding[]
+  readonly notes: readonly string[]
+  /** This sentence says how the judge was chosen, if no option named it. */
+  readonly choice?: string
+  /** This is absent if the file does not consist of Jepsen's operations. */
+  readonly reading: Reading | undefined
+  /** Only the page needs the orders, and they may cost another search. */
+  orders?(): readonly Order[]
+  /** Shortens a line that a long key or value has made too long for a terminal. */
+  shortened(line: string): string
+  /** Returns the JSON in the released shape of this kind of judge, with the fields that all kinds share. */
+  jsonWith(common: object): string
+}
+
+export function fileJson({ path, verdict, checked, counts, reasons, findings, notes, jsonWith }: CheckedFile): string {
+  const anomalies = findings.map(({ name, sentence, operations }) => ({ name, sentence, operations }))
+  return jsonWith({ summary: { file: path, verdict, checked, counts, reasons, anomalies, notes } })
+}
