@@ -272,7 +272,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'harness/run.ts', may: [CORE, 'harness/execute/', 'harness/scenario/', 'harness/suite/'] },
   {
     of: 'harness/cli/',
-    may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'reports/', 'commander', 'isolation-ts', 'node:'],
+    may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'reports/', 'commander', 'node:'],
   },
   { of: 'harness/conformance', may: [CORE, CONTRACTS, 'harness/', 'nemesis/', 'valibot', 'vitest'] },
   { of: 'harness/vitest', may: ['harness/', 'systems/', 'reports/', 'vitest'] },
