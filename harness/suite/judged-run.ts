@@ -69,8 +69,8 @@ export function failureOfScript(record: ScriptRecord, attempts: FormAttempts): F
   return {
     kind: broken?.name ?? record.verdict,
     cause: broken?.sentence ?? [outcomeWord(record), open ?? []].flat().join(': '),
-    // The last line is dropped, because it holds the report's path, which changes when shards are merged.
-    witness: formText(attempts, false).replace(/\n.*\n$/, ''),
+    // The report's path is left out, because it changes when shards are merged.
+    witness: formText(attempts, false, false).trimEnd(),
     repeat: record.replay,
   }
 }

@@ -57,7 +57,7 @@ function painted(colour: boolean, code: string, text: string): string {
   return colour ? `\u001b[${code}m${text}\u001b[0m` : text
 }
 
-export function formText(attempts: FormAttempts, colour: boolean): string {
+export function formText(attempts: FormAttempts, colour: boolean, namesReport = true): string {
   const { plan, results, shown } = attempts
   const paint = (code: string, text: string) => painted(colour, code, text)
   const { plays: n, reached, firstTry, held, medianSeconds } = countsOf(results)
@@ -72,6 +72,7 @@ export function formText(attempts: FormAttempts, colour: boolean): string {
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(VERDICT_COLOUR[verdict], result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
     ...remarks,
     ...(shown === undefined ? [] : attemptLines(shown, paint, FACT_LINES - remarks.length)),
+    ...(shown !== undefined && namesReport ? [`  report   ${shown.folder}/report.html`] : []),
   ]
   return `${lines.join('\n')}\n`
 }
@@ -105,7 +106,7 @@ function retryLines(results: readonly AttemptResult[]): readonly string[] {
 }
 
 function attemptLines(
-  { record, folder }: KeptTry,
+  { record }: KeptTry,
   paint: (code: string, text: string) => string,
   mostLines: number,
 ): readonly string[] {
@@ -127,7 +128,7 @@ function attemptLines(
     ...linesOf(open).slice(0, mostLines - 1),
     '  … the report has all facts',
   ]
-  return [...shown, `  report   ${folder}/report.html`]
+  return shown
 }
 
 /** Wraps a long line and indents its continuation lines. */
