@@ -77,16 +77,13 @@ export function knownFamily(type: string): FaultFamily | undefined {
   return [...FAULT_FAMILIES, cut].find((family) => family.type === type)
 }
 
-export function isUsersFamily(family: FaultFamily): boolean {
-  return ![...BUILT_IN_FAMILIES, cut].includes(family)
+/** The name alone does not decide, because a user's family may replace a built-in one. */
+export function isUsersFamily({ type, apply }: FaultFamily): boolean {
+  return ![...BUILT_IN_FAMILIES, cut].some((each) => each.type === type && each.apply === apply)
 }
 
-/**
- * Finds a family among the registered ones and the user's `own`. Throws UsageError UNKNOWN_NEMESIS, which lists the
- * valid names.
- */
-export function faultFamily(type: string, own: readonly FaultFamily[] = []): FaultFamily {
-  const families = [...FAULT_FAMILIES, ...own]
+/** Finds a family by name. A later one replaces an earlier. Throws UsageError UNKNOWN_NEMESIS, which lists the valid names. */
+export function faultFamily(type: string, families: readonly FaultFamily[] = FAULT_FAMILIES): FaultFamily {
   const family = families.findLast((candidate) => candidate.type === type)
   if (family !== undefined) return family
   const valid = families.map((candidate) => candidate.type)

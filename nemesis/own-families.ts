@@ -4,15 +4,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
 import { HarnessError } from '../harness/core/errors.ts'
 import type { OwnFamilies } from '../harness/core/faults/conduct.ts'
-import { cut } from './families/cut.ts'
-import { BUILT_IN_FAMILIES } from './index.ts'
+import { BUILT_IN_FAMILIES, isUsersFamily } from './index.ts'
 
 /** A fault that a run has applied. */
 type Injected = { readonly family: FaultFamily; readonly applied: AppliedFault }
 
 /** Returns undefined if all these faults belong to built-in families. */
 export function ownFamiliesOf(faults: readonly Injected[]): OwnFamilies | undefined {
-  const own = faults.filter(({ family }) => !isBuiltIn(family))
+  const own = faults.filter(({ family }) => isUsersFamily(family))
   const entries = [...Map.groupBy(own, ({ family }) => family.type)].map(([type, its]) => {
     const original = BUILT_IN_FAMILIES.find((other) => its.every((fault) => takesSameSteps(other, fault)))
     return [
@@ -21,11 +20,6 @@ export function ownFamiliesOf(faults: readonly Injected[]): OwnFamilies | undefi
     ]
   })
   return entries.length === 0 ? undefined : Object.fromEntries(entries)
-}
-
-/** The name alone does not decide, because a user's family may replace a built-in one. */
-function isBuiltIn({ type, apply }: FaultFamily): boolean {
-  return [...BUILT_IN_FAMILIES, cut].some((each) => each.type === type && each.apply === apply)
 }
 
 function stepKindsOf({ family, applied }: Injected): readonly string[] {

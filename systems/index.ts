@@ -1,6 +1,7 @@
 /** The registry of systems. A new system needs one entry here. */
 
 import type { System } from '../harness/contracts/system.ts'
+import { PluginError } from '../harness/core/errors.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 import { cockroachdb } from './cockroachdb/system.ts'
 import { consul } from './consul/system.ts'
@@ -43,15 +44,24 @@ export function isShipped(name: string): boolean {
   return SHIPPED_SYSTEMS.some((system) => system.name === name)
 }
 
-/** Finds the system that stored data names. Returns undefined if its plugin is not loaded. */
+/** Finds the system that stored data names. Returns undefined if its plugin is not loaded, or if several systems have the name. */
 export function knownSystem(name: string): System | undefined {
-  return SYSTEMS.find((system) => system.name === name)
+  const [system, other] = SYSTEMS.filter((candidate) => candidate.name === name)
+  return other === undefined ? system : undefined
 }
 
-/** Finds a system by name. Throws UsageError UNKNOWN_SYSTEM, which lists the valid names. */
+/** Finds a system by name. Throws UsageError UNKNOWN_SYSTEM, which lists the valid names, or PluginError PLUGIN_TWICE. */
 export function systemNamed(name: string, systems: readonly System[] = SYSTEMS): System {
-  const system = systems.find((candidate) => candidate.name === name)
+  const [system, other] = systems.filter((candidate) => candidate.name === name)
+  if (other !== undefined)
+    throw new PluginError(
+      'PLUGIN_TWICE',
+      `several systems named '${name}' are loaded, so the name does not say which is meant`,
+      {
+        hint: 'Give the file or the object of the system in place of its name, or rename one.',
+      },
+    )
   if (system !== undefined) return system
-  const valid = systems.map((candidate) => candidate.name)
+  const valid = [...new Set(systems.map((candidate) => candidate.name))]
   throw unknownName('UNKNOWN_SYSTEM', 'system', name, valid)
 }

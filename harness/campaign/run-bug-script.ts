@@ -50,6 +50,7 @@ function firedOn(
   const monitor = monitorOf(raft, settings)
   const attempt = runSimulatedAttempt({
     scenario,
+    system,
     plan: {
       format: SCRIPT_RECORD_FORMAT,
       scenario: scenario.name,

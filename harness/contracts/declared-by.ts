@@ -28,13 +28,16 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version' | 
     return meaning === undefined ? [] : [[`${name}=${value}`, meaning.slice(value.length + 2)]]
   })
   const calls = (f: string) => workload !== undefined && f in workload.schema
-  const isolation = calls(TRANSACTION) && system?.isolation?.(settings)
-  const election = calls('leads') && system?.election?.(settings)
+  // The settings of an old run lack those that later releases added.
+  const defaults = defaultsOf(parts)
+  const all = { ...defaults, ...settings }
+  const isolation = calls(TRANSACTION) && system?.isolation?.(all)
+  const election = calls('leads') && system?.election?.(all)
   return {
-    defaults: defaultsOf(parts),
+    defaults,
     meanings: Object.fromEntries(meanings),
     ...(promises && { promises }),
-    ...(system?.readsMayBeOld?.(settings) === true && { readsMayBeOld: true }),
+    ...(system?.readsMayBeOld?.(all) === true && { readsMayBeOld: true }),
     ...(system?.bindingsMayLag?.(run) === true && { bindingsMayLag: true }),
     ...(isolation && { isolation }),
     ...(election && { election }),

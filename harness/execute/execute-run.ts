@@ -1,25 +1,21 @@
 /**
- * The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`, which looks
- * up the parts that the scenario names and hands them to the mechanism in harness/run.
+ * The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`, which hands
+ * the planned parts to the mechanism in harness/run.
  */
 
 import { basename } from 'node:path'
 import { compose, watchOf } from '../../checkers/compose.ts'
-import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
-import { systemNamed } from '../../systems/index.ts'
-import { declaredBy } from '../contracts/declared-by.ts'
-import { isLocal, type System } from '../contracts/system.ts'
-import { type Workload, workloadFor } from '../contracts/workload.ts'
+import { faultFamily } from '../../nemesis/index.ts'
+import { isLocal } from '../contracts/system.ts'
+import { workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import { RUN_STAGES, type RunStage } from '../core/results/timings.ts'
 import { nodesWithClients } from '../core/roles.ts'
-import type { Scenario } from '../core/scenario.ts'
-import { registerAttached } from '../plugins/attached-system.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
 import { statusText } from '../run/drive/progress.ts'
-import { runFacts } from '../run/judge/run-facts.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
 import { portsNeeded, type RunParts, type RunRuntime } from '../run/run-scenario.ts'
 import { Stopwatch } from '../run/stopwatch.ts'
 import { RunStore } from '../run/store/store.ts'
@@ -31,7 +27,6 @@ import { leaderFactsIn, rehearsePlans } from '../scenario/check-plans.ts'
 import { possibleFamilies, possiblePart, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/run-plan.ts'
 import { keepPlanDigest } from '../scenario/stored-plan.ts'
-import { workloadNamed } from '../workloads/index.ts'
 import { withClientChecked } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { declareAhead } from './declare-ahead.ts'
@@ -55,11 +50,9 @@ export function executeRun(plan: PreparedRun, out: string, observer: Observer): 
 
 async function executeOnce(plan: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   observer.signal?.throwIfAborted()
-  // Another run of this process may have registered its own client since this one was planned.
-  if (plan.scenario.attached !== undefined) registerAttached(plan.scenario.attached, plan.scenario.workload)
-  const system = systemNamed(plan.scenario.system)
+  const { system } = plan
   if (system.runtime !== 'containers')
-    return runOn(system, plan, out, observer, { onStatus: (status) => observer.onProgress?.(() => statusText(status)) })
+    return runOn(plan, out, observer, { onStatus: (status) => observer.onProgress?.(() => statusText(status)) })
   const stopwatch = new Stopwatch(RUN_STAGES, () => performance.now())
   const waits = new Waits(observer)
   const onStage = (stage: RunStage): void => {
@@ -69,7 +62,7 @@ async function executeOnce(plan: PreparedRun, out: string, observer: Observer): 
   }
   try {
     onStage('images')
-    const finished = await runOn(system, plan, out, waits.observer, {
+    const finished = await runOn(plan, out, waits.observer, {
       onStage,
       onStatus: (status) => waits.show(status),
       onWait: (what) => waits.begin(what),
@@ -92,7 +85,6 @@ const DOING: { readonly [stage in RunStage]?: string } = {
 type Follower = Pick<RunParts, 'onStage' | 'onStatus'> & { readonly onWait?: (what: string) => void }
 
 async function runOn(
-  system: System,
   plan: PreparedRun,
   out: string,
   observer: Observer,
@@ -100,14 +92,16 @@ async function runOn(
 ): Promise<FinishedRun> {
   const { signal = new AbortController().signal, onBegun } = observer
   const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
-  const workload = workloadFor(workloadNamed(plan.scenario.workload), system)
+  const { system } = plan
+  const workload = workloadFor(plan.workload, system)
   if (system.runtime === 'containers' && !isLocal(system) && plan.scenario.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
   const functions = Object.keys(workload.schema)
   const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
   follower.onStage?.('start')
-  const faults = await faultsOf({ ...plan, scenario }, system, { ...observer, onMessage })
-  const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
+  const run = { ...plan, scenario, workload }
+  const faults = await faultsOf(run, { ...observer, onMessage })
+  const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, factsOfRun(run)) : undefined
   const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
   const warnings = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
   const store = RunStore.create(out, scenario, new Date())
@@ -115,9 +109,10 @@ async function runOn(
   const familyFiles = keepFiles(store, plan)
   onBegun?.(directory)
   const options = { directory, signal, onProgress: onStep, onMessage, images }
-  const runtime = runtimeOf(system, scenario, workload, options, onWait)
+  const runtime = runtimeOf(run, options, onWait)
   const { record, history } = await runTraced(system, {
     scenario,
+    system,
     workload,
     ...faults,
     ...(familyFiles.length > 0 && { familyFiles }),
@@ -142,8 +137,7 @@ async function runOn(
     ...follower,
     signal,
   }).finally(() => keepPlanDigest(store))
-  const declared = declaredBy({ system, workload, own: faults.families.filter(isUsersFamily) }, scenario)
-  const judged = withRecheck(withBlame({ ...record, declared }, history), history)
+  const judged = withRecheck(withBlame(record, history), history)
   return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
 }
 
@@ -152,18 +146,19 @@ async function runOn(
  * refused, because its other steps would test something else.
  */
 async function faultsOf(
-  { scenario, own, faultPlans = [], schedule }: PreparedRun,
-  system: System,
+  run: PreparedRun,
   observer: Observer,
 ): Promise<Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>> {
-  const requested = scenario.nemeses.map(({ family }) => faultFamily(family, own))
-  const first = rehearsePlans(scenario, faultPlans, own)
-  const wanted = [...requested, ...first.families]
-  await tryWhatIsNeeded(system, wanted)
-  await tryDisksIfNeeded(system, scenario, portsNeeded({ families: wanted, plans: first }), observer)
-  // The engine has now been asked what it can do, so this rehearsal may refuse what the first one let pass.
-  const { plans, families: planned, triggers } = rehearsePlans(scenario, faultPlans, own)
-  const { families, leftOut } = possibleFamilies(scenario, system, own)
+  const { scenario, system, faultPlans = [], schedule } = run
+  const { plans, families: planned, triggers } = rehearsePlans(run, faultPlans)
+  const wanted = [...scenario.nemeses.map(({ family }) => faultFamily(family, run.families)), ...planned]
+  const refusals = {
+    ...(await tryWhatIsNeeded(system, wanted)),
+    ...(await tryDisksIfNeeded(system, scenario, portsNeeded({ families: wanted, plans: { triggers } }), observer)),
+  }
+  // Only a rehearsal can name the step that needs what the engine refuses.
+  if (Object.keys(refusals).length > 0) rehearsePlans({ ...run, refusals }, faultPlans)
+  const { families, leftOut } = possibleFamilies({ ...scenario, refusals }, system, run.families)
   return {
     families: [...new Set([...families, ...planned])],
     leftOut,
@@ -183,13 +178,12 @@ function keepFiles(
 }
 
 function runtimeOf(
-  system: System,
-  scenario: Scenario,
-  workload: Workload,
+  run: PreparedRun,
   options: RuntimeOptions & { readonly onMessage: (line: string) => void },
   onWait: (what: string) => void,
 ): RunRuntime {
-  const { hasLeader, hasHolders } = leaderFactsIn(scenario)
+  const { system, scenario, workload } = run
+  const { hasLeader, hasHolders } = leaderFactsIn(run)
   if (system.runtime === 'containers') {
     return {
       kind: 'containers',

@@ -45,7 +45,12 @@ export function withBlame(record: RunRecord, history: History): RunRecord {
   const { scenario, results, crashPoints } = record
   if (crashPoints === undefined) return record
   const isHarmed = results.some(({ checker, verdict }) => checker === EVENTUALLY && verdict === 'invalid')
-  const known = runFacts(scenario, workloadNamed(scenario.workload), circumstancesOf(record).notRecovered)
+  const known = runFacts(
+    scenario,
+    workloadNamed(scenario.workload),
+    circumstancesOf(record).notRecovered,
+    record.declared,
+  )
   const facts = { ...known, ...observedFacts(record) }
   const damaged = isHarmed ? damagedInputs(history, facts) : []
   const blamed = withDamage(crashPoints.points, damaged)

@@ -2,6 +2,8 @@
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { isUsersFamily } from '../../nemesis/index.ts'
+import { declaredBy } from '../contracts/declared-by.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { hideSecrets } from '../core/secrets.ts'
 import { readHistoryFile, readRun } from '../run/store/reader.ts'
@@ -36,17 +38,19 @@ export async function executeKeepingViolation(
     })
   } catch (error) {
     if (observer.signal?.aborted || !mayRetry(error) || !hasHistory(directory)) throw error
-    const recorded = judgeRecorded(directory, error)
+    const recorded = judgeRecorded(plan, directory, error)
     if (recorded.record.verdict !== 'invalid') throw error
     observer.onMessage?.(`warning: ${endedWith(error)}`)
     return recorded
   }
 }
 
-function judgeRecorded(directory: string, error: EnvironmentError): FinishedRun {
+function judgeRecorded(plan: PreparedRun, directory: string, error: EnvironmentError): FinishedRun {
   try {
     const { history } = readHistoryFile(join(directory, HISTORY_FILE))
-    const record = withRecheck(judgeAgain(readRun(directory), history), history)
+    const judged = judgeAgain(readRun(directory), history, undefined, undefined, plan.system)
+    const declared = declaredBy({ ...plan, own: plan.families.filter(isUsersFamily) }, plan.scenario)
+    const record = withRecheck({ ...judged, declared }, history)
     return { directory, history, record: { ...record, leftOut: [...record.leftOut, endedWith(error)] } }
   } catch {
     throw finalIfRecorded(error, directory)

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import type { Case } from '../core/case.ts'
 import { parseAttemptSpec } from '../core/results/attempt-schema.ts'
+import { systemsOf } from '../plugins/load-plugins.ts'
 import { inFile } from '../run/store/reader.ts'
 import { SCRIPT_FILE, storedKind } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/run-plan.ts'
@@ -27,10 +28,13 @@ export async function repetitionOf(path: string, trust: Trust): Promise<Repetiti
     const file = join(path, SCRIPT_FILE)
     const parsed = inFile(file, () => parseAttemptSpec(stored.plan))
     const { spec, plugins } = await admit(path, parsed, trust)
-    return { kind: 'attempt', prepared: { ...inFile(file, () => planAgain(spec)), copies: plugins } }
+    return {
+      kind: 'attempt',
+      prepared: { ...inFile(file, () => planAgain(spec, systemsOf(plugins))), copies: plugins },
+    }
   }
   const { spec, plugins } = await admit(path, stored.scenario, trust)
   const { planned } = readCase(path)
-  const parts = partsOf(planned)
+  const parts = partsOf(planned, systemsOf(plugins))
   return { kind: 'case', planned, execute: (out) => keepCase(planned, parts, out, spec.name, plugins) }
 }

@@ -5,7 +5,6 @@
 
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { systemNamed } from '../../systems/index.ts'
 import { HarnessError } from '../core/errors.ts'
 import { anomaliesOf, showsSame } from '../core/results/case-result.ts'
 import type { Rerun } from '../core/results/confirmation.ts'
@@ -27,13 +26,12 @@ export type RunOnce = (root: string) => Promise<{ readonly record: RunRecord; re
 
 /** Repeats an invalid run in the folder `reruns` of its own folder, and adds the outcomes to its record. */
 export async function confirmRun(
-  first: FinishedRun,
+  { simulated, ...first }: FinishedRun & RunToConfirm,
   times: number,
   execute: (out: string) => Promise<FinishedRun>,
   observer: Observer,
 ): Promise<FinishedRun> {
   const { record, directory } = first
-  const simulated = systemNamed(record.scenario.system).runtime === 'sim'
   const runOnce: RunOnce = async (root) => {
     const again = await execute(root)
     writeRunReports(again, observer)

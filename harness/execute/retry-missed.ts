@@ -5,7 +5,6 @@
 import { rmSync } from 'node:fs'
 import { doubtsOnlyFaults } from '../../checkers/stats.ts'
 import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
-import { systemNamed } from '../../systems/index.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
 import { possibleFamilies } from '../scenario/possible-families.ts'
@@ -24,10 +23,10 @@ export async function retryingMissed(
 ): Promise<FinishedRun> {
   let finished = await execute(plan)
   if (!mayRetry(plan)) return finished
-  const { scenario, own } = plan
+  const { scenario, system, families } = plan
   const first: string[] = []
   while (lacksOnlyFaults(finished.record)) {
-    const drawn = drawSchedule(scenario, possibleFamilies(scenario, systemNamed(scenario.system), own).families)
+    const drawn = drawSchedule(plan, possibleFamilies(scenario, system, families).families)
     const missed = missedIn(drawn, finished.record).filter((type) => !first.includes(type))
     first.push(...missed)
     const schedule = missed.length === 0 ? undefined : withMissedFirst(drawn, first, scenario.timeMs * 1e6)
@@ -42,10 +41,10 @@ export async function retryingMissed(
 }
 
 /** Times that the user or the system chose are never shortened. A second real run would double the time that the user allowed. */
-function mayRetry({ scenario, retriesMissed }: PreparedRun): boolean {
-  const { system, pace, faultTime, quietTime, election } = scenario
+function mayRetry({ scenario, system, retriesMissed }: PreparedRun): boolean {
+  const { pace, faultTime, quietTime, election } = scenario
   const hasOwnTimes = pace !== 'adaptive' || (faultTime ?? quietTime ?? election?.faultMs) !== undefined
-  return retriesMissed === true && !hasOwnTimes && systemNamed(system).runtime === 'sim'
+  return retriesMissed === true && !hasOwnTimes && system.runtime === 'sim'
 }
 
 /** Any other doubt, such as a system that did not recover, is a finding that a second start must not erase. */

@@ -1,8 +1,10 @@
 /** Judges a stored run again, which needs no engine. */
 import { compose } from '../../checkers/compose.ts'
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
-import { SYSTEMS } from '../../systems/index.ts'
+import { knownSystem } from '../../systems/index.ts'
 import { type Budget, DEFAULT_BUDGET, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
+import { declaredBy } from '../contracts/declared-by.ts'
+import type { System } from '../contracts/system.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
@@ -21,10 +23,10 @@ export function judgeAgain(
   history: History,
   only?: readonly string[],
   budget: Budget = DEFAULT_BUDGET,
+  system: System | undefined = knownSystem(run.scenario.system),
 ): RunRecord {
   const { scenario, record } = run
   const workload = workloadNamed(scenario.workload)
-  const system = SYSTEMS.find(({ name }) => name === scenario.system)
   // The system is undefined if its plugin is not loaded.
   const { raftLog } = system === undefined ? {} : raftLogOf(system)
   // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
@@ -32,7 +34,7 @@ export function judgeAgain(
   // A run that was cut off has no record, and so nothing shows that its nodes became ready again.
   const notRecovered = record === undefined ? 'unknown' : circumstancesOf(record).notRecovered
   const facts = {
-    ...runFacts(scenario, workload, notRecovered, record?.declared),
+    ...runFacts(scenario, workload, notRecovered, record?.declared ?? declaredBy({ system, workload }, scenario)),
     unfinished: record?.eventBridge?.unfinished,
     ownFamilies: record?.ownFamilies,
     ...insideFacts(run.directory, scenario, reader, history, record?.ownFamilies),

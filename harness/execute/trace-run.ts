@@ -14,7 +14,7 @@ import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { withInside } from '../run/judge/judge.ts'
-import { runFacts } from '../run/judge/run-facts.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
 import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run-scenario.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -87,8 +87,8 @@ async function repeats(
   cluster: ObservableSimCluster,
   isEnough: () => boolean,
 ): Promise<boolean> {
-  const { scenario, workload, signal } = parts
-  const watch = parts.watch && watchOf(workload.checkers, runFacts(scenario, workload))
+  const { workload, signal } = parts
+  const watch = parts.watch && watchOf(workload.checkers, factsOfRun(parts))
   let isSame = true
   const compare = ({ index, time, value }: Op) => {
     isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)

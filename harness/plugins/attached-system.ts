@@ -1,8 +1,3 @@
-/**
- * Defines a system for a compose file or a running cluster, knowing only the command of its client: `--attach
- * a,b,c --port 7100 --client './client'`, or `--servers host:port,... --client './client'`.
- */
-import { SYSTEMS } from '../../systems/index.ts'
 import type { NodeAddress } from '../contracts/container-system.ts'
 import type { System } from '../contracts/system.ts'
 import type { AttachedCluster } from '../core/scenario.ts'
@@ -17,14 +12,14 @@ export const ATTACHED = 'attached'
 const UNUSED_PORT = 1
 
 /**
- * Registers the system named `attached` with this port and client command, and with the functions that the workload
- * requires. It does nothing if no command is given, because a plugin then supplies the client.
+ * Returns the system named `attached` with this port and client command, and with the functions that the workload
+ * requires. It returns undefined if no command is given, because a plugin then supplies the client.
  */
-export function registerAttached(
+export function attachedSystem(
   { servers, port, client, services = [], standIn, kill }: AttachedCluster,
   workload: string,
-): void {
-  if (client === undefined) return
+): System | undefined {
+  if (client === undefined) return undefined
   const { schema } = workloadOn({ plainValues: true }, workload)
   // Run the client command through a shell, since the user typed it as a shell command.
   const open = servicesClient(['sh', '-c', restoreSecrets(client, process.env)], standIn)
@@ -46,7 +41,7 @@ export function registerAttached(
       },
       functions: Object.keys(schema).filter((f) => schema[f]?.optional !== true),
     })
-  const system: System = {
+  return {
     ...systemAt({}),
     ...(called.length > 0 && {
       open: (node, ...rest) => systemAt(node).open(node, ...rest),
@@ -54,10 +49,6 @@ export function registerAttached(
     }),
     ...(servers !== undefined && { ports: kill === undefined ? [] : ['process'] }),
   }
-  const systems = SYSTEMS as System[]
-  const place = systems.findIndex(({ name }) => name === ATTACHED)
-  if (place === -1) systems.push(system)
-  else systems[place] = system
 }
 
 /**

@@ -119,9 +119,9 @@ export function addFamily(part: unknown, from: string): void {
   ofPlugins.set(resolve(from), [...(ofPlugins.get(resolve(from)) ?? []), ...families])
 }
 
-/** Returns all of the user's families: those of the given files, and those that plugins have registered. */
-export function usersFamilies(own: OwnNemeses): readonly FaultFamily[] {
-  return [...own.values(), ...ofPlugins.values()].flat()
+/** Returns the families that a run with these files may name. */
+export function familiesWith(own: OwnNemeses): readonly FaultFamily[] {
+  return [FAULT_FAMILIES, ...own.values()].flat()
 }
 
 function refuseTwice(fresh: readonly FaultFamily[]): void {

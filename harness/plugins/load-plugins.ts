@@ -8,7 +8,8 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
 import { CHECKERS, MODELS, OWN_MODELS } from '../../checkers/index.ts'
-import { SYSTEMS } from '../../systems/index.ts'
+import { SHIPPED_SYSTEMS, SYSTEMS } from '../../systems/index.ts'
+import type { System } from '../contracts/system.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { SCENARIOS } from '../directed/index.ts'
 import { WORKLOADS } from '../workloads/index.ts'
@@ -17,8 +18,8 @@ import { addFamily, isFamily } from './load-nemeses.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 
 export type LoadedPlugin = UserCode & {
-  /** The names of the systems, workloads and scenarios that the plugin added. */
-  readonly systems: readonly string[]
+  readonly systems: readonly System[]
+  /** The names of the workloads and scenarios that the plugin added. */
   readonly workloads: readonly string[]
   readonly scenarios: readonly string[]
 }
@@ -28,11 +29,8 @@ type Kind = {
   readonly what: string
   readonly isOne: (part: object) => boolean
   readonly registry: readonly Named[]
-  /**
-   * The built-in entries whose names a plugin may not reuse, if they are not in `registry`. Only models are kept apart
-   * like this.
-   */
-  readonly taken?: readonly Named[]
+  /** Returns the entries whose names a plugin may not reuse. By default they are those of `registry`. */
+  readonly taken?: () => readonly Named[]
   readonly schema: v.GenericSchema
 }
 
@@ -68,6 +66,8 @@ const KINDS: readonly Kind[] = [
     what: 'system',
     isOne: (part) => 'runtime' in part,
     registry: SYSTEMS,
+    // Each run carries its system as a value, so only the systems of one run need different names.
+    taken: () => SHIPPED_SYSTEMS,
     schema: v.looseObject({ name, runtime: v.picklist(['containers', 'sim']), functions: v.array(nonEmpty) }),
   },
   {
@@ -102,7 +102,7 @@ const KINDS: readonly Kind[] = [
     what: 'model',
     isOne: (part) => 'apply' in part && 'initial' in part,
     registry: OWN_MODELS,
-    taken: MODELS,
+    taken: () => [...MODELS, ...OWN_MODELS],
     schema: v.looseObject({ name, summary: nonEmpty, apply: func }),
   },
   {
@@ -184,13 +184,30 @@ export async function loadPlugins(
     const plugin = known ?? (await load(from, kept.get(from)))
     loaded.set(file, plugin)
     plugins.push({ ...plugin, from })
+    refuseNamesakes(systemsOf(plugins), from)
   }
   return plugins
 }
 
+export function systemsOf(plugins: readonly LoadedPlugin[]): readonly System[] {
+  return plugins.flatMap(({ systems }) => systems)
+}
+
+/** Throws PluginError PLUGIN_TWICE if two systems of one run have the same name, by which its folder would refer to them. */
+export function refuseNamesakes(systems: readonly System[], from: string): void {
+  const second = systems.find((system) => systems.some((other) => other !== system && other.name === system.name))
+  if (second !== undefined) throw nameTaken(from, 'system', second)
+}
+
+function nameTaken(from: string, what: string, part: Named): PluginError {
+  return new PluginError('PLUGIN_TWICE', `${from}: there is another ${what} named '${part.name}'`, {
+    hint: 'Give yours another name.',
+  })
+}
+
 /**
  * Throws if the stored copy at `at` differs from the plugin file that is already loaded under the same path. Two stored
- * runs may hold different versions of a plugin, but a process can register each name only once.
+ * runs may hold different versions of a plugin, but a process loads each path only once.
  */
 function refuseOtherCode({ from, files: [main] }: LoadedPlugin, at: string | undefined): void {
   if (at === undefined || main === undefined || readFileSync(at, 'utf8') === main.text) return
@@ -215,14 +232,13 @@ export function addParts(given: readonly unknown[], from: string): Omit<LoadedPl
   })
   for (const family of given.filter(isFamily)) addFamily(family, from)
   for (const { kind, part } of parts) {
-    if ([...kind.registry, ...(kind.taken ?? [])].some((known) => known.name === part.name))
-      throw new PluginError('PLUGIN_TWICE', `${from}: there is another ${kind.what} named '${part.name}'`, {
-        hint: 'Give yours another name.',
-      })
-    ;(kind.registry as Named[]).push(part)
+    if ((kind.taken?.() ?? kind.registry).some((known) => known.name === part.name))
+      throw nameTaken(from, kind.what, part)
+    if (!kind.registry.includes(part)) (kind.registry as Named[]).push(part)
   }
-  const namesOf = (what: string) => parts.filter(({ kind }) => kind.what === what).map(({ part }) => part.name)
-  return { systems: namesOf('system'), workloads: namesOf('workload'), scenarios: namesOf('scenario') }
+  const allOf = (what: string) => parts.filter(({ kind }) => kind.what === what).map(({ part }) => part)
+  const namesOf = (what: string) => allOf(what).map((part) => part.name)
+  return { systems: allOf('system') as System[], workloads: namesOf('workload'), scenarios: namesOf('scenario') }
 }
 
 function kindOf(part: unknown, where: string): Kind {

@@ -3,16 +3,28 @@
  * NAME`.
  */
 import { existsSync } from 'node:fs'
+import { systemNamed } from '../../systems/index.ts'
+import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import { readConfig } from './config.ts'
 import { fileWithWord, isPluginPath } from './import-plugin.ts'
-import { type LoadedPlugin, loadPlugins } from './load-plugins.ts'
+import { type LoadedPlugin, loadPlugins, refuseNamesakes, systemsOf } from './load-plugins.ts'
 import { isPlanFile } from './plan-file.ts'
 
-export type PluginOptions = {
-  readonly plugin?: readonly string[]
+export type SystemOptions = {
   readonly system?: string
+  /** The systems that this run brings, as objects or in its plugins. `system` means one of these before any other of that name. */
+  readonly ownSystems?: readonly System[]
+}
+
+/** Returns the system of this name among a run's own, or else among the registered ones. Throws as `systemNamed` does. */
+export function systemAmong(ownSystems: readonly System[] | undefined, name: string): System {
+  return ownSystems?.find((system) => system.name === name) ?? systemNamed(name)
+}
+
+export type PluginOptions = SystemOptions & {
+  readonly plugin?: readonly string[]
   readonly workload?: string
 }
 
@@ -22,16 +34,18 @@ export type PluginOptions = {
  */
 export async function loadNamed<Options extends PluginOptions>(
   options: Options,
-): Promise<{ readonly options: Options; readonly plugins: readonly LoadedPlugin[] }> {
+): Promise<{ readonly options: Options & SystemOptions; readonly plugins: readonly LoadedPlugin[] }> {
   const { plugins: configured = [] } = await readConfig()
   const paths = [options.system, options.workload].filter((word) => word !== undefined && isPluginPath(word))
   const all = [...configured, ...(options.plugin ?? []), ...(paths as readonly string[])]
   if (all.length === 0) return { options, plugins: [] }
   const plugins = await loadPlugins(all)
+  const ownSystems = [...(options.ownSystems ?? []), ...systemsOf(plugins)]
+  refuseNamesakes(ownSystems, 'the option system')
   const nameIn = (kind: 'systems' | 'workloads', word: string | undefined) => {
     const plugin = plugins.find(({ from }) => from === word)
     if (plugin === undefined) return word
-    const [name, ...others] = plugin[kind]
+    const [name, ...others] = kind === 'systems' ? plugin.systems.map((system) => system.name) : plugin.workloads
     if (name !== undefined && others.length === 0) return name
     const count = name === undefined ? 'no' : 'several'
     throw new UsageError('PLUGIN_NAMES', `${plugin.from} holds ${count} ${kind}`, {
@@ -44,6 +58,7 @@ export async function loadNamed<Options extends PluginOptions>(
       ...options,
       ...(system !== undefined && { system }),
       ...(workload !== undefined && { workload }),
+      ...(ownSystems.length > 0 && { ownSystems }),
       plugin: plugins.map(({ from }) => from),
     },
     plugins,

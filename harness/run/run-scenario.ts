@@ -1,5 +1,5 @@
 /**
- * Runs one scenario from its parts, which harness/execute looks up by name:
+ * Runs one scenario from its parts, which harness/scenario has looked up:
  *
  * 1. It writes the schedule of faults into the run's folder.
  * 2. It starts the cluster.
@@ -12,11 +12,14 @@
  */
 
 import { familyOn } from '../../nemesis/families/real-files.ts'
+import { isUsersFamily } from '../../nemesis/index.ts'
 import { ownFamiliesOf } from '../../nemesis/own-families.ts'
 import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
+import { knownSystem } from '../../systems/index.ts'
 import type { PlanRunner } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
+import { declaredBy } from '../contracts/declared-by.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import type { History } from '../core/history/history.ts'
@@ -42,7 +45,7 @@ import { insideFacts } from './judge/inside.ts'
 import { judge } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
-import { runFacts } from './judge/run-facts.ts'
+import { factsOfRun } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
@@ -92,6 +95,7 @@ export type RunParts = ActorParts & {
 
 const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   scenario: 1,
+  system: 1,
   workload: 1,
   families: 1,
   plans: 1,
@@ -120,8 +124,9 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
  * the disk fails, with PluginError if a client or generator breaks its contract, or with the signal's reason. The ops
  * recorded until then stay in the store, and the cluster is always removed.
  */
-export async function runScenario(parts: RunParts): Promise<RunResult> {
-  refuseUnknown('runScenario()', parts, PARTS)
+export async function runScenario(given: RunParts): Promise<RunResult> {
+  refuseUnknown('runScenario()', given, PARTS)
+  const parts = { ...given, system: given.system ?? knownSystem(given.scenario.system) }
   const { store, runtime } = parts
   const beganNs = parts.monotonicNs()
   const schedule = scheduleOf(parts)
@@ -143,10 +148,11 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   return { record: recordOf(parts, driven, { history, facts, checked, steps, beganNs }), history }
 }
 
-function factsOf({ scenario, workload, store, raftLog }: RunParts, driven: DrivenRun, history: History): RunFacts {
+function factsOf(parts: RunParts, driven: DrivenRun, history: History): RunFacts {
+  const { scenario, store, raftLog } = parts
   const ownFamilies = ownFamiliesOf([...driven.nemesis.injected, ...(driven.plans?.faults.injected ?? [])])
   return Object.assign(
-    runFacts(scenario, workload, driven.nemesis.notRecovered),
+    factsOfRun(parts, driven.nemesis.notRecovered),
     ownFamilies && { ownFamilies },
     insideFacts(store.directory, scenario, raftLog, history, ownFamilies),
     ...driven.observations.map(({ facts }) => facts),
@@ -168,10 +174,10 @@ function recordOf(
   driven: DrivenRun,
   { history, facts: { ownFamilies }, checked, steps, beganNs }: CheckedHistory,
 ): RunRecord {
-  const { scenario, workload, runtime, startedAt } = parts
+  const { scenario, runtime, startedAt } = parts
   const { failures = [], plans, zeroNs } = driven
   const leaders = driven.leaders.with(plans?.leaders ?? [])
-  const { hasLeader, failsOver } = leaderFactsOf(scenario, workload, parts.runtime.hasLeader)
+  const { hasLeader, failsOver } = leaderFactsOf(parts, parts.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts }
   const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ownFamilies, ...seen })
   const isStopped = driven.early.sighting !== undefined
@@ -196,6 +202,7 @@ function recordOf(
     startedAt: startedAt.toISOString(),
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
     replay: parts.replay,
+    declared: declaredBy({ ...parts, own: parts.families.filter(isUsersFamily) }, scenario),
     ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),
     ...(zeroNs !== undefined && { zeroAt: wallClock(startedAt, zeroNs - beganNs) }),
   }
@@ -250,14 +257,15 @@ export function portsNeeded({
 
 type PlanParts = ActorParts & Pick<RunParts, 'schedule'>
 
-function scheduleOf({ scenario, workload, families, runtime, schedule }: PlanParts): Schedule {
+function scheduleOf(parts: PlanParts): Schedule {
+  const { scenario, families, runtime, schedule } = parts
   if (schedule !== undefined) return schedule
   const drawing = families.map((family) => familyOn(runtime.kind, family))
   const requests = scenario.nemeses.flatMap(({ family: type, target, role }) => {
     const family = drawing.find((candidate) => candidate.type === type)
     return family === undefined ? [] : [{ family, target, role }]
   })
-  return planFaults(scenario, requests, leaderFactsOf(scenario, workload, runtime.hasLeader))
+  return planFaults(scenario, requests, leaderFactsOf(parts, runtime.hasLeader))
 }
 
 type DrivenRun = Actors & {

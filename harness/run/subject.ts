@@ -6,6 +6,6 @@ import type { Scenario } from '../core/scenario.ts'
 export type Subject = {
   readonly scenario: Scenario
   readonly workload: Workload
-  /** It is undefined if a program brings a cluster of its own, or if the plugin of a stored run is not loaded. */
-  readonly system: System | undefined
+  /** It is absent if it is unknown, as for a program's own cluster. `runScenario` then looks for a registered one of that name. */
+  readonly system?: System | undefined
 }

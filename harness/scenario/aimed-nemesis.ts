@@ -1,14 +1,12 @@
 /** Fits `--nemesis aimed` to a run: to the moments that its cluster can show, and to the faults that its system tolerates. */
 import { aimedPlan } from '../../nemesis/aimed/aimed-plan.ts'
 import { withCommonMoments } from '../../nemesis/aimed/common-moments.ts'
-import { FAULT_FAMILIES } from '../../nemesis/index.ts'
-import { systemNamed } from '../../systems/index.ts'
 import { UsageError } from '../core/errors.ts'
 import { AIMED, type Moment, OUTAGES } from '../core/plan/aimed.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
-import type { Scenario } from '../core/scenario.ts'
 import { whyNotWatched } from '../runtime/watchable.ts'
 import { promisedFaults } from './all-families.ts'
+import type { ResolvedScenario } from './parts.ts'
 import { whyNotInjected } from './possible-families.ts'
 
 /** This plan stands for the aimed one until the scenario is known. */
@@ -20,20 +18,19 @@ const REAL = ['kill', 'pause', 'partition', 'transfer', 'members']
 
 /** Returns the plans with the aimed one drawn. Throws UsageError NOTHING_TO_AIM if no fault fits the system. */
 export function withAimedDrawn(
-  scenario: Scenario,
+  run: ResolvedScenario,
   plans: readonly FaultPlan[],
   hasLeader: boolean,
 ): readonly FaultPlan[] {
-  return plans.map((plan) => (plan.body === UNDRAWN.body ? { ...draw(scenario, hasLeader), name: plan.name } : plan))
+  return plans.map((plan) => (plan.body === UNDRAWN.body ? { ...draw(run, hasLeader), name: plan.name } : plan))
 }
 
-function draw(scenario: Scenario, hasLeader: boolean): FaultPlan {
+function draw({ scenario, system, families: known }: ResolvedScenario, hasLeader: boolean): FaultPlan {
   const { settings, nodes, seed, timeMs } = scenario
-  const system = systemNamed(scenario.system)
   const usable = system.runtime === 'sim' ? SIMULATED : REAL
   // A system that makes no claims gets only the faults that every other run gets.
   const tolerated = system.promises.length === 0 ? OUTAGES : promisedFaults(system, settings)
-  const families = FAULT_FAMILIES.filter(
+  const families = known.filter(
     (family) =>
       usable.includes(family.type) &&
       tolerated.includes(family.type) &&

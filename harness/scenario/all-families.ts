@@ -8,7 +8,7 @@ import { isPossibleTarget } from '../../nemesis/targets.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { isAdministration, lacking } from './possible-families.ts'
+import { type Cluster, isAdministration, lacking } from './possible-families.ts'
 
 export type AllFamilies = {
   readonly families: readonly FaultFamily[]
@@ -18,12 +18,12 @@ export type AllFamilies = {
 
 export function allFamilies(
   system: System,
-  { settings, nodes, beyondPromises }: Pick<Scenario, 'settings' | 'nodes' | 'beyondPromises'>,
+  { settings, nodes, beyondPromises, refusals }: Cluster & Pick<Scenario, 'nodes' | 'beyondPromises'>,
 ): AllFamilies {
   const promised = promisedFaults(system, settings)
   const cluster = { nodes, hasLeader: system.leader !== undefined }
   const reasonAgainst = (family: FaultFamily): string | undefined => {
-    const [lack] = lacking(family, system, settings)
+    const [lack] = lacking(family, system, settings, refusals)
     if (lack !== undefined) return lack
     // On containers, leave out faults that administer the cluster, such as membership changes. A real cluster may
     // refuse them for many seconds, so in a short run they might never be in force, which would make the verdict

@@ -2,8 +2,7 @@
 import { cut } from '../../nemesis/families/cut.ts'
 import { disk } from '../../nemesis/families/disk.ts'
 import { familyOn, whyNotSimulated } from '../../nemesis/families/real-files.ts'
-import { FAULT_FAMILIES, faultFamily } from '../../nemesis/index.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
 import { Mistake } from '../conductor/plan/mistake.ts'
 import { rehearse } from '../conductor/plan/rehearse.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
@@ -22,11 +21,11 @@ import type { Scenario } from '../core/scenario.ts'
 import { familyOfPlan } from '../plugins/load-nemeses.ts'
 import { leaderFactsOf } from '../run/judge/election-of.ts'
 import { whyNotWatched } from '../runtime/watchable.ts'
-import { workloadNamed } from '../workloads/index.ts'
 import { withAimedDrawn } from './aimed-nemesis.ts'
 import { checkCrashPoints } from './check-crash-points.ts'
 import { DEFAULTS } from './defaults.ts'
 import { duration } from './option-values.ts'
+import type { Parts, ResolvedScenario } from './parts.ts'
 import { whyNotInjected } from './possible-families.ts'
 
 export type Rehearsed = Omit<Rehearsal, 'families'> & {
@@ -38,25 +37,25 @@ export type Rehearsed = Omit<Rehearsal, 'families'> & {
 const IMPOSSIBLE_HINT = 'Take another fault for this step. `ordeal list nemeses` shows them all.'
 const NO_PLANS: Rehearsed = { plans: [], steps: [], families: [], triggers: [], lengthNs: 0, isEndless: false }
 
-export function leaderFactsIn(scenario: Scenario): ReturnType<typeof leaderFactsOf> {
-  return leaderFactsOf(scenario, workloadNamed(scenario.workload), systemNamed(scenario.system).leader !== undefined)
+export function leaderFactsIn(run: ResolvedScenario): ReturnType<typeof leaderFactsOf> {
+  return leaderFactsOf(run, run.system.leader !== undefined)
 }
 
 /**
- * Returns what the plans would do. `own` holds the user's families. Throws UsageError PLAN_MISTAKE for a step that
+ * Returns what the plans would do. Throws UsageError PLAN_MISTAKE for a step that
  * cannot work, and so also for a fault or a trigger that the system or its runtime lacks.
  */
-export function rehearsePlans(scenario: Scenario, given: readonly FaultPlan[], own: readonly FaultFamily[]): Rehearsed {
+export function rehearsePlans(run: ResolvedScenario, given: readonly FaultPlan[]): Rehearsed {
   if (given.length === 0) return NO_PLANS
-  const { hasLeader } = leaderFactsIn(scenario)
-  const plans = withAimedDrawn(scenario, given, hasLeader)
-  const system = systemNamed(scenario.system)
+  const { scenario, system, families, refusals } = run
+  const { hasLeader } = leaderFactsIn(run)
+  const plans = withAimedDrawn(run, given, hasLeader)
   checkCrashPoints(scenario, system, plans)
   const found = new Map<string, FaultFamily>()
   const family = (type: string) => {
-    const known = found.get(type) ?? familyOf(type, plans, own)
+    const known = found.get(type) ?? familyOf(type, plans, families)
     found.set(type, known)
-    const [why] = whyNotInjected(known, system, scenario)
+    const [why] = whyNotInjected(known, system, { ...scenario, refusals })
     if (why === undefined) return known
     throw new Mistake(`'${type}' is not possible on ${system.name} here: ${why}`, IMPOSSIBLE_HINT)
   }
@@ -66,7 +65,7 @@ export function rehearsePlans(scenario: Scenario, given: readonly FaultPlan[], o
     system.runtime === 'sim' ? refusing(family(type)) : familyOn('containers', family(type))
   const setting = { nodes: nodesOfScenario(scenario), roles, hasLeader, followsLeader: system.followsLeader, seed }
   const rehearsal = rehearse(plans, { ...setting, family: tried })
-  for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, scenario)
+  for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, run)
   return { ...rehearsal, plans, families: rehearsal.families.map(family) }
 }
 
@@ -82,14 +81,15 @@ function refusing(family: FaultFamily): FaultFamily {
 }
 
 /** A TypeScript plan may give a family as an object, which is known only once the plan has come to that step. */
-function familyOf(type: string, plans: readonly FaultPlan[], own: readonly FaultFamily[]): FaultFamily {
-  if (own.some((family) => family.type === type)) return faultFamily(type, own)
+function familyOf(type: string, plans: readonly FaultPlan[], families: readonly FaultFamily[]): FaultFamily {
+  // The user's families come first, since one may be called `cut`, and the plans that its runs write must find it.
+  const own = families.findLast((family) => family.type === type && isUsersFamily(family))
+  if (own !== undefined) return own
   for (const plan of plans) {
     const given = isPlan(plan) ? plan.families.find((family) => family.type === type) : undefined
     if (given !== undefined) return familyOfPlan(given, plan.name)
   }
-  // A user's family may be called `cut`, and the plans that its runs write must find it.
-  return type === cut.type && !FAULT_FAMILIES.some((family) => family.type === type) ? cut : faultFamily(type, own)
+  return type === cut.type ? cut : faultFamily(type, families)
 }
 
 function checkUses({ name, uses = [] }: FaultPlan, family: (type: string) => FaultFamily): void {
@@ -101,40 +101,37 @@ function checkUses({ name, uses = [] }: FaultPlan, family: (type: string) => Fau
   }
 }
 
-function checkTrigger(trigger: Trigger, steps: readonly StepRecord[], scenario: Scenario): void {
+function checkTrigger(trigger: Trigger, steps: readonly StepRecord[], run: ResolvedScenario): void {
   if (trigger.on === 'new-leader') return
   const why =
     trigger.on === 'operation'
-      ? whyNoOperation(trigger, scenario)
-      : (whyNotWatched(systemNamed(scenario.system), scenario, trigger.on) ??
-        whyNoDisk(trigger, scenario) ??
-        whyNoMark(trigger, scenario))
+      ? whyNoOperation(trigger, run)
+      : (whyNotWatched(run.system, run.scenario, trigger.on) ?? whyNoDisk(trigger, run) ?? whyNoMark(trigger, run))
   if (why === undefined) return
   const text = triggerText(trigger)
   const step = steps.find((each) => each.did === 'trigger' && each.text === text)
   throw planMistake(step?.place, `the step waits for ${text}, which this run can never see`, why)
 }
 
-function whyNoDisk({ on }: Trigger, scenario: Scenario): string | undefined {
-  const [why] = on === 'file' ? whyNotInjected(disk, systemNamed(scenario.system), scenario) : []
+function whyNoDisk({ on }: Trigger, { scenario, system, refusals }: ResolvedScenario): string | undefined {
+  const [why] = on === 'file' ? whyNotInjected(disk, system, { ...scenario, refusals }) : []
   return why && `Only the file system behind disk faults sees such calls, and it cannot run here: ${why}`
 }
 
-function whyNoMark(trigger: Trigger, scenario: Scenario): string | undefined {
-  const system = systemNamed(scenario.system)
+function whyNoMark(trigger: Trigger, { system }: Parts): string | undefined {
   if (trigger.on !== 'mark' || system.runtime !== 'sim' || system.marks.includes(trigger.name)) return undefined
   return `${system.name} has no such mark. ${unknownName('PLAN_MISTAKE', 'mark', trigger.name, system.marks).hint}`
 }
 
 function whyNoOperation(
   { f, nodes }: Trigger & { readonly on: 'operation' },
-  { system, workload }: Scenario,
+  { system, workload }: Parts,
 ): string | undefined {
-  if (nodes !== undefined && systemNamed(system).followsLeader === true)
+  if (nodes !== undefined && system.followsLeader === true)
     return 'The client follows the leader, so an operation has no node. Leave out `node` and `nodes`.'
-  const functions = Object.keys(workloadFor(workloadNamed(workload), systemNamed(system)).schema)
+  const functions = Object.keys(workloadFor(workload, system).schema)
   if (f === undefined || functions.includes(f)) return undefined
-  return `The workload '${workload}' has no function '${f}'. ${unknownName('PLAN_MISTAKE', 'function', f, functions).hint}`
+  return `The workload '${workload.name}' has no function '${f}'. ${unknownName('PLAN_MISTAKE', 'function', f, functions).hint}`
 }
 
 /**
@@ -142,15 +139,14 @@ function whyNoOperation(
  * one the time that its steps take.
  */
 export function lengthOfPlans(
-  scenario: Scenario,
+  run: ResolvedScenario,
   plans: readonly FaultPlan[],
-  own: readonly FaultFamily[],
 ): Pick<Scenario, 'timeMs' | 'untilPlansEnd'> {
   const givenMs = Math.max(...plans.map(({ timeNs = 0 }) => toMs(timeNs)))
   const open = plans.filter(({ timeNs }) => timeNs === undefined)
   if (open.length === 0) return { timeMs: givenMs }
-  const { lengthNs, isEndless } = rehearsePlans(scenario, open, own)
-  const usualMs = givenMs === 0 && (isEndless || scenario.nemeses.length > 0) ? duration('time', DEFAULTS.time) : 0
+  const { lengthNs, isEndless } = rehearsePlans(run, open)
+  const usualMs = givenMs === 0 && (isEndless || run.scenario.nemeses.length > 0) ? duration('time', DEFAULTS.time) : 0
   return { timeMs: Math.max(givenMs, usualMs, toMs(lengthNs + SETTLE_NS)), untilPlansEnd: true }
 }
 

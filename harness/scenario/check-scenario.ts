@@ -6,10 +6,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { watchOf } from '../../checkers/compose.ts'
 import { checkerNamed, modelNamed } from '../../checkers/index.ts'
 import { familyOn } from '../../nemesis/families/real-files.ts'
-import { faultFamily, targetOf } from '../../nemesis/index.ts'
+import { faultFamily, isUsersFamily, targetOf } from '../../nemesis/index.ts'
 import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'
-import { systemNamed } from '../../systems/index.ts'
 import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { resolveSettings } from '../contracts/options.ts'
@@ -27,24 +26,20 @@ import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
 import { namesIn, nodesNamed, nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { runFacts } from '../run/judge/run-facts.ts'
-import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
+import { WORKLOADS } from '../workloads/index.ts'
 import { leaderFactsIn, rehearsePlans, requireTimeFor } from './check-plans.ts'
 import { checkUpgrade } from './check-upgrade.ts'
+import type { Parts, ResolvedScenario } from './parts.ts'
 
 /**
- * Returns the scenario with all settings filled in, since a stored one lacks those that later releases added. `own`
- * holds the fault families from the user's files, and `plans` the scenario's plans. Throws UsageError for the first value that is unknown, out of range
- * or in conflict with another.
+ * Returns the scenario with all settings filled in, since a stored one lacks those that later releases added. `plans` holds the
+ * scenario's plans. Throws UsageError for the first value that is unknown, out of range or in conflict with another.
  */
-export function checkScenario(
-  given: Scenario,
-  own: readonly FaultFamily[] = [],
-  plans: readonly FaultPlan[] = [],
-): Scenario {
-  const system = systemNamed(given.system)
-  const workload = workloadNamed(given.workload)
+export function checkScenario(given: Scenario, parts: Parts, plans: readonly FaultPlan[] = []): Scenario {
+  const { system, workload, families } = parts
   const scenario = { ...given, settings: resolveSettings(optionsOfRun(system, workload), given.settings) }
+  const run = { ...parts, scenario }
   const { min, max } = system.nodes
   if (scenario.nodes < min || scenario.nodes > max) {
     throw new UsageError('NODE_COUNT', `${system.name} runs on ${min} to ${max} nodes, not on ${scenario.nodes}`, {
@@ -54,17 +49,17 @@ export function checkScenario(
   checkRoles(scenario, system)
   checkVersion(scenario, system)
   checkFileSystem(scenario, system)
-  const drawn = scenario.nemeses.map(({ family }) => faultFamily(family, own))
-  const rehearsed = rehearsePlans(scenario, plans, own)
+  const drawn = scenario.nemeses.map(({ family }) => faultFamily(family, families))
+  const rehearsed = rehearsePlans(run, plans)
   requireTimeFor(scenario, rehearsed)
   checkUpgrade(scenario, system, [...drawn, ...rehearsed.families])
   checkStandIn(scenario)
-  checkWorkload(scenario, system)
+  checkWorkload(run)
   const functions = Object.keys(workloadFor(workload, system).schema)
   checkCombination(system, { ...scenario, functions })
   checkConcurrency(scenario, workload.minWorkersPerNode?.(functions) ?? 0)
   // The schedule is drawn only to raise its errors early, before a folder is created and a cluster is started.
-  tryOwnFamilies(drawSchedule(scenario, drawn), own, nodeNames(scenario.nodes))
+  tryOwnFamilies(drawSchedule(run, drawn), drawn.filter(isUsersFamily), nodeNames(scenario.nodes))
   return scenario
 }
 
@@ -132,8 +127,8 @@ function checkStandIn({ attached, workload }: Scenario): void {
     })
 }
 
-function checkWorkload(scenario: Scenario, system: System): void {
-  const workload = workloadNamed(scenario.workload)
+function checkWorkload(run: ResolvedScenario): void {
+  const { scenario, system, workload } = run
   const refusal = unsupported(workload, system)
   if (refusal !== undefined)
     throw new UsageError(
@@ -147,7 +142,7 @@ function checkWorkload(scenario: Scenario, system: System): void {
   // Look up the workload's checkers and model now, so that an unknown name in a plugin is reported before the run.
   for (const checker of workload.checkers) checkerNamed(checker)
   if (workload.model !== undefined) modelNamed(workload.model)
-  if (scenario.stopOnViolation === true && watchOf(workload.checkers, runFacts(scenario, workload)) === undefined)
+  if (scenario.stopOnViolation === true && watchOf(workload.checkers, factsOfRun(run)) === undefined)
     throw new UsageError('NOT_WATCHED', `the workload '${workload.name}' is judged only when the run is over`, {
       hint: 'Leave out --stop-on-violation, or take a workload that is held against a model, such as register.',
     })
@@ -164,15 +159,16 @@ export function checkCombination(system: System, combination: Combination): void
 }
 
 /** Draws the scenario's random faults as its run does. Requests for other families than these are left out. */
-export function drawSchedule(scenario: Scenario, families: readonly FaultFamily[]): Schedule {
-  const drawing = families.map((family) => familyOn(systemNamed(scenario.system).runtime, family))
+export function drawSchedule(run: ResolvedScenario, families: readonly FaultFamily[]): Schedule {
+  const { scenario, system } = run
+  const drawing = families.map((family) => familyOn(system.runtime, family))
   const requests = scenario.nemeses.flatMap(({ family: type, target, role = target }) => {
     const family = drawing.find((each) => each.type === type)
     if (family === undefined) return []
     if (role !== undefined) refuseStandIn(scenario, family, role)
     return { family, ...(role !== undefined && targetOf(family, role, namesIn(scenario))) }
   })
-  return planFaults(scenario, requests, leaderFactsIn(scenario))
+  return planFaults(scenario, requests, leaderFactsIn(run))
 }
 
 function refuseStandIn(scenario: Scenario, family: FaultFamily, role: string): void {

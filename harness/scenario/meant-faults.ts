@@ -7,9 +7,7 @@ import { nearestName, unknownName } from '../core/nearest.ts'
 import { quoted } from '../core/replay-command.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { fileNamed } from '../plugins/file-named.ts'
-import { whyNotInjected } from './possible-families.ts'
-
-type Cluster = Pick<Scenario, 'settings' | 'attached'>
+import { type Cluster, whyNotInjected } from './possible-families.ts'
 
 /** Returns the error for a name that is not among the `valid` families and plans. */
 export function unknownNemesis(name: string, valid: readonly string[], system: System, cluster: Cluster): UsageError {
@@ -34,7 +32,7 @@ function meaningHint(name: string, system: System, cluster: Cluster): string | u
 }
 
 /** Returns a sentence for each built-in family that this system cannot have, if it can have others of that kind. */
-export function substitutesOf(scenario: Scenario, system: System): readonly string[] {
+export function substitutesOf(scenario: Scenario & Cluster, system: System): readonly string[] {
   const asked = FAULT_FAMILIES.filter(({ type }) => scenario.nemeses.some(({ family }) => family === type))
   return asked.flatMap((family) => {
     if (whyNotInjected(family, system, scenario).length === 0) return []

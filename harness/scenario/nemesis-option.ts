@@ -14,7 +14,6 @@
  */
 
 import { FAULT_FAMILIES, parseNemesis, targetOf } from '../../nemesis/index.ts'
-import { systemNamed } from '../../systems/index.ts'
 import type { System } from '../contracts/system.ts'
 import { CRASH_POINTS } from '../core/crash-points.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
@@ -27,12 +26,11 @@ import type { OwnNemeses } from '../plugins/load-nemeses.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { getHelperImage } from '../runtime/start.ts'
 import { allFamilies } from './all-families.ts'
-import { DEFAULTS } from './defaults.ts'
 import type { LoadedPlans } from './load-faults.ts'
 import { unknownNemesis } from './meant-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { duration } from './option-values.ts'
-import { tryWhatIsNeeded } from './possible-families.ts'
+import { type Refusals, tryWhatIsNeeded } from './possible-families.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
 export type NemesisOptions = {
@@ -44,6 +42,7 @@ export type NemesisOptions = {
 
 type Place = Pick<Scenario, 'settings' | 'nodes' | 'attached'> & {
   readonly system: System
+  readonly refusals?: Refusals | undefined
   readonly roles?: Roles | undefined
 }
 
@@ -54,19 +53,14 @@ export function asksForAll(text: string): boolean {
   return itemsOf(text).includes(ALL)
 }
 
-/** For `--nemesis all`, probes which faults the engine's kernel supports. Await this before calling `nemesesOf`. */
-export async function tryForAll(
-  { system: name = DEFAULTS.system, nemesis = '' }: { readonly system?: string; readonly nemesis?: string },
-  observer: ImageObserver,
-): Promise<void> {
-  if (!asksForAll(nemesis)) return
-  const system = systemNamed(name)
+/** For `--nemesis all`, probes which faults the engine's kernel refuses. */
+export async function tryForAll(system: System, observer: ImageObserver): Promise<Refusals> {
   // The probes run in the helper image. Without an engine or that image the plan is still made, and its run fails.
   if (system.runtime === 'containers' && system.ports === undefined)
     await getHelperImage(observer).catch((error: unknown) => {
       if (!(error instanceof EnvironmentError && ['NO_ENGINE', 'IMAGE_MISSING'].includes(error.code))) throw error
     })
-  await tryWhatIsNeeded(system, FAULT_FAMILIES)
+  return tryWhatIsNeeded(system, FAULT_FAMILIES)
 }
 
 /** Throws UsageError for a wrong value, and lists the valid ones. */

@@ -13,25 +13,27 @@ import { EnvironmentError } from '../core/errors.ts'
 import { inPlainWords } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { diskRefusal, tryDisks } from '../runtime/docker/disk/disk-support.ts'
-import { engineRefusals, tryEngine } from '../runtime/docker/engine-support.ts'
+import { tryDisks } from '../runtime/docker/disk/disk-support.ts'
+import { type EngineRefusals, tryEngine } from '../runtime/docker/engine-support.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
-import { linkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
+import { type LinkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
 import { wallClockRefusal } from '../runtime/docker/wall-clock/probe.ts'
 import { simPortNames } from '../runtime/sim/ports.ts'
 
 export type PossibleFamilies = { readonly families: readonly FaultFamily[]; readonly leftOut: readonly string[] }
 
-/**
- * Finds out what the engine and its kernel can do, as far as these families need to know. Await it before calling the
- * synchronous functions of this file, which read the result.
- */
-export async function tryWhatIsNeeded(system: System, families: readonly FaultFamily[]): Promise<void> {
-  if (system.runtime !== 'containers' || system.ports !== undefined) return
+/** The reasons why the engine cannot inject some faults. A field is absent if no probe has found a problem. */
+export type Refusals = EngineRefusals & LinkRefusals & { readonly disk?: string }
+
+/** Finds out what the engine and its kernel cannot do, as far as these families need to know. */
+export async function tryWhatIsNeeded(system: System, families: readonly FaultFamily[]): Promise<Refusals> {
+  if (system.runtime !== 'containers' || system.ports !== undefined) return {}
   const ports = families.flatMap(({ needs }) => needs)
-  if (ports.some((port) => port === 'cpu' || isClockOf(system, port))) await tryEngine()
-  if (ports.some(isBadLinks)) await tryLinks()
+  return {
+    ...(ports.some((port) => port === 'cpu' || isClockOf(system, port)) && (await tryEngine())),
+    ...(ports.some(isBadLinks) && (await tryLinks())),
+  }
 }
 
 /**
@@ -44,12 +46,12 @@ export async function tryDisksIfNeeded(
   { settings, attached }: Pick<Scenario, 'settings' | 'attached'>,
   needed: readonly PortName[],
   observer: ImageObserver,
-): Promise<void> {
-  if (system.runtime !== 'containers' || system.ports !== undefined || attached !== undefined) return
-  if (fileSystemOf(system, settings, needed) === undefined) return
-  await tryDisks(observer)
-  const [refusal, chosen] = [diskRefusal(), fileSystemOf(system, settings)]
-  if (refusal === undefined || chosen === undefined) return
+): Promise<Refusals> {
+  if (system.runtime !== 'containers' || system.ports !== undefined || attached !== undefined) return {}
+  if (fileSystemOf(system, settings, needed) === undefined) return {}
+  const [refusal, chosen] = [await tryDisks(observer), fileSystemOf(system, settings)]
+  if (refusal === undefined) return {}
+  if (chosen === undefined) return { disk: refusal }
   throw new EnvironmentError('DISKS_REFUSED', `${FILE_SYSTEM}=${chosen} is not possible here: ${refusal}`, {
     hint: 'Leave out this setting, or use Docker with root on a machine that has /dev/fuse.',
   })
@@ -61,14 +63,14 @@ function isBadLinks(port: PortName): port is 'quality' | 'rate' {
 
 /**
  * Returns the requested fault families that can be injected into this cluster, and the reasons why the others cannot.
- * `own` has the families from the user's files.
+ * `known` has the families that the run may name.
  */
 export function possibleFamilies(
-  scenario: Pick<Scenario, 'nemeses' | 'settings' | 'attached'>,
+  scenario: Cluster & Pick<Scenario, 'nemeses'>,
   system: System,
-  own: readonly FaultFamily[] = [],
+  known?: readonly FaultFamily[],
 ): PossibleFamilies {
-  const requested = [...new Set(scenario.nemeses.map(({ family }) => faultFamily(family, own)))]
+  const requested = [...new Set(scenario.nemeses.map(({ family }) => faultFamily(family, known)))]
   const examined = requested.map((family) => ({ family, lacks: storedReasons(family, system, scenario) }))
   return {
     families: examined.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
@@ -87,12 +89,16 @@ export function whyNotInjected(family: FaultFamily, system: System, cluster: Clu
   return storedReasons(family, system, cluster).map(inPlainWords)
 }
 
-type Cluster = Pick<Scenario, 'settings' | 'attached'>
+export type Cluster = Pick<Scenario, 'settings' | 'attached'> & { readonly refusals?: Refusals | undefined }
 
 /** Returns the reasons in the words that a record stores. */
-function storedReasons(family: FaultFamily, system: System, { settings, attached }: Cluster): readonly string[] {
+function storedReasons(
+  family: FaultFamily,
+  system: System,
+  { settings, attached, refusals }: Cluster,
+): readonly string[] {
   const refused = attached === undefined ? [] : refusedIfAttached(family, system)
-  return refused.length > 0 ? refused : storedLacks(family, system, settings)
+  return refused.length > 0 ? refused : storedLacks(family, system, settings, refusals)
 }
 
 /** Returns the reasons why the family may not run on a cluster that the user started. */
@@ -117,11 +123,21 @@ function where(system: System, settings: Scenario['settings']): string {
 }
 
 /** Returns one sentence for each thing that the family needs and the system's runtime lacks. */
-export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
-  return storedLacks(family, system, settings).map(inPlainWords)
+export function lacking(
+  family: FaultFamily,
+  system: System,
+  settings: Scenario['settings'],
+  refusals: Refusals = {},
+): readonly string[] {
+  return storedLacks(family, system, settings, refusals).map(inPlainWords)
 }
 
-function storedLacks(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
+function storedLacks(
+  family: FaultFamily,
+  system: System,
+  settings: Scenario['settings'],
+  refusals: Refusals = {},
+): readonly string[] {
   // `portFacts` throws if the family needs an injection mechanism that ordeal does not know. That is a bug, which must
   // not be reported as a feature that this runtime lacks.
   for (const port of family.needs) portFacts(port)
@@ -141,12 +157,12 @@ function storedLacks(family: FaultFamily, system: System, settings: Scenario['se
   return family.needs.flatMap((port) => {
     // Test whether this machine lets ordeal change containers' clocks. The test runs only here, when a fault family
     // needs a clock.
-    if (isClockOf(system, port)) return engineRefusals().clocks ?? wallClockRefusal() ?? []
-    if (port === 'disk' && system.runtime === 'containers') return diskRefusal() ?? []
+    if (isClockOf(system, port)) return refusals.clocks ?? wallClockRefusal() ?? []
+    if (port === 'disk' && system.runtime === 'containers') return refusals.disk ?? []
     if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
     if (system.runtime !== 'containers') return []
-    if (port === 'cpu') return engineRefusals().cpu ?? []
-    return (isBadLinks(port) && linkRefusals()[port]) || []
+    if (port === 'cpu') return refusals.cpu ?? []
+    return (isBadLinks(port) && refusals[port]) || []
   })
 }
 

@@ -1,10 +1,10 @@
-/** Turns options into what a run needs: a checked scenario, with the user's code and plans of faults loaded. */
-import type { FaultFamily } from '../contracts/nemesis.ts'
+import type { System } from '../contracts/system.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { ATTACHED, registerAttached, withoutSecrets } from '../plugins/attached-system.ts'
+import { attachedSystem, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
+import { familiesWith } from '../plugins/load-nemeses.ts'
 import { loadNamed } from '../plugins/plugins-of-options.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { type AttachOptions, attachedBy } from './attach-option.ts'
@@ -12,12 +12,11 @@ import { DEFAULTS } from './defaults.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
-import { type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
+import type { ResolvedScenario } from './parts.ts'
+import type { Refusals } from './possible-families.ts'
+import { partsOfOptions, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
-export type PreparedRun = {
-  readonly scenario: Scenario
-  /** The fault families that come from the user's files. */
-  readonly own: readonly FaultFamily[]
+export type PreparedRun = ResolvedScenario & {
   /** The plans of faults, in the order of `scenario.plans`. */
   readonly faultPlans?: readonly FaultPlan[]
   /** The random faults to execute in place of those that the seed draws. */
@@ -35,6 +34,7 @@ export type PreparedRun = {
 }
 
 export type RunPlanner = {
+  readonly system: System
   /** The user's plugins, families and plans, as they were loaded. */
   readonly code: readonly UserCode[]
   /**
@@ -55,34 +55,41 @@ export type RunPlanner = {
 export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPlugins = false): Promise<RunPlanner> {
   const { options: named, plugins } = await loadNamed(typed)
   const running = await attachedBy(named)
-  const options = running?.attached.client === undefined ? named : { ...named, system: ATTACHED }
-  const register = () => running && registerAttached(running.attached, options.workload ?? DEFAULTS.workload)
-  register() // The probes for `--nemesis all` look the system up before there is a scenario.
+  const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
+  const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
   const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { trustPlugins })
-  const scenarioOf = (seed: number) => {
-    register() // Another cell of a suite may have registered its own client since.
-    return scenarioFromOptions(options, seed, faults.own, running, faults.plans)
+  const found = partsOfOptions(options, faults.own)
+  const resolved = (seed: number, refusals?: Refusals): ResolvedScenario => {
+    // A suite loads the plugins of all its cells before the first run, and `all` includes their families.
+    const parts = { ...found, families: familiesWith(faults.own), refusals }
+    return { ...parts, scenario: scenarioFromOptions(options, seed, faults.own, running, faults.plans, parts) }
   }
-  const retry = asksForAll(options.nemesis ?? '') && { retriesMissed: true }
-  const planOffline = (seed: number) => ({ ...runPlanOf(scenarioOf(seed), faults, plugins), ...retry })
+  const isAll = asksForAll(options.nemesis ?? '')
+  const planOf = (run: ResolvedScenario) => ({
+    ...runPlanOf(run, faults, plugins),
+    ...(isAll && { retriesMissed: true }),
+  })
   return {
+    system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
-    draft: () => scenarioOf(0),
-    planOffline,
-    async plan(seed, observer = {}) {
-      await tryForAll(options, observer)
-      return planOffline(seed)
-    },
+    draft: () => resolved(0).scenario,
+    planOffline: (seed) => planOf(resolved(seed)),
+    plan: async (seed, observer = {}) =>
+      planOf(resolved(seed, isAll ? await tryForAll(found.system, observer) : undefined)),
   }
 }
 
-export function runPlanOf(scenario: Scenario, faults: LoadedFaults, plugins: readonly UserCode[]): PreparedRun {
+export function runPlanOf(
+  { scenario, ...parts }: ResolvedScenario,
+  faults: LoadedFaults,
+  plugins: readonly UserCode[],
+): PreparedRun {
   const { own, plans, code, planFiles } = faults
   const { attached } = scenario
   return {
     // The scenario is stored with the run, so the secrets in an attached cluster's commands give way to placeholders.
     scenario: attached === undefined ? scenario : { ...scenario, attached: withoutSecrets(attached) },
-    own: [...own.values()].flat(),
+    ...parts,
     faultPlans: [...plans.values()].map(({ plan }) => plan),
     nemeses: code,
     familyFiles: [...own].flatMap(([path, families]) => (families.length === 0 ? [] : path)),

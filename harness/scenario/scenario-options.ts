@@ -3,7 +3,6 @@
  * use if the options name none.
  */
 
-import { systemNamed } from '../../systems/index.ts'
 import { defaultsOfLength, resolveSettings } from '../contracts/options.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
@@ -14,7 +13,8 @@ import { nodeNames } from '../core/node-names.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
 import { type AttachedCluster, IMAGE_PIN, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
-import { type OwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
+import { familiesWith, type OwnNemeses } from '../plugins/load-nemeses.ts'
+import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.ts'
 import { workloadOn } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
@@ -24,17 +24,18 @@ import type { LoadedPlans } from './load-faults.ts'
 import { type NemesisOptions, nemesesOf, plansOf } from './nemesis-option.ts'
 import { duration, expectationOf, integer, malformed, parseSettings, SEED_MAX } from './option-values.ts'
 import { type PaceOptions, paceOf } from './pace-options.ts'
+import type { Parts } from './parts.ts'
 
 /**
  * The options as the user typed them. Options that were not given are absent, because this file applies all defaults.
  */
 export type ScenarioOptions = NemesisOptions &
   PaceOptions &
+  SystemOptions &
   LimitOptions & {
     readonly name?: string
     /** The plugin files that define the systems, workloads or checkers that other options name. */
     readonly plugin?: readonly string[]
-    readonly system?: string
     readonly version?: string
     readonly upgradeTo?: string
     readonly image?: string
@@ -79,6 +80,13 @@ function usualFaults(system: System, attached: AttachedCluster | undefined): str
   return attached.kill === undefined ? 'none' : 'kill'
 }
 
+/** Looks up the system and the workload that the options name. `own` holds the families of the files that `--nemesis` names. */
+export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
+  const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
+  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOn(system, options.workload)
+  return { system, workload, families: familiesWith(own) }
+}
+
 /**
  * `own` holds the fault families and `plans` the plans that `--nemesis` names. `running` is the cluster to test, if it
  * is already running. Throws UsageError for the first wrong option, with the given value and the valid ones.
@@ -89,20 +97,21 @@ export function scenarioFromOptions(
   own: OwnNemeses = new Map(),
   running?: RunningCluster,
   plans: LoadedPlans = new Map(),
+  parts: Parts = partsOfOptions(options, own),
 ): Scenario {
-  const [families, faultPlans] = [usersFamilies(own), [...plans.values()].map(({ plan }) => plan)]
-  const lasting = (length: Length) => uncheckedScenario(options, length, { randomSeed, own, running, plans })
+  const faultPlans = [...plans.values()].map(({ plan }) => plan)
+  const lasting = (length: Length) => uncheckedScenario(options, length, { ...parts, randomSeed, own, running, plans })
   const draft = lasting({ timeMs: duration('time', options.time ?? DEFAULTS.time) })
   // Some settings depend on the length, so the scenario is made anew once the plans have given theirs.
-  const scenario =
-    options.time === undefined && plans.size > 0 ? lasting(lengthOfPlans(draft, faultPlans, families)) : draft
-  checkScenario(scenario, families, faultPlans)
+  const isOpen = options.time === undefined && plans.size > 0
+  const scenario = isOpen ? lasting(lengthOfPlans({ ...parts, scenario: draft }, faultPlans)) : draft
+  checkScenario(scenario, parts, faultPlans)
   return scenario
 }
 
 type Length = Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
 
-type Loaded = {
+type Loaded = Parts & {
   readonly randomSeed: number
   readonly own: OwnNemeses
   readonly running: RunningCluster | undefined
@@ -110,15 +119,13 @@ type Loaded = {
 }
 
 function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
-  const { randomSeed, own, running, plans } = loaded
-  const system = systemNamed(options.system ?? DEFAULTS.system)
-  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOn(system, options.workload)
+  const { system, workload, refusals, randomSeed, own, running, plans } = loaded
   const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? (workload.pace ?? DEFAULTS).rate : rateOf(options.rate)
   const table = optionsOfRun(system, workload)
   const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
   const settings = resolveSettings(table, { ...usual, ...parseSettings(options.set ?? []) })
-  const place = { system, settings: { ...settings }, nodes, roles }
+  const place = { system, refusals, settings: { ...settings }, nodes, roles }
   const nemesis = options.nemesis ?? usualFaults(system, running?.attached)
   const faults = {
     ...nemesesOf(nemesis, options, { ...place, attached: running?.attached }, own, plans),

@@ -5,9 +5,9 @@ import { basename, dirname, join } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { quoted, scenarioName } from '../core/replay-command.ts'
 import { type Scenario, withoutRandomFaults } from '../core/scenario.ts'
-import { registerAttached } from '../plugins/attached-system.ts'
-import { usersFamilies } from '../plugins/load-nemeses.ts'
-import { loadPlugins } from '../plugins/load-plugins.ts'
+import { attachedSystem } from '../plugins/attached-system.ts'
+import { familiesWith } from '../plugins/load-nemeses.ts'
+import { loadPlugins, systemsOf } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { trustedPart } from '../plugins/trust.ts'
 import { inFile, readScenario } from '../run/store/reader.ts'
@@ -16,6 +16,8 @@ import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { loadFaults, pathFromHere } from './load-faults.ts'
 import { refuseOtherKinds } from './other-folders.ts'
+import type { Parts } from './parts.ts'
+import { partsOfScenario } from './parts.ts'
 import { type PreparedRun, runPlanOf } from './run-plan.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
@@ -64,9 +66,10 @@ export async function planStoredRun(
     stored.plugins ?? [],
     folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
   )
-  if (stored.attached !== undefined) registerAttached(stored.attached, stored.workload)
+  const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
+  const tested = inFile(file, () => partsOfScenario(stored, [attached ?? [], systemsOf(plugins)].flat()))
   if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
-    const plan = await fromWrittenPlan(folder, stored, trustPlugins)
+    const plan = await fromWrittenPlan(folder, stored, tested, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'
     onMessage(`${join(folder, PLAN_FILE)} ${why}, so it runs in place of the scenario's faults and of ${SCHEDULE_FILE}`)
     return { ...plan, plugins }
@@ -77,30 +80,36 @@ export async function planStoredRun(
   const items = plans.flatMap(({ from }) => from ?? [])
   const around = folder === undefined ? dirname(file) : undefined
   const faults = await loadFaults(items, { folder, around, randomFiles, verbFiles, trustPlugins })
-  const own = usersFamilies(faults.own)
+  const parts = { ...tested, families: familiesWith(faults.own) }
   const faultPlans = [...faults.plans.values()].map(({ plan }) => plan)
   const lost = items.find((item) => !faults.plans.has(item))
   if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
-  const scenario = inFile(file, () => checkScenario(stored, own, faultPlans))
-  const schedule = folder === undefined || !obeysEdits ? undefined : differingSchedule(folder, scenario, own)
-  if (folder === undefined || schedule === undefined) return runPlanOf(scenario, faults, plugins)
+  const scenario = inFile(file, () => checkScenario(stored, parts, faultPlans))
+  const schedule = folder === undefined || !obeysEdits ? undefined : differingSchedule(folder, { ...parts, scenario })
+  if (folder === undefined || schedule === undefined) return runPlanOf({ ...parts, scenario }, faults, plugins)
   onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
-  const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), own, faultPlans))
-  return { ...runPlanOf(obeyed, faults, plugins), schedule }
+  const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), parts, faultPlans))
+  return { ...runPlanOf({ ...parts, scenario: obeyed }, faults, plugins), schedule }
 }
 
 /** The written plan holds all faults of its run, the random ones too, and the run's length. */
-async function fromWrittenPlan(folder: string, stored: Scenario, trustPlugins: boolean): Promise<PreparedRun> {
+async function fromWrittenPlan(
+  folder: string,
+  stored: Scenario,
+  tested: Parts,
+  trustPlugins: boolean,
+): Promise<PreparedRun> {
   // The link `latest` is resolved, because it will soon point to the new run.
   const item = pathFromHere(join(realpathSync(folder), PLAN_FILE))
   const faults = await loadFaults([item], { trustPlugins })
-  const own = usersFamilies(faults.own)
+  const parts = { ...tested, families: familiesWith(faults.own) }
   const loaded = [...faults.plans.values()]
   const plans = loaded.map(({ plan }) => plan)
   const { storedSchedule: _, untilPlansEnd: __, ...rest } = withoutRandomFaults(stored)
   const draft = { ...rest, plans: loaded.map(({ request }) => request) }
   const name = stored.name === scenarioName(stored) ? scenarioName(draft) : stored.name
-  return runPlanOf(checkScenario({ ...draft, name, ...lengthOfPlans(draft, plans, own) }, own, plans), faults, [])
+  const length = lengthOfPlans({ ...parts, scenario: draft }, plans)
+  return runPlanOf({ ...parts, scenario: checkScenario({ ...draft, name, ...length }, parts, plans) }, faults, [])
 }
 
 function needsFolder(file: string): UsageError {

@@ -5,7 +5,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { familyOn } from '../../nemesis/families/real-files.ts'
 import { faultFamily, targetOf } from '../../nemesis/index.ts'
 import { isPossibleTarget, resolveTarget } from '../../nemesis/targets.ts'
-import { systemNamed } from '../../systems/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { HarnessError, messageOf, UsageError } from '../core/errors.ts'
@@ -22,24 +21,23 @@ import { inFile, readParsed, readRun } from '../run/store/reader.ts'
 import { SCHEDULE_FILE } from '../run/store/store.ts'
 import { leaderFactsIn } from './check-plans.ts'
 import { drawSchedule } from './check-scenario.ts'
+import type { ResolvedScenario } from './parts.ts'
+import { partsOfScenario } from './parts.ts'
 import { possibleFamilies } from './possible-families.ts'
 
 /**
  * Returns the folder's schedule if the scenario's seed does not draw the same. That is so after an edit, and for a run
  * of a version of ordeal that drew otherwise. Throws UsageError SCHEDULE_FORMAT or NOT_JSON.
  */
-export function differingSchedule(
-  directory: string,
-  scenario: Scenario,
-  own: readonly FaultFamily[],
-): Schedule | undefined {
+export function differingSchedule(directory: string, run: ResolvedScenario): Schedule | undefined {
+  const { scenario } = run
   const file = join(directory, SCHEDULE_FILE)
   if (!existsSync(file) && scenario.storedSchedule !== true) return undefined
   const stored = readParsed(file, parseSchedule)
-  if (scenario.storedSchedule !== true && (isDrawnBy(scenario, stored, own) || isOutdated(directory, stored, own)))
+  if (scenario.storedSchedule !== true && (isDrawnBy(run, stored) || isOutdated(directory, stored, run)))
     return undefined
   inFile(file, () => {
-    for (const planned of stored) checkFault(planned, scenario, own)
+    for (const planned of stored) checkFault(planned, run)
   })
   return stored.toSorted((a, b) => a.atNs - b.atNs).map((planned, id) => ({ ...planned, id }))
 }
@@ -53,41 +51,44 @@ export function scenarioWith(schedule: Schedule, scenario: Scenario): Scenario {
   return { ...obeyed, storedSchedule: true }
 }
 
-function isDrawnBy(scenario: Scenario, stored: Schedule, own: readonly FaultFamily[]): boolean {
-  const { families } = possibleFamilies(scenario, systemNamed(scenario.system), own)
-  return isDeepStrictEqual(JSON.parse(JSON.stringify(drawSchedule(scenario, families))), stored)
+function isDrawnBy(run: ResolvedScenario, stored: Schedule): boolean {
+  const { families } = possibleFamilies(run.scenario, run.system, run.families)
+  return isDeepStrictEqual(JSON.parse(JSON.stringify(drawSchedule(run, families))), stored)
 }
 
 /** Returns true if the schedule is untouched and scenario.json was edited instead, for example to try another seed. */
-function isOutdated(directory: string, stored: Schedule, own: readonly FaultFamily[]): boolean {
+function isOutdated(directory: string, stored: Schedule, run: ResolvedScenario): boolean {
   try {
     const original = readRun(directory).record?.scenario
-    return original !== undefined && original.storedSchedule !== true && isDrawnBy(original, stored, own)
+    if (original === undefined || original.storedSchedule === true) return false
+    // The edit may have chosen another system or workload.
+    return isDrawnBy({ ...partsOfScenario(original, [run.system]), families: run.families, scenario: original }, stored)
   } catch (error) {
     if (error instanceof HarnessError) return false
     throw error
   }
 }
 
-function checkFault(planned: PlannedFault, scenario: Scenario, own: readonly FaultFamily[]): void {
+function checkFault(planned: PlannedFault, run: ResolvedScenario): void {
   try {
-    const family = faultFamily(planned.fault.type, own)
-    checkPlace(planned, family, scenario)
-    checkParameters(planned, familyOn(systemNamed(scenario.system).runtime, family), nodesOfScenario(scenario))
+    const family = faultFamily(planned.fault.type, run.families)
+    checkPlace(planned, family, run)
+    checkParameters(planned, familyOn(run.system.runtime, family), nodesOfScenario(run.scenario))
   } catch (error) {
     const hint = (error instanceof UsageError && error.hint) || SCHEDULE_HINT
     throw new UsageError('SCHEDULE_FORMAT', `entry ${planned.id + 1}: ${messageOf(error)}`, { hint })
   }
 }
 
-function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFamily, scenario: Scenario): void {
+function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFamily, run: ResolvedScenario): void {
+  const { scenario } = run
   const { target, role } = fault
   if (atNs >= scenario.timeMs * 1e6)
     throw new Error(`atNs is ${atNs}, but the run ends after ${formatDurationMs(scenario.timeMs)}`)
   // A rotation may draw a target that nobody can ask for by name.
   if (role !== undefined || family.inTurns?.includes(target) !== true)
     targetOf(family, role ?? target, namesIn(scenario))
-  const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(scenario).hasLeader }
+  const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(run).hasLeader }
   if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
     throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)
   const names = nodesOfScenario(scenario)

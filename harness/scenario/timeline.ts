@@ -1,5 +1,3 @@
-/** Works out when a run would inject and heal its faults, without a cluster and without an engine. */
-import { systemNamed } from '../../systems/index.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 import type { Scenario } from '../core/scenario.ts'
@@ -22,10 +20,11 @@ export type Timeline = {
   readonly leftOut: readonly string[]
 }
 
-export function timelineOf({ scenario, own, faultPlans = [], schedule }: PreparedRun): Timeline {
-  const { families, leftOut } = possibleFamilies(scenario, systemNamed(scenario.system), own)
-  const random = schedule === undefined ? drawSchedule(scenario, families) : possiblePart(schedule, families)
-  const { steps, isEndless } = rehearsePlans(scenario, faultPlans, own)
+export function timelineOf(run: PreparedRun): Timeline {
+  const { scenario, faultPlans = [], schedule } = run
+  const { families, leftOut } = possibleFamilies(scenario, run.system, run.families)
+  const random = schedule === undefined ? drawSchedule(run, families) : possiblePart(schedule, families)
+  const { steps, isEndless } = rehearsePlans(run, faultPlans)
   const planned = steps.map(({ plannedNs, did, text, nodes, plan, place }) => ({
     atNs: plannedNs,
     ...{ did, text, nodes, plan },

@@ -53,7 +53,7 @@ export async function runnerOf(
       `${subjectName} tested a cluster of your own, so ordeal cannot change its version`,
     )
   const scenario = { ...stored, ...tested }
-  checkScenario(scenario, plan.own, plan.faultPlans)
+  checkScenario(scenario, plan, plan.faultPlans)
   return {
     firstSeed: stored.seed,
     run: (seed, context) => runAsCell({ ...plan, scenario: { ...scenario, seed } }, context),

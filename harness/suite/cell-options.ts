@@ -3,7 +3,7 @@
  * command line would have.
  */
 
-import { SYSTEMS } from '../../systems/index.ts'
+import { SHIPPED_SYSTEMS } from '../../systems/index.ts'
 import type { Settings } from '../contracts/options.ts'
 import { isPlan } from '../contracts/plan.ts'
 import type { System } from '../contracts/system.ts'
@@ -11,6 +11,7 @@ import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { addParts } from '../plugins/load-plugins.ts'
 import { isInline } from '../plugins/plan-file.ts'
+import type { SystemOptions } from '../plugins/plugins-of-options.ts'
 import type { AttachOptions } from '../scenario/attach-option.ts'
 import { itemOfValue } from '../scenario/nemesis-items.ts'
 import type { ScenarioOptions } from '../scenario/scenario-options.ts'
@@ -20,10 +21,15 @@ const FLAGS = ['campaign', 'standard', 'beyondPromises', 'stopOnViolation'] as c
 type Flag = (typeof FLAGS)[number]
 
 export type CellOptions = {
-  readonly [name in Exclude<keyof CellDefinition, Flag | 'plugin' | 'settings' | 'env'>]?: string
+  readonly [name in Exclude<keyof CellDefinition, Flag | 'system' | 'plugin' | 'settings' | 'env'>]?: string
 } & {
   readonly [name in Flag]?: boolean
-} & { readonly plugin?: readonly string[]; readonly settings?: Settings; readonly env?: Settings }
+} & {
+  readonly system?: string | System
+  readonly plugin?: readonly string[]
+  readonly settings?: Settings
+  readonly env?: Settings
+}
 
 export const CELL_OPTIONS: readonly string[] = [
   ...Object.keys(RUN_OPTIONS),
@@ -35,13 +41,6 @@ export const CELL_OPTIONS: readonly string[] = [
 ]
 
 export type Fields = { readonly [name: string]: unknown }
-
-const definedInline = new Set<string>()
-
-/** Returns true if the system was given as an object, so that no option of `ordeal run` can name it. */
-export function isInlineSystem(name: string): boolean {
-  return definedInline.has(name)
-}
 
 /**
  * Validates a cell's options, and registers a system that is given as an object. Throws UsageError BAD_SUITE, or
@@ -95,12 +94,25 @@ export function isPlanValue(value: unknown): boolean {
   return isPlan(value) || (hasFields(value) && ('steps' in value || 'parallel' in value))
 }
 
-function register(system: System): string {
-  if (!SYSTEMS.includes(system)) {
-    addParts([system], 'the option system')
-    definedInline.add(system.name)
-  }
-  return system.name
+/** The cell keeps the object itself. It is registered only so that a later run can name it. */
+function register(system: System): System | string {
+  if (SHIPPED_SYSTEMS.includes(system)) return system.name
+  addParts([system], 'the option system')
+  return system
+}
+
+/** Returns the options with the name of a system in place of its object, which moves to `ownSystems`. */
+export function withSystemName<Options extends CellOptions>({
+  system,
+  ...options
+}: Options): Omit<Options, 'system'> & SystemOptions {
+  if (isSystem(system)) return { ...options, system: system.name, ownSystems: [system] }
+  return { ...options, ...(system !== undefined && { system }) }
+}
+
+/** Returns the name of a system that is given as an object, and any other value as it is. */
+export function byName(value: unknown): unknown {
+  return isSystem(value) ? value.name : value
 }
 
 export function textOf(value: unknown, what: string): string {
@@ -141,5 +153,5 @@ export function settingArgs(settings: Settings = {}): readonly string[] {
 
 /** Returns the options as the command line would parse them, with the settings as arguments of `--set`. */
 export function asTyped({ settings, env, ...options }: CellOptions): ScenarioOptions & AttachOptions {
-  return { ...options, set: settingArgs(settings), ...(env && { env: settingArgs(env) }) }
+  return { ...withSystemName(options), set: settingArgs(settings), ...(env && { env: settingArgs(env) }) }
 }

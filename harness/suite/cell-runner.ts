@@ -5,7 +5,6 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { writeReports } from '../../reports/write.ts'
-import { systemNamed } from '../../systems/index.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
 import { runCase } from '../campaign/run-case.ts'
@@ -39,7 +38,7 @@ import { isComposeFile } from '../scenario/attach-option.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { expectationOf, integer } from '../scenario/option-values.ts'
 import { type PreparedRun, runPlanner } from '../scenario/run-plan.ts'
-import { asTyped, settingArgs } from './cell-options.ts'
+import { asTyped, settingArgs, withSystemName } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type CellRun, failureOfRun, failureOfScript, judgedRun, statusOfRun } from './judged-run.ts'
 
@@ -83,7 +82,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     })
   const planner = await runPlanner(asTyped(options))
   const draft = planner.draft()
-  const system = systemNamed(draft.system)
+  const { system } = planner
   return {
     system,
     code: planner.code,
@@ -102,12 +101,12 @@ export async function runAsCell(
 ): Promise<CellRun> {
   const finished = await executeKeepingViolation(plan, out, observer)
   const { record, history, directory } = finished
-  const { seed, expect, system } = plan.scenario
+  const { seed, expect } = plan.scenario
   const run = {
     ...judgedRun({ seed, verdict: record.verdict, kinds: kindsOf(record) }, expect, () =>
       failureOfRun(record, history),
     ),
-    ...fingerprintOf(systemNamed(system), [directory]),
+    ...fingerprintOf(plan.system, [directory]),
   }
   if (keeps(run.status)) return { ...run, folder: withReports(finished, observer) }
   rmSync(directory, { recursive: true, force: true })
@@ -115,7 +114,10 @@ export async function runAsCell(
 }
 
 async function scriptRunner(scenario: string, { settings, expect, ...typed }: Cell['options']): Promise<CellRunner> {
-  const { names, options } = await loadNamedScripts([scenario], { ...typed, set: settingArgs(settings) })
+  const { names, options } = await loadNamedScripts([scenario], {
+    ...withSystemName(typed),
+    set: settingArgs(settings),
+  })
   const expected = expect === undefined ? undefined : expectationOf(expect)
   const [first] = planScripts(names, options, 0)
   invariant(first !== undefined, 'a scenario has a form')
@@ -171,9 +173,9 @@ async function formsUntilInvalid(
 }
 
 async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
-  const { options, plugins } = await loadNamed(typed)
+  const { options, plugins } = await loadNamed(withSystemName(typed))
   const { system: name = DEFAULTS.system, settings = {}, nodes, expect } = options
-  const system = simulatedSystem(name)
+  const system = simulatedSystem(name, options.ownSystems)
   if (expect !== undefined)
     throw new UsageError('UNKNOWN_OPTION', 'a campaign has no option expect', {
       hint: 'Only some cases of a campaign show a bug. To expect one, use a run with a given seed.',
@@ -201,15 +203,14 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     imagesKey: '',
     getImages: async () => {},
     async run(seed, { out, keeps = () => true, ...observer }) {
-      const drawn = drawCase(seed, subjectOf(name), draw)
-      const ran = runCase(drawn, partsOf(drawn))
+      const drawn = drawCase(seed, subjectOf(name, [system]), draw)
+      const parts = partsOf(drawn, [system])
+      const ran = runCase(drawn, parts)
       const { result, history } = ran
       const found = { seed, verdict: result.verdict, kinds: kindsOf(result) }
       const status = statusOfRun(found)
       const kept =
-        status !== 'passed' && keeps(status)
-          ? keepCase(drawn, partsOf(drawn), out, campaignName(drawn), needed)
-          : undefined
+        status !== 'passed' && keeps(status) ? keepCase(drawn, parts, out, campaignName(drawn), needed) : undefined
       const explain = () => {
         const replay = `ordeal explore ${args.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
         const record =

@@ -6,6 +6,7 @@ import { UsageError } from '../core/errors.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
 import {
+  byName,
   CELL_OPTIONS,
   type CellOptions,
   cellOptions,
@@ -124,7 +125,9 @@ function productOf(matrix: unknown): readonly Entry[] {
 
 function without(product: readonly Entry[], excluded: readonly Entry[], common: CellOptions): readonly Entry[] {
   const matches = (cell: Entry, pattern: Entry) => {
-    const parts = assignmentsOf(combined(common, cell.options))
+    const [options, { system }] = [combined(common, cell.options), pattern.options]
+    if (isSystem(system) && isSystem(options.system) && system !== options.system) return false
+    const parts = assignmentsOf(options)
     return assignmentsOf(pattern.options).every((part) => parts.includes(part))
   }
   const idle = excluded.find((pattern) => !product.some((cell) => matches(cell, pattern)))
@@ -155,7 +158,7 @@ function newMask(): Mask {
 
 function assignmentsOf({ settings, env, ...others }: CellOptions): readonly string[] {
   return [
-    ...Object.entries(others).map(([name, value]) => `${name}=${value}`),
+    ...Object.entries(others).map(([name, value]) => `${name}=${byName(value)}`),
     ...settingArgs(settings),
     ...settingArgs(env),
   ]
@@ -218,7 +221,7 @@ function nameOf(all: CellOptions, own: CellOptions, axes: readonly string[]): st
   const named: readonly string[] = [...BARE, 'nemesis', 'campaign', 'settings', ...unnamed]
   const others = Object.fromEntries(Object.entries(own).filter(([option]) => !named.includes(option)))
   const parts = [
-    ...BARE.flatMap((option) => all[option] ?? []),
+    ...BARE.flatMap((option) => byName(all[option]) ?? []),
     ...(all.nemesis === undefined ? [] : [nemesisLabel(all.nemesis)]),
     ...(all.campaign === true ? ['campaign'] : []),
     ...settingArgs(all.settings).toSorted(),

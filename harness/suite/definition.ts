@@ -1,7 +1,6 @@
-/** These types describe a suite as a user writes it. JSON and YAML files have the same fields. */
-import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { Plan, PlanOptions } from '../contracts/plan.ts'
 import type { StepInput } from '../contracts/plan-steps.ts'
+import type { System } from '../contracts/system.ts'
 
 type PlanSettings = Pick<PlanOptions, 'summary' | 'time' | 'tolerance'> & { readonly families?: readonly string[] }
 
@@ -15,7 +14,7 @@ export type PlanValue =
 /** The options of `ordeal run` by their long names, with the same defaults. */
 export type RunDefinition = {
   /** The system to test: a name, the path of the user's file, or the result of defineSystem(). */
-  readonly system?: string | ContainerSystem
+  readonly system?: string | System
   /** The files or packages that define the systems, workloads or checkers that other options name. */
   readonly plugin?: readonly string[]
   readonly version?: string

@@ -10,7 +10,7 @@ import { hideSecrets } from '../core/secrets.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
-import { isInlineSystem } from './cell-options.ts'
+import { isSystem } from './cell-options.ts'
 import { type Attempt, appendToJournal } from './journal.ts'
 import type { Ending, Scheduler, Turn } from './scheduler.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
@@ -136,7 +136,7 @@ async function runTurn(
   observer: Abortable,
   images: Promise<unknown>,
 ): Promise<{ readonly attempt: Attempt; readonly ending: Ending }> {
-  const { name, system, run, needsSuiteToRepeat } = cells[cell] as ReadyCell
+  const { name, options, system, run, needsSuiteToRepeat } = cells[cell] as ReadyCell
   const startMs = performance.now()
   const seconds = () => Math.round(performance.now() - startMs) / 1000
   const repeat = `${command} --only ${quoted(name)} --seeds ${seed} --out ${REPEAT_OUT}`
@@ -160,7 +160,7 @@ async function runTurn(
     })
     // The own command of a simulated run that started again names its folder, which a reader of the result may not have.
     const hasRestarted = system.runtime === 'sim' && starts > 1
-    const needsSuite = needsSuiteToRepeat === true || isInlineSystem(system.name) || hasRestarted
+    const needsSuite = needsSuiteToRepeat === true || isSystem(options.system) || hasRestarted
     const attempt = {
       cell,
       ...judged,

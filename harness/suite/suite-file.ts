@@ -82,7 +82,7 @@ export function withPathsFromHere(options: Cell['options'], file: string): Cell[
   const { system, workload, scenario, nemesis, plugin, compose, client, before } = options
   return {
     ...options,
-    ...(system && { system: moved(system) }),
+    ...(typeof system === 'string' && { system: moved(system) }),
     ...(workload && { workload: moved(workload) }),
     ...(scenario && { scenario: moved(scenario) }),
     ...(nemesis && { nemesis: itemsOf(nemesis).map(moved).join() || nemesis }),

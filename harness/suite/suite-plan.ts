@@ -8,6 +8,7 @@ import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { ordealVersion } from '../execute/version.ts'
 import { duration } from '../scenario/option-values.ts'
+import { byName } from './cell-options.ts'
 import { type CellRunner, cellRunner } from './cell-runner.ts'
 import { type Cell, expandSuite, type Place } from './cells.ts'
 import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from './ci-variables.ts'
@@ -65,7 +66,7 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
     file: relative(firstSet(WORKSPACE_VARIABLES) ?? '.', resolve(path)),
     identity: {
       'version of ordeal': ordealVersion(),
-      cells: hashOf(cells.map(({ name, options }) => [name, options])),
+      cells: hashOf(cells.map(({ name, options }) => [name, { ...options, system: byName(options.system) }])),
       seeds: hashOf(cells.map((cell) => cell.seeds)),
       'code of plugins': hashOf([...new Set(texts)].sort()),
       ...(commit && { commit }),

@@ -49,17 +49,18 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
     const { system = DEFAULTS.system, plugin } = options
     // A misspelt system is reported before any test runs, unless a plugin may define it. Plugins load only inside the
     // test.
-    if (!isPluginPath(system) && plugin === undefined && configFile() === undefined) systemNamed(system)
+    if (typeof system === 'string' && !isPluginPath(system) && plugin === undefined && configFile() === undefined)
+      systemNamed(system)
     checkTime(options)
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
       const planner = await runPlanner({ ...asTyped(options), seed: String(seed) })
       const draft = planner.draft()
-      await skipWithoutEngine(systemNamed(draft.system), skip)
+      await skipWithoutEngine(planner.system, skip)
       const finished = await runInTest(
         { signal, onTestFinished },
         {
           timeoutMs: timeoutOf(options, draft),
-          getImages: (observer) => getImages(systemNamed(draft.system), draft, observer),
+          getImages: (observer) => getImages(planner.system, draft, observer),
           run: async (observer) => executeRun(await planner.plan(seed), out, observer),
         },
       )

@@ -27,8 +27,8 @@ async function whatIsMissing(): Promise<Missing> {
     return { engine: [error.message, error.hint ?? []].flat().join('\n').replaceAll('\n', '\n  ') }
   }
   const [etcd, skew] = [systemNamed('etcd'), faultFamily('wall-jump')]
-  await tryWhatIsNeeded(etcd, [skew])
-  const [clockSkew] = lacking(skew, etcd, resolveSettings(etcd.options, {}))
+  const refusals = await tryWhatIsNeeded(etcd, [skew])
+  const [clockSkew] = lacking(skew, etcd, resolveSettings(etcd.options, {}), refusals)
   const fixedRabbitmq = await whyNoFixedRabbitmq((line) => process.stderr.write(`${line}\n`))
   return { ...(clockSkew && { clockSkew }), ...(fixedRabbitmq && { fixedRabbitmq }) }
 }

@@ -49,6 +49,7 @@ export function bugTrace(bug: ScriptedBug, seed: number): ScriptedBugTrace {
       cluster,
       played: runSimulatedAttempt({
         scenario,
+        system: raftKv,
         plan,
         cluster,
         logged,

@@ -6,7 +6,6 @@ import { afterAll, expect, vi } from 'vitest'
 import { CHECKERS, OWN_MODELS } from '../../checkers/index.ts'
 import { ignoreSignals } from '../../harness/cli/terminal/interruptible.ts'
 import { SCENARIOS } from '../../harness/directed/index.ts'
-import { linkRefusals } from '../../harness/runtime/docker/quality/link-support.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { SYSTEMS } from '../../systems/index.ts'
@@ -14,7 +13,7 @@ import { SYSTEMS } from '../../systems/index.ts'
 const ADVICE =
   'This file changes its process for good. Undo the change, or add the file to OWN_PROCESS in test/support/unit-projects.ts'
 const REGISTRIES = [CHECKERS, OWN_MODELS, SCENARIOS, WORKLOADS, FAULT_FAMILIES, SYSTEMS]
-const [environment, refusals] = [{ ...process.env }, linkRefusals()]
+const environment = { ...process.env }
 
 function sharedState(): object {
   return {
@@ -24,7 +23,6 @@ function sharedState(): object {
       (name) => process.env[name] !== environment[name],
     ),
     folder: process.cwd(),
-    hasProbedLinks: linkRefusals() !== refusals,
   }
 }
 

@@ -81,7 +81,9 @@ export function play(
   const nemesis = new Nemesis(schedule, families, cluster.nodes, ({ target }, leader) =>
     resolveTarget(target, cluster.nodes, leader, targets),
   )
-  const conductor = new Conductor(program(runProgram(scenario, workload, schedule, cluster.nodes)))
+  const conductor = new Conductor(
+    program(runProgram({ scenario, workload, system: systemNamed(scenario.system) }, schedule, cluster.nodes)),
+  )
   const builder = new HistoryBuilder()
   const record = (ops: readonly Op[]) => {
     for (const op of ops) for (const recorded of recorder(op)) builder.add(recorded)

@@ -18,6 +18,7 @@ const OWN_PROCESS = [
   'test/harness/cli/workload-settings.slow.test.ts',
   'test/harness/execute/check-new-client.slow.test.ts',
   'test/harness/plugins/isolation.test.ts',
+  'test/harness/plugins/one-name.slow.test.ts',
   'test/harness/plugins/roles.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.

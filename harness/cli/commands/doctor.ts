@@ -13,7 +13,7 @@ const WIDTH = 80
 
 /** Always resolves with exit code 0, because a machine without a container engine can still run simulated systems. */
 export async function doctor(): Promise<number> {
-  const tryKernel = () => tryLinks().then(() => tryDisks())
+  const tryKernel = async () => ({ ...(await tryLinks()), disk: await tryDisks() })
   const findings = await examineMachine(() => interruptible(tryKernel, () => 'removing the containers of the trial'))
   for (const { state, what, follows } of findings) {
     print(`${state === 'good' ? '✓' : '✗'} ${wrapped(what, WIDTH - 2).join('\n  ')}\n`)

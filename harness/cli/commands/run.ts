@@ -2,7 +2,6 @@
 
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
-import { systemNamed } from '../../../systems/index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
@@ -61,9 +60,9 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     paths.length === 0
       ? [withPaceOfReplay(await planFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
       : []
-  for (const { scenario } of plans) {
+  for (const { scenario, system, refusals } of plans) {
     notePlainWorkload(scenarioOptions.workload, scenario.workload)
-    for (const line of substitutesOf(scenario, systemNamed(scenario.system))) printMessage(`warning: ${line}`)
+    for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
   }
   const tasks = plans.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
@@ -95,8 +94,14 @@ async function executeAndPrint(task: Repetition, out: string, reruns: number, ou
   // Write the reports before any re-runs (--confirm), so that the violation is on disk even if those fail.
   const reportPath = writeRunReports(first, MESSAGES)
   if (first.record.verdict === 'invalid' && reruns > 0) {
+    const simulated = task.kind === 'case' || task.prepared.system.runtime === 'sim'
     // The record's scenario names the images that the first run used.
-    const confirmed = await confirmRun(first, reruns, (root) => execute(root, first.record.scenario), MESSAGES)
+    const confirmed = await confirmRun(
+      { ...first, simulated },
+      reruns,
+      (root) => execute(root, first.record.scenario),
+      MESSAGES,
+    )
     printRun(confirmed, output, writeRunReports(confirmed, MESSAGES), await tryToBundle(confirmed.directory))
   } else printRun(first, output, reportPath)
   return exitCodeOf(first.record)
@@ -121,10 +126,10 @@ async function planFromOptions(
     (terminal) => planner.plan(seed, terminal),
     () => 'removing what was started',
   )
-  const { scenario } = plan
+  const { scenario, system, refusals } = plan
   printMessage(`fault rotation (${scenario.intensity}): ${scenario.nemeses.map(({ family }) => family).join(', ')}`)
   const isNamed = (reason: string) => scenario.nemeses.some(({ family }) => reason.startsWith(`${family}: `))
-  const leftOut = allFamilies(systemNamed(scenario.system), scenario).leftOut.filter((reason) => !isNamed(reason))
+  const leftOut = allFamilies(system, { ...scenario, refusals }).leftOut.filter((reason) => !isNamed(reason))
   if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)
   return plan
 }

@@ -5,7 +5,6 @@
 
 import { compose } from '../../../checkers/compose.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
-import { systemNamed } from '../../../systems/index.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
 import { CAMPAIGN_LOADS, campaignLoad, REGISTER } from '../../campaign/campaign-loads.ts'
@@ -14,11 +13,13 @@ import { BUG_SETTING, type CampaignSubject, type DrawOptions } from '../../campa
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
+import type { System } from '../../contracts/system.ts'
 import { unsupported } from '../../contracts/workload.ts'
 import type { Case } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import type { LoadedPlugin } from '../../plugins/load-plugins.ts'
+import { systemAmong } from '../../plugins/plugins-of-options.ts'
 import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
@@ -32,8 +33,8 @@ export const CASE_BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
  * Returns the simulated system of this name, if campaigns can run on it. Throws UsageError UNKNOWN_SYSTEM,
  * WORKLOAD_UNSUPPORTED, or NOT_SIMULATED for a system that runs in containers.
  */
-export function simulatedSystem(name: string): SimSystem {
-  const system = systemNamed(name)
+export function simulatedSystem(name: string, ownSystems?: readonly System[]): SimSystem {
+  const system = systemAmong(ownSystems, name)
   if (system.runtime !== 'sim')
     throw new UsageError('NOT_SIMULATED', `${name} runs in containers: there is no replay of it, and no campaign`, {
       hint: 'Campaigns need a simulated system, such as raft-kv; `ordeal run` tests those in containers.',
@@ -47,7 +48,7 @@ export function simulatedSystem(name: string): SimSystem {
 
 /** A campaign draws only built-in workloads and faults, so its cases need no plugin but that of their system. */
 export function pluginsOfCampaign(system: string, loaded: readonly LoadedPlugin[]): readonly LoadedPlugin[] {
-  return loaded.filter(({ systems }) => systems.includes(system))
+  return loaded.filter(({ systems }) => systems.some(({ name }) => name === system))
 }
 
 function workloadsOf(system: SimSystem): readonly string[] {
@@ -139,14 +140,17 @@ const DRAWN_FAMILIES = [
   'bit-flip',
 ]
 
-export function subjectOf(name: string): CampaignSubject {
-  const system = simulatedSystem(name)
+export function subjectOf(name: string, ownSystems?: readonly System[]): CampaignSubject {
+  const system = simulatedSystem(name, ownSystems)
   return { system, families: DRAWN_FAMILIES.map((type) => faultFamily(type)), workloads: workloadsOf(system) }
 }
 
-export function partsOf({ system, workload }: Pick<Case, 'system' | 'workload'>): CaseParts {
+export function partsOf(
+  { system, workload }: Pick<Case, 'system' | 'workload'>,
+  ownSystems?: readonly System[],
+): CaseParts {
   return {
-    system: simulatedSystem(system),
+    system: simulatedSystem(system, ownSystems),
     families: FAULT_FAMILIES,
     workload: workloadNamed(workload),
     check: (names, history, facts) => compose(names, history, facts, CASE_BUDGET),

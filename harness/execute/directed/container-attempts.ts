@@ -52,10 +52,12 @@ async function tryOnce(
   const functions = functionsOf(system, scenario)
   const { pinned: plan, images } = await withImages(system, given, functions, observer)
   const families = familiesOf(scenario)
-  await tryWhatIsNeeded(system, families)
   const ports = [...new Set(families.flatMap(({ needs }) => needs))]
-  await tryDisksIfNeeded(system, plan, ports, observer)
-  refuseLacking(scenario, system, plan)
+  const refusals = {
+    ...(await tryWhatIsNeeded(system, families)),
+    ...(await tryDisksIfNeeded(system, plan, ports, observer)),
+  }
+  refuseLacking(scenario, system, plan, refusals)
   const exposure = { ...plan, version: testedVersion(plan, images), functions, scenario: scenario.name }
   const warnings = warnOfKnownBugs(system, exposure, observer)
   const startedAt = new Date()
@@ -67,6 +69,7 @@ async function tryOnce(
   await runContainerAttempt({
     raftLog: system.raftLog,
     scenario,
+    system,
     plan,
     store,
     startedAt,
@@ -80,7 +83,7 @@ async function tryOnce(
     signal,
   })
   onStep('judging')
-  const { record, history } = judgeStoredAttempt(store.directory, scenario, system.raftLog)
+  const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history), observer)
   return { record, folder: displayPath(store.directory) }
 }

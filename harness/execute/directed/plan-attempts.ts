@@ -3,7 +3,6 @@
  * and fixes every other choice.
  */
 
-import { systemNamed } from '../../../systems/index.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
@@ -17,12 +16,13 @@ import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/scrip
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
+import { systemAmong } from '../../plugins/plugins-of-options.ts'
 import { readsRaftLogs } from '../../run/directed/attempt-clients.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
 import { DEFAULTS } from '../../scenario/defaults.ts'
 import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
-import { lacking } from '../../scenario/possible-families.ts'
+import { lacking, type Refusals } from '../../scenario/possible-families.ts'
 import { type LimitOptions, limitsOf, sameImagesOf, versionOf } from '../../scenario/scenario-options.ts'
 import { workloadNamed, workloadOn } from '../../workloads/index.ts'
 
@@ -30,6 +30,7 @@ export type ScriptOptions = LimitOptions & {
   /** The files or packages that hold the user's scenarios or systems. The caller has already loaded them. */
   readonly plugin?: readonly string[]
   readonly system?: string
+  readonly ownSystems?: readonly System[]
   readonly version?: string
   readonly image?: string
   readonly sameImage?: readonly string[]
@@ -66,7 +67,7 @@ export function planScripts(
   randomSeed: number,
   onLeftOut?: (note: string) => void,
 ): readonly PreparedAttempt[] {
-  const system = systemNamed(options.system ?? DEFAULT_SYSTEM)
+  const system = systemAmong(options.ownSystems, options.system ?? DEFAULT_SYSTEM)
   const way = wayNamed(options.by)
   const asked = names.length > 0 ? names.flatMap((name) => formsNamed(name)) : formsOfGuarantees(system)
   const chosen = asked.filter(({ form }) => way === undefined || form.by === way)
@@ -88,15 +89,15 @@ export function planScripts(
 type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm }
 
 /** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
-export function attemptPlanOf(plan: AttemptSpec): PreparedAttempt {
-  return { scenario: scenarioNamed(plan.scenario), system: systemNamed(plan.system), plan }
+export function attemptPlanOf(plan: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
+  return { scenario: scenarioNamed(plan.scenario), system: systemAmong(ownSystems, plan.system), plan }
 }
 
 /** Plans a stored try again. Anybody may have edited its file, so its choices pass the same checks as options do. */
-export function planAgain(stored: AttemptSpec): PreparedAttempt {
+export function planAgain(stored: AttemptSpec, ownSystems: readonly System[]): PreparedAttempt {
   const { plugins: plugin = [], sameImages: sameImage = [], system, version, image, settings, seed = 0 } = stored
   const set = Object.entries(settings).map((pair) => pair.join('='))
-  const options = { plugin, system, sameImage, set, ...(version && { version }), ...(image && { image }) }
+  const options = { plugin, system, ownSystems, sameImage, set, ...(version && { version }), ...(image && { image }) }
   const [prepared] = planScripts([`${stored.scenario}:${stored.form}`], options, seed)
   invariant(prepared !== undefined, 'a named form is planned or refused')
   const { limits, load, attempt } = stored
@@ -243,10 +244,15 @@ function conflictOf(system: System, { scenario, form }: Chosen, options: ScriptO
   return against && `${scenario.name}:${form.name} needs ${against.join('=')}, not ${given[against[0]]}`
 }
 
-/** Throws UsageError NOT_ON_SYSTEM if a family in `uses` is impossible. For containers, `tryWhatIsNeeded` must come first. */
-export function refuseLacking(scenario: DirectedScenario, system: System, { form, settings }: AttemptSpec): void {
+/** Throws UsageError NOT_ON_SYSTEM if a family in `uses` is impossible. */
+export function refuseLacking(
+  scenario: DirectedScenario,
+  system: System,
+  { form, settings }: AttemptSpec,
+  refusals?: Refusals,
+): void {
   const lacks = familiesOf(scenario).flatMap((family) =>
-    lacking(family, system, settings).map((lack) => `${family.type}: ${lack}`),
+    lacking(family, system, settings, refusals).map((lack) => `${family.type}: ${lack}`),
   )
   if (lacks.length > 0)
     throw new UsageError('NOT_ON_SYSTEM', `${scenario.name}:${form} cannot run on ${system.name}: ${lacks.join('; ')}`)

@@ -11,7 +11,7 @@ import { Random } from '../../core/random.ts'
 import { kindsOf } from '../../core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
-import { loadPlugins } from '../../plugins/load-plugins.ts'
+import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
 import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
@@ -33,8 +33,9 @@ type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' 
 export type SimulationTask = { readonly plan: AttemptSpec; readonly first: number; readonly count: number }
 
 export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
-  await loadPlugins(plan.plugins ?? []) // Load the plan's plugins, because a new worker thread has none yet.
-  return Array.from({ length: count }, (_, i) => simulate(attemptPlanOf(nthAttempt(plan, first + i))))
+  // A new worker thread has none of the plan's plugins yet.
+  const prepared = attemptPlanOf(plan, systemsOf(await loadPlugins(plan.plugins ?? [])))
+  return Array.from({ length: count }, (_, i) => simulate({ ...prepared, plan: nthAttempt(plan, first + i) }))
 }
 
 /** Returns the plan of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
@@ -97,6 +98,7 @@ export function simulateTry(
   const { raft } = system
   return runSimulatedAttempt({
     scenario,
+    system,
     plan,
     cluster: startCluster(system, plan),
     logged: (request) => raft?.logged(request),

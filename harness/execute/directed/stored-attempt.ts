@@ -1,7 +1,7 @@
 /** Judges a stored attempt of a directed scenario, after looking up its scenario and its system's log reader. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { AttemptSpec, ScriptRecord } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
@@ -10,7 +10,7 @@ import { type JudgedScript, judgeStoredAttempt } from '../../run/directed/judge-
 import { readHistoryFile } from '../../run/store/reader.ts'
 import { HISTORY_FILE, RECORD_FILE } from '../../run/store/store.ts'
 import { raftLogOf } from '../checkers-of-run.ts'
-import { scenarioNamed } from './plan-attempts.ts'
+import { attemptPlanOf } from './plan-attempts.ts'
 
 /**
  * Judges the attempt without loading plugins. If its scenario or system comes from a plugin that is not loaded, it
@@ -19,7 +19,8 @@ import { scenarioNamed } from './plan-attempts.ts'
 export function judgeStored(directory: string): JudgedScript {
   const { plan } = readAttempt(directory)
   if (lacksPlugins(plan)) return storedScript(directory)
-  return judgeStoredAttempt(directory, scenarioNamed(plan.scenario), raftLogOf(systemNamed(plan.system)).raftLog)
+  const parts = attemptPlanOf(plan)
+  return judgeStoredAttempt(directory, parts, raftLogOf(parts.system).raftLog)
 }
 
 /** Returns true if the plan's scenario or system comes from a plugin that is not loaded. */

@@ -10,7 +10,7 @@ import { unknownName } from '../../core/nearest.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { integer, SEED_MAX } from '../../scenario/option-values.ts'
 import type { PreparedRun } from '../../scenario/run-plan.ts'
-import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
+import { partsOfOptions, scenarioFromOptions } from '../../scenario/scenario-options.ts'
 import { DEFECT_SEEDS, type MixedSeeds } from './mixed.ts'
 import { MIXED } from './seeds.ts'
 
@@ -56,7 +56,9 @@ export async function planElections(named: readonly string[], options: ElectionO
       time,
       ...(image !== undefined && { image }),
     })
-    const { name } = systemNamed(loaded.system)
+    const parts = partsOfOptions(loaded)
+    // The table has one row for each name, so a second system of that name is refused here.
+    const { name } = systemNamed(parts.system.name)
     const families = faults.filter((fault) => fault !== MIXED)
     if (families.length === 0 && !simulated.includes(name))
       throw new UsageError('BAD_OPTION', `mixed faults are for the simulated algorithms, not for ${name}`, {
@@ -64,7 +66,7 @@ export async function planElections(named: readonly string[], options: ElectionO
       })
     for (const family of families) {
       const scenario = scenarioFromOptions({ ...loaded, nemesis: `${family}:leader` }, first)
-      singles.push({ scenario, own: [], nemeses: [], plugins })
+      singles.push({ ...parts, scenario, nemeses: [], plugins })
     }
   }
   const algorithms = faults.includes(MIXED) ? ALGORITHMS.filter(({ name }) => systems.includes(name)) : []

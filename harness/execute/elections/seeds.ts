@@ -12,7 +12,7 @@ import { Random } from '../../core/random.ts'
 import type { ElectionRow } from '../../core/results/election-table.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import { runFacts } from '../../run/judge/run-facts.ts'
+import { factsOfRun } from '../../run/judge/run-facts.ts'
 import { repeatInSimulator } from '../../run/run-scenario.ts'
 import { tryToStart } from '../../runtime/sim/cluster.ts'
 import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
@@ -77,12 +77,13 @@ export function simulate(scenario: Scenario) {
   const builder = new HistoryBuilder()
   const parts = {
     scenario,
+    system,
     workload,
     families,
     runtime: { kind: 'sim' as const, hasLeader: system.leader !== undefined },
   }
   Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
   const history = builder.finish()
-  const checked = compose(workload.checkers, history, runFacts(scenario, workload))
+  const checked = compose(workload.checkers, history, factsOfRun(parts))
   return { history, results: [...failureRows(cluster.failures()), ...checked] }
 }

@@ -4,14 +4,14 @@ import { delimiter, join } from 'node:path'
 import { HarnessError } from '../../core/errors.ts'
 import { LIMIT_OPTIONS } from '../../core/node-limits.ts'
 import { findCompose } from '../../runtime/docker/compose/compose-program.ts'
-import { diskRefusal, refusalByKind } from '../../runtime/docker/disk/disk-support.ts'
+import { refusalByKind } from '../../runtime/docker/disk/disk-support.ts'
 import { connectEngine, type Engine } from '../../runtime/docker/engine/engine.ts'
 import type { EngineTraits } from '../../runtime/docker/engine/engine-traits.ts'
 import { refusalsOf } from '../../runtime/docker/engine-support.ts'
 import { DISK_IMAGE } from '../../runtime/docker/images/disk-image.ts'
 import { GET_IMAGES, imagePolicy } from '../../runtime/docker/images/image-policy.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
-import { type LinkRefusals, linkRefusals } from '../../runtime/docker/quality/link-support.ts'
+import type { LinkRefusals } from '../../runtime/docker/quality/link-support.ts'
 import { expectedWay } from '../../runtime/docker/routes.ts'
 import { wallClockRefusal } from '../../runtime/docker/wall-clock/probe.ts'
 import { isExecutable } from '../../runtime/host/tools.ts'
@@ -36,11 +36,13 @@ const GIB = 2 ** 30
 /** This much memory holds five etcd nodes, their helper containers and the history. */
 const MEMORY_WANTED = 2 * GIB
 
+type KernelRefusals = LinkRefusals & { readonly disk?: string | undefined }
+
 /**
  * Checks Node, the memory, the container engine, compose and the browser. `tryKernel` starts containers that test the engine's
  * kernel for slow and lossy links, and for disks. The caller supplies it, and so decides how it can be interrupted.
  */
-export async function examineMachine(tryKernel: () => Promise<unknown>): Promise<readonly MachineFinding[]> {
+export async function examineMachine(tryKernel: () => Promise<KernelRefusals>): Promise<readonly MachineFinding[]> {
   const node: MachineFinding = { state: 'good', what: `Node ${process.version}` }
   return [node, memoryFinding(), ...(await engineFindings(tryKernel)), await composeFinding(), chromiumFinding()]
 }
@@ -58,7 +60,7 @@ function memoryFinding(): MachineFinding {
   return { state: 'lacking', what, follows: 'Clusters of five nodes and histories of millions of ops may not fit.' }
 }
 
-async function engineFindings(tryKernel: () => Promise<unknown>): Promise<readonly MachineFinding[]> {
+async function engineFindings(tryKernel: () => Promise<KernelRefusals>): Promise<readonly MachineFinding[]> {
   let engine: Engine
   try {
     engine = await connectEngine()
@@ -71,10 +73,10 @@ async function engineFindings(tryKernel: () => Promise<unknown>): Promise<readon
   const found: MachineFinding = { state: 'good', what: `${name}, API ${apiVersion}, kernel ${kernel}, ${architecture}` }
   const rows = await imageRows(engine.docker)
   const hasLinksImage = rows.some(({ name: image, there }) => there && image === LINKS_IMAGE.name)
-  if (hasLinksImage) await tryKernel()
-  const links = hasLinksImage ? linkFindings(linkRefusals()) : [NOT_TRIED]
+  const refusals = hasLinksImage ? await tryKernel() : undefined
+  const links = refusals ? linkFindings(refusals) : [NOT_TRIED]
   const isDiskTried = hasLinksImage && rows.some(({ name: image, there }) => there && image === DISK_IMAGE.name)
-  const disks = diskFinding(refusalByKind(engine.traits) ?? diskRefusal(), isDiskTried)
+  const disks = diskFinding(refusalByKind(engine.traits) ?? refusals?.disk, isDiskTried)
   return [found, await routeFinding(engine), ...links, ...traitFindings(engine.traits), disks, ...imageFindings(rows)]
 }
 

@@ -2,8 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
-import { faultFamily } from '../../../nemesis/index.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { faultFamily, isUsersFamily } from '../../../nemesis/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
@@ -17,13 +16,12 @@ import type { RunRecord } from '../../core/results/record.ts'
 import { withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
-import { runFacts } from '../../run/judge/run-facts.ts'
+import { factsOfRun } from '../../run/judge/run-facts.ts'
 import type { StoredRun } from '../../run/store/reader.ts'
 import { PLAN_FILE, SHRUNK_FILE } from '../../run/store/store.ts'
 import { writtenPlan } from '../../run/written-plan.ts'
 import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
-import { workloadNamed } from '../../workloads/index.ts'
 import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type ClusterShape, stepsOf } from './roles.ts'
 import type { Witnesses } from './suspects.ts'
@@ -52,7 +50,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
-  const isSimulated = systemNamed(stored.scenario.system).runtime === 'sim'
+  const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   const original = timelineOf(written, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
   const cluster = shapeOf(stored)
@@ -63,7 +61,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     body:
       compareSize(timeline, original) === 0 && timeline.faults.length > 0 ? written.body : stepsOf(timeline, cluster),
   })
-  const stops = stopsAt(anomaly, record)
+  const stops = stopsAt(anomaly, record, stored)
   return {
     directory: realpathSync(folder), // The link `latest` will soon point to the shrunk run.
     isSimulated,
@@ -78,7 +76,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   }
 }
 
-function shapeOf({ scenario, own }: PreparedRun): ClusterShape {
+function shapeOf({ scenario, families }: PreparedRun): ClusterShape {
   const nodes = nodesOfScenario(scenario)
   return {
     nodes,
@@ -86,17 +84,17 @@ function shapeOf({ scenario, own }: PreparedRun): ClusterShape {
     takesTime(action) {
       if (action.do === 'cut') return false
       const fault = { type: action.family, target: 'one', parameters: action.parameters } as const
-      const steps = faultFamily(action.family, own).apply({ id: 0, fault, hit: nodesOf(action), nodes })
+      const steps = faultFamily(action.family, families).apply({ id: 0, fault, hit: nodesOf(action), nodes })
       return steps.some((step) => !('port' in step))
     },
   }
 }
 
 /** The history also gives the plan, if the user has edited the file or an earlier release wrote none. */
-function planOfRun(run: StoredRun, history: History, { own }: PreparedRun, isSimulated: boolean): FaultPlan {
+function planOfRun(run: StoredRun, history: History, { families }: PreparedRun, isSimulated: boolean): FaultPlan {
   const { directory, scenario, schedule = [], record } = run
   const file = join(directory, PLAN_FILE)
-  if (existsSync(file) && !isPlanEdited(directory)) return loadPlanFile(file, own)
+  if (existsSync(file) && !isPlanEdited(directory)) return loadPlanFile(file, families.filter(isUsersFamily))
   const scheduled = (fault: number) => schedule.find(({ id }) => id === fault)
   return writtenPlan(history, scenario, isSimulated && scenario.plans === undefined ? { scheduled } : { ...record })
 }
@@ -118,11 +116,10 @@ export function chosenAnomaly(
 }
 
 /** A try may stop at its first violation only if that is unlikely to be another anomaly than the one that is sought. */
-function stopsAt({ name }: FoundAnomaly, record: RunRecord): boolean {
+function stopsAt({ name }: FoundAnomaly, record: RunRecord, { system, workload }: PreparedRun): boolean {
   const { scenario } = record
   if (scenario.stopOnViolation === true) return true
-  const workload = workloadNamed(scenario.workload)
-  const isWatched = watchOf(workload.checkers, runFacts(scenario, workload)) !== undefined
+  const isWatched = watchOf(workload.checkers, factsOfRun({ scenario, system, workload })) !== undefined
   return (
     isWatched && anomaliesOf({ results: leadingResults(record.results) }).every((each) => namesOf(each).includes(name))
   )
@@ -138,7 +135,7 @@ function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stop
   return {
     ...stored,
     scenario: { ...scenario, name: scenarioName(scenario), ...(stops && { stopOnViolation: true }) },
-    faultPlans: [parsePlanText(text, SHRUNK_FILE).read(stored.own)],
+    faultPlans: [parsePlanText(text, SHRUNK_FILE).read(stored.families.filter(isUsersFamily))],
     planFiles: [{ from: SHRUNK_FILE, files: [{ path: SHRUNK_FILE, text }] }],
   }
 }

@@ -1,8 +1,7 @@
-/** Decides what the clients of an attempt may do, and how their history is checked, with or without a workload in the background. */
-import { SYSTEMS } from '../../../systems/index.ts'
 import type { Load } from '../../conductor/script-load.ts'
 import type { RunFacts } from '../../contracts/checker.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
+import type { System } from '../../contracts/system.ts'
 import { workloadFor } from '../../contracts/workload.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
 import { nodeNames } from '../../core/node-names.ts'
@@ -12,38 +11,41 @@ import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
 import { directedObject } from '../../workloads/directed.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { runProgram } from '../drive/phases.ts'
-import { runFacts } from '../judge/run-facts.ts'
+import { factsOfRun } from '../judge/run-facts.ts'
 
 /** This deadline covers all phases of an attempt. The longest built-in scenario needs a third of it. */
 export const ATTEMPT_DEADLINE_MS = 180_000
 const LOAD_DEADLINE_MS = 2_000
 
+/** An attempt with the scenario and the system that its plan names. */
+export type Attempted = { readonly scenario: DirectedScenario; readonly system: System; readonly plan: AttemptSpec }
+
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }
 
 /** Returns the checkers of an attempt. The schema in `facts` also limits the operations that its script may send. */
-export function checksOf(scenario: DirectedScenario, plan: AttemptSpec): AttemptChecks {
+export function checksOf({ scenario, system, plan }: Attempted): AttemptChecks {
   const { schema, model, checkers } = directedObject(scenario)
-  const background = backgroundOf(plan, 0)
+  const background = backgroundOf(plan, system, 0)
   if (background === undefined)
     return { checkers, facts: { schema, model, requestedFaults: [], expectsFinalPhase: true } }
-  const { run, workload } = background
+  const { workload } = background
   // The checker `stats` misses every function that is not optional, and a script need not call all of its own.
   const own: OpSchema = Object.fromEntries(
     Object.entries(scenario.schema ?? {}).map(([f, each]) => [f, { ...each, optional: true }]),
   )
   return {
     checkers: [...new Set([...(scenario.object?.checkers ?? []), ...workload.checkers])],
-    facts: { ...runFacts(run, workload), schema: { ...own, ...workload.schema } },
+    facts: { ...factsOfRun(background), schema: { ...own, ...workload.schema } },
   }
 }
 
 /** Returns the program of the workload that runs in the background, or undefined if there is none. */
-export function loadOf(plan: AttemptSpec, seed: number): Load | undefined {
-  const background = backgroundOf(plan, seed)
+export function loadOf({ system, plan }: Attempted, seed: number): Load | undefined {
+  const background = backgroundOf(plan, system, seed)
   if (background === undefined) return undefined
-  const { run, workload } = background
+  const { scenario: run } = background
   const nodes = nodesWithClients(nodeNames(run.nodes), run.roles)
-  return { program: runProgram(run, workload, [], nodes), deadlineMs: run.deadlineMs }
+  return { program: runProgram(background, [], nodes), deadlineMs: run.deadlineMs }
 }
 
 /** Returns true if the scenario's facts may read the members' Raft logs, which the end of an attempt must then make durable. */
@@ -52,23 +54,20 @@ export function readsRaftLogs({ facts, object, workload }: DirectedScenario, loa
 }
 
 /** Describes the workload as an ordinary run without faults. */
-function backgroundOf({ load, scenario: name, system: systemName, settings, nodes }: AttemptSpec, seed: number) {
+function backgroundOf({ load, scenario: name, settings, nodes }: AttemptSpec, system: System, seed: number) {
   if (load === undefined) return undefined
-  // The system is undefined if its plugin is not loaded.
-  const system = SYSTEMS.find((each) => each.name === systemName)
   const run: Scenario = {
     format: SCENARIO_FORMAT,
     name,
-    system: systemName,
+    system: system.name,
     settings,
     nodes,
-    ...(system?.roles && { roles: [...system.roles] }),
+    ...(system.roles && { roles: [...system.roles] }),
     ...load,
     nemeses: [],
     timeMs: ATTEMPT_DEADLINE_MS,
     deadlineMs: LOAD_DEADLINE_MS,
     seed,
   }
-  const workload = workloadNamed(load.workload)
-  return { run, workload: system === undefined ? workload : workloadFor(workload, system) }
+  return { scenario: run, system, workload: workloadFor(workloadNamed(load.workload), system) }
 }

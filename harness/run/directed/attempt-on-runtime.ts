@@ -9,7 +9,6 @@
 
 import { cut as cutFamily } from '../../../nemesis/families/cut.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
-import { SYSTEMS } from '../../../systems/index.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
@@ -41,7 +40,7 @@ import { checkedScript } from '../../core/plan/checked-script.ts'
 import type { AttemptSpec } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { ATTEMPT_DEADLINE_MS, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
+import { ATTEMPT_DEADLINE_MS, type Attempted, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
 
 const READY_MS = 60_000
 const CLOSING_MS = 10_000
@@ -55,9 +54,7 @@ const FLUSH_KEY = 'flush'
 /** The top of the report lists at most this many steps. */
 const STEPS_TOLD = 20
 
-export type AttemptParts = {
-  readonly scenario: DirectedScenario
-  readonly plan: AttemptSpec
+export type AttemptParts = Attempted & {
   /** The seed of the workload, and of the verbs' random choices. */
   readonly seed: number
   readonly runtime: HostingRuntime
@@ -80,7 +77,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const { scenario, plan, seed, runtime, record, onStep } = parts
   const { object } = scenario
   const { nodes, messages } = runtime.cluster
-  const { schema } = checksOf(scenario, plan).facts
+  const { schema } = checksOf(parts).facts
   const families = [...familiesOf(scenario)]
   const conductor = new ScriptConductor({
     runtime,
@@ -88,9 +85,9 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     record,
     deadlineMs: ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
-    load: loadOf(plan, seed),
+    load: loadOf(parts, seed),
     seed,
-    roles: SYSTEMS.find(({ name }) => name === plan.system)?.roles,
+    roles: parts.system.roles,
     family: (type) => [...families, ...FAULT_FAMILIES, cutFamily].find((family) => family.type === type),
   })
   const { verbs, load } = conductor

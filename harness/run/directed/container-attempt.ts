@@ -8,22 +8,19 @@
  */
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import type { DirectedScenario } from '../../contracts/script.ts'
-import type { AttemptSpec } from '../../core/results/script-record.ts'
 import { diskDoubts } from '../../observers/disks/disk-doubts.ts'
 import { DiskSupervisor } from '../../observers/disks/disk-supervisor.ts'
 import { Stopwatch } from '../stopwatch.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
+import type { Attempted } from './attempt-clients.ts'
 import { type StoredAttempt, writeAttempt } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
 
 const STAGES = ['start', 'script', 'evidence'] as const
 
-export type ContainerAttemptParts = {
-  readonly scenario: DirectedScenario
-  readonly plan: AttemptSpec
+export type ContainerAttemptParts = Attempted & {
   readonly store: RunStore
   readonly startedAt: Date
   start(): Promise<AsyncCluster>
@@ -66,7 +63,7 @@ async function runOnCluster(
   parts: ContainerAttemptParts,
   stopwatch: Stopwatch<(typeof STAGES)[number]>,
 ): Promise<StoredAttempt['details']> {
-  const { scenario, plan, store, monotonicNs } = parts
+  const { scenario, system, plan, store, monotonicNs } = parts
   const signal = cluster.lost === undefined ? parts.signal : AbortSignal.any([parts.signal, cluster.lost])
   const startNs = monotonicNs()
   const nowNs = () => Number(monotonicNs() - startNs)
@@ -79,7 +76,15 @@ async function runOnCluster(
   }
   // No seed repeats an attempt in containers, so any will do that differs from one attempt to the next.
   const seed = parts.startedAt.getTime() % 2 ** 31
-  const running = runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => store.append(op), onStep })
+  const running = runAttemptOnRuntime({
+    scenario,
+    system,
+    plan,
+    seed,
+    runtime,
+    record: (op) => store.append(op),
+    onStep,
+  })
   const { notes, reasons, isScriptDone, conductor, ...script } = await runtime.run(running).finally(() => {
     supervisor.stop()
     return runtime.close()

@@ -7,28 +7,25 @@ import { compose } from '../../../checkers/compose.ts'
 import { fact, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import { recheckResults } from '../../../checkers/recheck.ts'
-import { knownSystem } from '../../../systems/index.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
-import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
-import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
+import { SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
 import { workloadNamed } from '../../workloads/index.ts'
-import { checksOf } from './attempt-clients.ts'
+import { type Attempted, checksOf } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { withDefaultFacts } from './default-facts.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 import { type SequenceParts, sequenceOf } from './sequence.ts'
 
-export type FinishedAttempt = {
-  readonly scenario: DirectedScenario
-  readonly plan: AttemptSpec
+export type FinishedAttempt = Attempted & {
   /** The circumstances of the attempt, and the notes that its script recorded. */
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
   readonly evidence: ScriptEvidence
@@ -41,9 +38,10 @@ export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 're
  * The history and the members' logs are judged however the attempt ended. The facts are judged if the script ran to its end.
  * They describe what must follow from all of its steps, and a correct system may do otherwise after only some of them.
  */
-export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAttempt): Judgement {
+export function judgeAttempt(judged: FinishedAttempt): Judgement {
+  const { scenario, plan, details, evidence } = judged
   const { stopped, stoppedAfterScript } = details
-  const checks = checksOf(scenario, plan)
+  const checks = checksOf(judged)
   const results = [
     ...failureRows(details.failures ?? []),
     ...compose(checks.checkers, evidence.history, checks.facts),
@@ -53,7 +51,7 @@ export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAtte
   const isStopped = stopped !== undefined
   const stated =
     !isStopped || stoppedAfterScript === true
-      ? withDefaultFacts(statedFacts({ scenario, plan, details, evidence }), form, evidence.history, results)
+      ? withDefaultFacts(statedFacts(judged), form, evidence.history, results)
       : []
   const facts = stated.map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
   const concluded = concludeFacts(facts)
@@ -103,10 +101,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan,
-    declared: declaredBy(
-      { system: knownSystem(plan.system), workload: plan.load && workloadNamed(plan.load.workload) },
-      plan,
-    ),
+    declared: declaredBy({ system: judged.system, workload: plan.load && workloadNamed(plan.load.workload) }, plan),
     summary: scenario.summary,
     ...(scenario.upstream === undefined ? {} : { upstream: scenario.upstream }),
     startedAt,
@@ -118,7 +113,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     story: notes,
     results,
     ...(hasAnomaly && {
-      confirmation: { twin: recheckResults(evidence.history, checksOf(scenario, plan).facts, results) },
+      confirmation: { twin: recheckResults(evidence.history, checksOf(judged).facts, results) },
     }),
     logs: logMoments(notes, evidence.raft, copyAt),
     ...(sequence && { sequence }),

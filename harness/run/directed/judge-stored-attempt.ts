@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path'
-import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { History } from '../../core/history/history.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
@@ -12,6 +12,7 @@ import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { type EvidenceReader, readCopy, readEvidence } from '../store/evidence.ts'
 import { readHistoryFile } from '../store/reader.ts'
 import { HISTORY_FILE } from '../store/store.ts'
+import type { Attempted } from './attempt-clients.ts'
 import { readAttempt } from './attempt-files.ts'
 import { recordOf } from './judge-attempt.ts'
 
@@ -23,7 +24,7 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
 /** Judges the attempt in a folder. Throws the errors of readAttempt and readHistoryFile. */
 export function judgeStoredAttempt(
   directory: string,
-  scenario: DirectedScenario,
+  { scenario, system }: Omit<Attempted, 'plan'>,
   reader: EvidenceReader | undefined,
 ): JudgedScript {
   const { plan, details } = readAttempt(directory)
@@ -34,5 +35,5 @@ export function judgeStoredAttempt(
     reader === undefined || copy === undefined ? atEnd(log) : readCopy(directory, nodes, reader, copy, log)
   const raft = atEnd(scenario.forms.find(({ name }) => name === plan.form)?.log)
   const evidence: ScriptEvidence = { history, raft, logOf, logged: (request) => reader?.logged(request) }
-  return { record: recordOf({ scenario, plan, details, evidence }), history }
+  return { record: recordOf({ scenario, system, plan, details, evidence }), history }
 }

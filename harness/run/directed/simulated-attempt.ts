@@ -6,21 +6,19 @@
 
 import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
-import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { Random } from '../../core/random.ts'
-import type { AttemptSpec } from '../../core/results/script-record.ts'
 import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
+import type { Attempted } from './attempt-clients.ts'
 import { writeAttempt, writePlan } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import type { FinishedAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
-export type SimulatedAttemptParts = {
-  readonly scenario: DirectedScenario
-  readonly plan: AttemptSpec
+export type SimulatedAttemptParts = Attempted & {
   /** A cluster that has started and answers requests. */
   readonly cluster: SimCluster
   readonly logged: ScriptEvidence['logged']
@@ -40,13 +38,21 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
  * PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation stalls.
  */
 export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
-  const { scenario, plan, cluster, logged } = parts
+  const { scenario, system, plan, cluster, logged } = parts
   const seed = Random.stream(plan.seed ?? 0, `script ${plan.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
   const { notes, reasons, isScriptDone, warnings, conductor } = runtime.run(
-    runAttemptOnRuntime({ scenario, plan, seed, runtime, record: (op) => builder.add(op), areLogsContradictory }),
+    runAttemptOnRuntime({
+      scenario,
+      system,
+      plan,
+      seed,
+      runtime,
+      record: (op) => builder.add(op),
+      areLogsContradictory,
+    }),
   )
   runtime.close()
   conductor.assertNoBreach()
@@ -54,6 +60,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const failures = cluster.failures?.() ?? []
   return {
     scenario,
+    system,
     plan,
     details: {
       startedAt: parts.startedAt.toISOString(),

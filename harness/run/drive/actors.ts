@@ -6,7 +6,6 @@ import { Nemesis } from '../../conductor/nemesis-script.ts'
 import { PlanRunner } from '../../conductor/plan/runner.ts'
 import type { Watch } from '../../contracts/checker.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import type { Workload } from '../../contracts/workload.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isPhaseOp, type Op } from '../../core/history/op.ts'
@@ -14,17 +13,15 @@ import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule, Sighting } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
-import type { Scenario } from '../../core/scenario.ts'
 import { Restarts } from '../judge/effort.ts'
+import type { Subject } from '../subject.ts'
 import { LeaderLog } from './leader-log.ts'
 import { runProgram } from './phases.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { resolveTargets } from './resolve-targets.ts'
 
-export type ActorParts = {
-  readonly scenario: Scenario
-  readonly workload: Workload
+export type ActorParts = Subject & {
   /** The fault families of the scenario and of its plans that this runtime supports. */
   readonly families: readonly FaultFamily[]
   readonly runtime: { readonly kind: 'sim' | 'containers'; readonly hasLeader: boolean }
@@ -65,7 +62,9 @@ export function createActors(
       : { plans: given, schedule: drawn }
   const host = new LaterHost(nodes)
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)
-  const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families), { plans })
+  const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
+    plans,
+  })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(
     () => plans?.endNs ?? scenario.timeMs * 1e6,
@@ -75,7 +74,7 @@ export function createActors(
   )
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
-  const conductor = new Conductor(runProgram(scenario, workload, schedule, called, { plans, nemesis, leaders, waits }))
+  const conductor = new Conductor(runProgram(parts, schedule, called, { plans, nemesis, leaders, waits }))
   const early = new EarlyEnd(watch, () => conductor.endPhase())
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {

@@ -5,11 +5,9 @@
 
 import { adaptiveGenerator, ticks } from '../../../nemesis/schedule/adaptive-generator.ts'
 import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts'
-import { SYSTEMS } from '../../../systems/index.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Program } from '../../conductor/protocol.ts'
 import { DONE, type Generator } from '../../contracts/generator.ts'
-import type { Workload } from '../../contracts/workload.ts'
 import { mayOnlyRead } from '../../core/history/only-reads.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
@@ -25,6 +23,7 @@ import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
 import { electionOf } from '../judge/election-of.ts'
+import type { Subject } from '../subject.ts'
 import type { LeaderLog } from './leader-log.ts'
 
 /** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
@@ -39,18 +38,12 @@ export type LiveParts = {
   readonly waits: boolean
 }
 
-export function runProgram(
-  scenario: Scenario,
-  workload: Workload,
-  schedule: Schedule,
-  nodes: readonly string[],
-  live?: LiveParts,
-): Program {
+export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
+  const { scenario, workload, system } = subject
   const { concurrency, seed, settings } = scenario
-  const system = SYSTEMS.find(({ name }) => name === scenario.system)
   const nodeOf = (worker: number): string => nodes[worker % nodes.length] as string
   const onlyReads = (worker: number) => system?.onlyReads?.(nodeOf(worker)) === true
-  const election = electionOf(scenario, workload)
+  const election = electionOf(subject)
   const context = (name: string) => ({
     random: Random.stream(seed, name),
     concurrency,

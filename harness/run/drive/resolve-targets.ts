@@ -6,10 +6,10 @@
 import { harmOf } from '../../../nemesis/schedule/harm.ts'
 import { resolveAmongUsable, resolveWithinMinority } from '../../../nemesis/schedule/limits.ts'
 import { resolveTarget } from '../../../nemesis/targets.ts'
-import { SYSTEMS } from '../../../systems/index.ts'
 import type { InForce, ResolveTarget } from '../../conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../../contracts/ports.ts'
+import type { System } from '../../contracts/system.ts'
 import { sparedBy, takesOut } from '../../contracts/takes-out.ts'
 import { type Fault, hitsFollowers } from '../../core/faults/fault.ts'
 import { Random } from '../../core/random.ts'
@@ -17,13 +17,14 @@ import { nodesNamed, nodesWithClients, nodesWithRole, type Roles, roleNames } fr
 import type { Scenario } from '../../core/scenario.ts'
 
 export function resolveTargets(
-  { system, seed, intensity, beyondPromises, roles }: Scenario,
+  { seed, intensity, beyondPromises, roles }: Scenario,
   cluster: readonly string[],
   families: readonly FaultFamily[],
+  system: System | undefined,
 ): ResolveTarget {
   const random = Random.stream(seed, 'targets')
   const groups = roles === undefined ? [cluster] : roleNames(roles).map((role) => nodesWithRole(cluster, roles, role))
-  const isReal = SYSTEMS.find(({ name }) => name === system)?.runtime === 'containers'
+  const isReal = system?.runtime === 'containers'
   return (fault, leader, id, inForce) => {
     // In a real cluster, do not target removed members, because a real server stops once it is removed.
     const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce, cluster)

@@ -4,18 +4,11 @@ import type { EngineTraits } from './engine/engine-traits.ts'
 /** The reasons why the engine cannot limit a CPU, or its clocks cannot be skewed. A field is absent if none is known. */
 export type EngineRefusals = { readonly cpu?: string; readonly clocks?: string }
 
-let known: EngineRefusals = {}
-
-/** Returns the result of `tryEngine`, which is empty until that has finished. */
-export function engineRefusals(): EngineRefusals {
-  return known
-}
-
 /** Asks the engine. It never rejects, since the start of a cluster reports a missing engine. */
-export async function tryEngine(): Promise<void> {
+export async function tryEngine(): Promise<EngineRefusals> {
   // This module loads lazily, because the command line imports this file for simulated runs too.
   const { connectEngine } = await import('./engine/engine.ts')
-  known = await connectEngine().then(
+  return connectEngine().then(
     ({ traits }) => refusalsOf(traits),
     () => ({}),
   )

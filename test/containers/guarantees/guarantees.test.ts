@@ -44,6 +44,7 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
   writePlan(store, plan)
   await runContainerAttempt({
     scenario,
+    system,
     plan,
     store,
     startedAt: new Date(),
@@ -54,7 +55,7 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
   })
-  return judgeStoredAttempt(store.directory, scenario, etcd.raftLog).record
+  return judgeStoredAttempt(store.directory, { scenario, system }, etcd.raftLog).record
 }
 let attempts = 0
 

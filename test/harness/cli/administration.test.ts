@@ -7,6 +7,7 @@ import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scen
 import { kill } from '../../../nemesis/families/kill.ts'
 import { members } from '../../../nemesis/families/members.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { systemNamed } from '../../../systems/index.ts'
 
 const scenario = (options: ScenarioOptions) =>
   scenarioFromOptions({ system: 'etcd', nemesis: 'upgrade', ...options }, 1)
@@ -38,7 +39,12 @@ it.each([
   ['etcd', ['n2', 'n3']],
   ['raft-kv', ['n1', 'n2', 'n3']],
 ])('on %s, after n1 was removed from the cluster, killing all nodes hits %j', (system, hit) => {
-  const resolve = resolveTargets(scenario({ system, nemesis: 'members,kill' }), ['n1', 'n2', 'n3'], [members, kill])
+  const resolve = resolveTargets(
+    scenario({ system, nemesis: 'members,kill' }),
+    ['n1', 'n2', 'n3'],
+    [members, kill],
+    systemNamed(system),
+  )
   const planned = { id: 0, atNs: 0, durationNs: 1, fault: { type: 'members', target: 'one', parameters: {} } } as const
   expect(
     resolve({ type: 'kill', target: 'all', parameters: {} }, undefined, 1, [{ planned, family: members, hit: ['n1'] }]),

@@ -41,7 +41,7 @@ describe('a stored run whose plugins are not loaded', () => {
   })
 
   it('stays unknown if its system declared that reads may be old', async () => {
-    const fields = `readsMayBeOld: () => true, step: (state, event, context) =>
+    const fields = `raft: undefined, readsMayBeOld: () => true, step: (state, event, context) =>
       raftKv.step(state, event, { ...context, settings: { ...context.settings, reads: 'serializable' } })`
     const live = await runMine(fields, [...STALE.slice(2), '--workload', 'set', '--nemesis', 'partition:follower'])
     expect([live.exitCode, (await ordealHere(['check', live.folder])).exitCode]).toEqual([5, 5])

@@ -5,6 +5,7 @@ import { isLocal } from '../../../harness/contracts/system.ts'
 import { unsupported } from '../../../harness/contracts/workload.ts'
 import { allFamilies } from '../../../harness/scenario/all-families.ts'
 import { leaderFactsIn } from '../../../harness/scenario/check-plans.ts'
+import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { WORKLOADS } from '../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
@@ -46,7 +47,11 @@ describe.each(CASES)('$system.name $version with the workload $workload', ({ sys
     const scenario = scenarioFromOptions(system.roles ? options : { ...options, nodes: String(nodes) }, 7)
     const types = scenario.nemeses.map(({ family }) => family)
     const requests = types.map((type) => ({ family: faultFamily(type) }))
-    const planned = new Set(planFaults(scenario, requests, leaderFactsIn(scenario)).map(({ fault }) => fault.type))
+    const planned = new Set(
+      planFaults(scenario, requests, leaderFactsIn({ ...partsOfScenario(scenario), scenario })).map(
+        ({ fault }) => fault.type,
+      ),
+    )
     expect([...planned].sort()).toEqual([...types].sort())
     expect(types).toContain('kill')
     const ofNetworks = isLocal(system) ? [] : ['partition', 'halves', 'client-cut']

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { retryingMissed } from '../../../harness/execute/retry-missed.ts'
 import { run } from '../../../harness/run.ts'
+import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const historyIn = (folder) => readFileSync(join(folder, 'history.jsonl'), 'utf8')
@@ -41,7 +42,11 @@ describe('a simulated run of --nemesis all that lacks a family', () => {
       record: { ...record, results, expectationMet: undefined },
       directory: temporaryFolder(),
     }))
-    await retryingMissed({ scenario: record.scenario, retriesMissed: true }, {}, execute)
+    await retryingMissed(
+      { ...partsOfScenario(record.scenario), scenario: record.scenario, retriesMissed: true },
+      {},
+      execute,
+    )
     expect(execute).toHaveBeenCalledTimes(1)
   })
 

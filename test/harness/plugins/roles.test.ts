@@ -9,6 +9,7 @@ import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { addParts } from '../../../harness/plugins/load-plugins.ts'
 import type { SystemDefinition } from '../../../harness/plugins/system-definition.ts'
 import { checkScenario } from '../../../harness/scenario/check-scenario.ts'
+import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import {
   type RunningCluster,
   type ScenarioOptions,
@@ -127,8 +128,10 @@ describe('a scenario whose nodes have roles', () => {
   it('is refused if it names an unknown role, or if its roles differ from the definition’s', () => {
     const scenario = made({})
     const aimed = { ...scenario, nemeses: [{ family: 'kill', target: 'one' as const, role: 'cache' }] }
-    expect(() => checkScenario(aimed)).toThrow(expect.objectContaining({ code: 'UNKNOWN_TARGET' }))
-    expect(() => checkScenario({ ...scenario, roles: [...ROLES].reverse() })).toThrow(
+    expect(() => checkScenario(aimed, partsOfScenario(aimed))).toThrow(
+      expect.objectContaining({ code: 'UNKNOWN_TARGET' }),
+    )
+    expect(() => checkScenario({ ...scenario, roles: [...ROLES].reverse() }, partsOfScenario(scenario))).toThrow(
       expect.objectContaining({ code: 'ROLES' }),
     )
     expect(() => parseScenario({ ...scenario, nemeses: [{ family: 'kill', role: 'worker' }] })).toThrow('a role needs')

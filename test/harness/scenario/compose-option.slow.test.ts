@@ -9,7 +9,6 @@ import { runPlanner } from '../../../harness/scenario/run-plan.ts'
 import { asTyped } from '../../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
-import { systemNamed } from '../../../systems/index.ts'
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -74,7 +73,8 @@ describe('a compose file', needs(COMPOSE), () => {
     const client = `while read -r line; do echo '{"id":1,"type":"ok","value":"'$(env | grep ^AWS_)'"}'; done`
     expect(replayCommand(await planned({ port: '80', client }))).not.toMatch(/standIn|object/)
     const node = { name: 'orders', address: '127.0.0.2', services: { bus: '127.0.0.3:4566' } }
-    const opened = systemNamed('attached').open(node, {})
+    const { system } = await runPlanner({ compose, ...OPTIONS, port: '80', client })
+    const opened = system.open(node, {})
     const { value } = await opened.invoke({ f: 'read', value: null }, 30_000).finally(() => opened.close())
     expect(value).not.toContain('=own')
     expect(Object.fromEntries(value.split(' ').map((each) => each.split('=')))).toMatchObject({
@@ -132,9 +132,9 @@ describe('a compose file', needs(COMPOSE), () => {
   })
 
   it('gives a client the address of each service, and during the client check only the closed one', async () => {
-    await planned()
+    const { system } = await runPlanner({ compose, ...OPTIONS })
     const seen = async (node) => {
-      const client = systemNamed('attached').open({ name: 'orders', ...node }, {})
+      const client = system.open({ name: 'orders', ...node }, {})
       return (await client.invoke({ f: 'read', value: null }, 30_000).finally(() => client.close())).value
     }
     const services = { orders: '127.0.0.2:80', 'my-billing': '127.0.0.3:81' }

@@ -4,6 +4,7 @@ import { UsageError } from '../../../harness/core/errors.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import type { Scenario } from '../../../harness/core/scenario.ts'
 import { checkScenario } from '../../../harness/scenario/check-scenario.ts'
+import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 
 const RANDOM_SEED = 12_345
@@ -172,6 +173,8 @@ describe('the scenario of `ordeal run`', () => {
 })
 
 describe('a scenario from a file', () => {
+  const checkStored = (scenario) => checkScenario(scenario, partsOfScenario(scenario))
+
   it.each<readonly [part: Partial<Scenario>, code: string]>([
     [{ system: 'none' }, 'UNKNOWN_SYSTEM'],
     [{ workload: 'none' }, 'UNKNOWN_WORKLOAD'],
@@ -181,7 +184,7 @@ describe('a scenario from a file', () => {
     [{ settings: { ...made().settings, bug: 'x' } }, 'SETTING_VALUE'],
     [{ version: '1' }, 'SIMULATED'],
   ])('is refused with %j: %s', (part, code) => {
-    expect(refusal(() => checkScenario({ ...made(), ...part })).code).toBe(code)
+    expect(refusal(() => checkStored({ ...made(), ...part })).code).toBe(code)
   })
 
   it('is checked against the election timing of its system, even if the file does not store it', () => {
@@ -189,10 +192,10 @@ describe('a scenario from a file', () => {
       { system: 'etcd', workload: 'leadership', nemesis: 'kill', time: '60s' },
       1,
     )
-    expect(() => checkScenario({ ...stored, timeMs: 8_000 })).toThrow('each fault must last 8 s')
+    expect(() => checkStored({ ...stored, timeMs: 8_000 })).toThrow('each fault must last 8 s')
   })
 
-  it('is accepted if all of its values are valid', () => expect(() => checkScenario(made())).not.toThrow())
+  it('is accepted if all of its values are valid', () => expect(() => checkStored(made())).not.toThrow())
 })
 
 describe('the replay command', () => {

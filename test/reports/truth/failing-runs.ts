@@ -73,7 +73,7 @@ export function electionRun(system, bug, seed) {
   const cluster = tryToStart(systemNamed(system), { nodes, settings, seed, keepTrace: false, observe: trace })
   const [workload, builder] = [workloadFor(leadership, systemNamed(system)), new HistoryBuilder()]
   const families = nemeses.map(({ family }) => faultFamily(family))
-  const parts = { scenario, workload, families, runtime: { kind: 'sim', hasLeader: true } }
+  const parts = { scenario, system: systemNamed(system), workload, families, runtime: { kind: 'sim', hasLeader: true } }
   Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
   const history = builder.finish()
   const results = compose(workload.checkers, history, runFacts(scenario, workload))

@@ -9,6 +9,7 @@ import { resolveTargets } from '../../../harness/run/drive/resolve-targets.ts'
 import { withStandIn } from '../../../harness/runtime/docker/compose/eventbridge.ts'
 import { checkCrashPoints } from '../../../harness/scenario/check-crash-points.ts'
 import { drawSchedule } from '../../../harness/scenario/check-scenario.ts'
+import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { historyFrom } from '../../../harness/vitest/given-ops.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
@@ -72,7 +73,7 @@ describe('the faults of a run with the stand-in', () => {
   const nodes = ['n1', 'n2', 'n3']
   const roles = [{ role: 'bus', standIn: true }, { role: 'orders' }, { role: 'db' }]
   const scenario = { ...scenarioFromOptions({ nemesis: 'kill', nodes: '3' }, 1), roles }
-  const family = (type) => faultFamily(type, [])
+  const family = (type) => faultFamily(type)
   const rehearsed = (step) => rehearse([plan([step])], { nodes, roles, hasLeader: false, seed: 1, family })
 
   it.each([
@@ -92,7 +93,9 @@ describe('the faults of a run with the stand-in', () => {
 
   it('are refused if they would kill it by name', () => {
     const named = { ...scenario, nemeses: [{ family: 'kill', role: 'bus' }] }
-    expect(() => drawSchedule(named, [family('kill')])).toThrow('kill cannot hit bus')
+    expect(() => drawSchedule({ ...partsOfScenario(named), scenario: named }, [family('kill')])).toThrow(
+      'kill cannot hit bus',
+    )
     expect(() => rehearsed({ kill: 'bus' })).toThrow('kill cannot hit the stand-in')
     const points = [crashPointsPlan('crash-points:bus')]
     expect(() => checkCrashPoints({ ...scenario, nemeses: [] }, etcd, points)).toThrow('cannot kill bus')

@@ -13,13 +13,7 @@ import type { ImageObserver } from '../images/image-progress.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { CLUSTER_LABEL, runLabels } from '../labels.ts'
 
-let trying: Promise<void> | undefined
-let known: string | undefined
-
-/** Returns the reason why `tryDisks` failed, or undefined if it succeeded or has not finished. */
-export function diskRefusal(): string | undefined {
-  return known
-}
+const trialsByHost = new Map<string, Promise<string | undefined>>()
 
 /** Returns the reason why an engine of this kind is not even tried. */
 export function refusalByKind({ name, isRootless, isPodman }: EngineTraits): string | undefined {
@@ -28,10 +22,10 @@ export function refusalByKind({ name, isRootless, isPodman }: EngineTraits): str
 }
 
 /**
- * Tries to mount, which takes about a second and is done once. With an observer it first builds the helper's image if
- * the engine lacks it, and rejects if that fails.
+ * Tries to mount, and returns the reason if that is impossible. It takes about a second, and is done once for each engine. With an
+ * observer it first builds the helper's image if the engine lacks it, and rejects if that fails.
  */
-export async function tryDisks(observer?: ImageObserver): Promise<void> {
+export async function tryDisks(observer?: ImageObserver): Promise<string | undefined> {
   // These modules load lazily, because the command line imports this file for simulated runs too.
   const [{ connectEngine }, { getImage }, { imageExists }] = await Promise.all([
     import('../engine/engine.ts'),
@@ -39,16 +33,20 @@ export async function tryDisks(observer?: ImageObserver): Promise<void> {
     import('../images/images.ts'),
   ])
   const engine = await connectEngine().catch(() => undefined)
-  if (engine === undefined) return
-  known ??= refusalByKind(engine.traits)
-  if (known !== undefined) return
+  if (engine === undefined) return undefined
+  const known = refusalByKind(engine.traits) ?? (await trialsByHost.get(engine.host))
+  if (known !== undefined) return known
   const wanted = { title: 'the helpers of disks', recipe: DISK_IMAGE }
   if (observer !== undefined) await getImage(engine.docker, wanted, observer)
-  else if (!(await imageExists(engine.docker, imageTag(DISK_IMAGE)))) return
-  trying ??= mountOnce(engine).catch((error: unknown) => {
-    known = `the engine cannot mount a file system for a node: ${messageOf(error).trim()}`
-  })
-  await trying
+  else if (!(await imageExists(engine.docker, imageTag(DISK_IMAGE)))) return undefined
+  const trial =
+    trialsByHost.get(engine.host) ??
+    mountOnce(engine).then(
+      () => undefined,
+      (error: unknown) => `the engine cannot mount a file system for a node: ${messageOf(error).trim()}`,
+    )
+  trialsByHost.set(engine.host, trial)
+  return trial
 }
 
 async function mountOnce({ docker }: Engine): Promise<void> {

@@ -5,6 +5,7 @@
  */
 import { messageOf } from '../../../core/errors.ts'
 import { ownIdentity } from '../../host/process-identity.ts'
+import type { Engine } from '../engine/engine.ts'
 import { remedyFor } from '../engine/engine-errors.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { LINKS_IMAGE } from '../images/links-image.ts'
@@ -27,38 +28,26 @@ const TRY = [
   'echo "{\\"nft\\":$?}"',
 ].join('; ')
 
-let trying: Promise<void> | undefined
-let known: LinkRefusals = {}
+const trialsByHost = new Map<string, Promise<LinkRefusals | undefined>>()
 
-/** Returns the result of `tryLinks`, which is empty until that has finished. */
-export function linkRefusals(): LinkRefusals {
-  return known
+/** Tests the kernel's support for link faults. That takes half a second, and is done once for each engine. It never rejects. */
+export async function tryLinks(): Promise<LinkRefusals> {
+  // The engine's modules load lazily, because the command line imports this file for simulated runs too.
+  const { connectEngine } = await import('../engine/engine.ts')
+  const engine = await connectEngine().catch(() => undefined)
+  if (engine === undefined) return {}
+  const trial = trialsByHost.get(engine.host) ?? tried(engine)
+  trialsByHost.set(engine.host, trial)
+  const refusals = await trial
+  if (refusals === undefined) trialsByHost.delete(engine.host) // The image may be there at the next call.
+  return refusals ?? {}
 }
 
-/**
- * Tests the kernel's support for link faults. The first call takes half a second, and later calls reuse its result. It
- * never rejects.
- */
-export function tryLinks(): Promise<void> {
-  trying ??= tried().then((refusals) => {
-    if (refusals === undefined)
-      trying = undefined // The image may be there at the next call.
-    else known = refusals
-  })
-  return trying
-}
-
-async function tried(): Promise<LinkRefusals | undefined> {
-  // These modules load lazily, because the command line imports this file for simulated runs too.
-  const [{ connectEngine }, { imageExists }, { runOnce }] = await Promise.all([
-    import('../engine/engine.ts'),
-    import('../images/images.ts'),
-    import('../run-once.ts'),
-  ])
-  const { docker } = await connectEngine().catch(() => ({ docker: undefined }))
+async function tried({ docker }: Engine): Promise<LinkRefusals | undefined> {
+  const [{ imageExists }, { runOnce }] = await Promise.all([import('../images/images.ts'), import('../run-once.ts')])
   try {
     const image = imageTag(LINKS_IMAGE)
-    if (docker === undefined || !(await imageExists(docker, image))) return undefined
+    if (!(await imageExists(docker, image))) return undefined
     const { exitCode, stdout, stderr } = await runOnce(docker, {
       image,
       labels: runLabels(`links-${process.pid}`, ownIdentity(), new Date().toISOString()),

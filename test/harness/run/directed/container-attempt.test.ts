@@ -15,6 +15,7 @@ import { readAttempt, writePlan } from '../../../../harness/run/directed/attempt
 import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
 import { RunStore, storedKind } from '../../../../harness/run/store/store.ts'
+import { etcd } from '../../../../systems/etcd/system.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-'))
@@ -66,6 +67,7 @@ async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scri
   writePlan(store, plan)
   await runContainerAttempt({
     scenario: directed,
+    system: etcd,
     plan,
     store,
     startedAt: new Date(0),
@@ -75,7 +77,7 @@ async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scri
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
   })
-  const { record, history } = judgeStoredAttempt(store.directory, directed, NOTATION_READER)
+  const { record, history } = judgeStoredAttempt(store.directory, { scenario: directed, system: etcd }, NOTATION_READER)
   return { record, history, directory: store.directory, cluster }
 }
 
@@ -221,9 +223,11 @@ describe('an attempt in containers', () => {
         return []
       },
     }
-    expect(judgeStoredAttempt(directory, curious, NOTATION_READER).record.facts.map(({ name }) => name)).toContain(
-      'facts-stated',
-    )
+    expect(
+      judgeStoredAttempt(directory, { scenario: curious, system: etcd }, NOTATION_READER).record.facts.map(
+        ({ name }) => name,
+      ),
+    ).toContain('facts-stated')
     expect(seen).toEqual([{ node: 'n1', events: [], problem: 'the disk was full' }])
   })
 })

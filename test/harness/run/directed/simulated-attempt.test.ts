@@ -17,6 +17,7 @@ import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-store
 import { runSimulatedAttempt, storeAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
 import { readRaftLog } from '../../../../harness/run/store/raft-log.ts'
 import { RunStore } from '../../../../harness/run/store/store.ts'
+import { raftKv } from '../../../../systems/raft-kv/system.ts'
 import { logged, traceRecord } from '../../../support/raft-evidence.ts'
 import { scriptSimCluster } from '../../../support/script-sim-cluster.ts'
 
@@ -70,6 +71,7 @@ function scenario(script: DirectedScenario['script']): DirectedScenario {
 function attempt(script: DirectedScenario['script'], cluster = scriptSimCluster(3)) {
   return runSimulatedAttempt({
     scenario: scenario(script),
+    system: raftKv,
     plan: PLAN,
     cluster,
     logged,
@@ -110,7 +112,7 @@ describe('a simulated attempt', () => {
     const store = RunStore.createNamed(root, 'sample', '7-try1', new Date(0))
     storeAttempt(finished, store)
     store.close()
-    const { record, history } = judgeStoredAttempt(store.directory, finished.scenario, { read: readRaftLog, logged })
+    const { record, history } = judgeStoredAttempt(store.directory, finished, { read: readRaftLog, logged })
     expect(record).toEqual(recordOf(finished))
     expect([...history.ops()]).toEqual([...finished.evidence.history.ops()])
     expect(readdirSync(join(store.directory, 'evidence')).sort()).toEqual([

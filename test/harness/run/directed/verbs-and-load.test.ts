@@ -32,6 +32,7 @@ function attempt(script: (context: ScriptContext) => Script, { bug = 'none', ...
   }
   const finished = runSimulatedAttempt({
     scenario,
+    system,
     plan: { ...plan, ...(fields.load && { load: LOAD }) },
     cluster: startSimCluster(system, { nodes: 3, settings, seed: 1 }),
     logged: () => undefined,

@@ -37,7 +37,7 @@ async function run(hangs: readonly string[], forever: readonly string[] = []) {
     [...hanging, ...forever].sort().map((node) => ({ node, reason: 'confirms nothing' }))
   let ticks = 0
   await driveAsync({
-    conductor: new Conductor(runProgram(scenario, WORKLOAD, [], NODES)),
+    conductor: new Conductor(runProgram({ scenario, workload: WORKLOAD }, [], NODES)),
     cluster: {
       open: () => {
         throw new Error('the workload has no operations')

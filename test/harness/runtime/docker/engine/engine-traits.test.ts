@@ -9,7 +9,6 @@ import { conclusionOf, examineMachine } from '../../../../../harness/execute/mac
 import { examineContainers } from '../../../../../harness/runtime/docker/attached/examine-containers.ts'
 import { restore } from '../../../../../harness/runtime/docker/attached/restore.ts'
 import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
-import { tryEngine } from '../../../../../harness/runtime/docker/engine-support.ts'
 import { LimitWatch } from '../../../../../harness/runtime/docker/limit-watch.ts'
 import { NodeContainer } from '../../../../../harness/runtime/docker/node-container.ts'
 import { possibleFamilies, tryWhatIsNeeded } from '../../../../../harness/scenario/possible-families.ts'
@@ -46,9 +45,7 @@ async function useEngine(given: { readonly [path: string]: object }): Promise<re
   return bodies
 }
 
-afterEach(async () => {
-  vi.stubEnv('DOCKER_HOST', 'unix:///no/such.sock')
-  await tryEngine() // This forgets the refusals, which the next test file must not inherit.
+afterEach(() => {
   vi.unstubAllEnvs()
 })
 
@@ -82,12 +79,12 @@ describe('on an engine without control groups', () => {
   it('CPU limits and clock skew are left out before the run, with the reason, and pauses stay', async () => {
     await useEngine(ROOTLESS)
     const names = ['pause', 'cpu', 'wall-jump']
-    await tryWhatIsNeeded(
+    const refusals = await tryWhatIsNeeded(
       etcd,
       names.map((name) => faultFamily(name)),
     )
     const { families, leftOut } = possibleFamilies(
-      { settings: { peers: 'direct' }, nemeses: names.map((family) => ({ family })) },
+      { settings: { peers: 'direct' }, nemeses: names.map((family) => ({ family })), refusals },
       etcd,
     )
     expect(families.map(({ type }) => type)).toEqual(['pause'])
@@ -95,6 +92,8 @@ describe('on an engine without control groups', () => {
       expect.stringMatching(/^cpu: .*no control group/),
       expect.stringMatching(/^wall-jump: .*rootless/),
     ])
+    // A run that has not asked this engine inherits none of its answers.
+    expect(possibleFamilies({ settings: { peers: 'direct' }, nemeses: [{ family: 'cpu' }] }, etcd).leftOut).toEqual([])
   })
 
   it.each([
@@ -127,7 +126,7 @@ it.each([
 ])('doctor takes missing images for an obstacle only if getting them is forbidden (%s)', async (mode, line) => {
   await useEngine(ROOTLESS)
   vi.stubEnv('ORDEAL_GET_IMAGES', mode)
-  expect(conclusionOf(await examineMachine(async () => {}))).toMatch(line)
+  expect(conclusionOf(await examineMachine(async () => ({})))).toMatch(line)
 })
 
 describe('a user’s container on an engine without a freezer', () => {
