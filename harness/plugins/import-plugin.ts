@@ -109,8 +109,19 @@ export function defaultExport(module: Module, path: string, file: string, errors
   })
 }
 
-/** Imports a file as `importPlugin` does, and returns all its exports. */
-export async function importModule(
+let lastImport: Promise<unknown> = Promise.resolve()
+
+/**
+ * Imports a file as `importPlugin` does, and returns all its exports. Files load one at a time, even for runs side by side,
+ * because imports and the paths in a definition are attributed to the file that is being loaded.
+ */
+export function importModule(path: string, at: string | undefined, errors: Errors): ReturnType<typeof importAlone> {
+  const importing = lastImport.then(() => importAlone(path, at, errors))
+  lastImport = importing.catch(() => {})
+  return importing
+}
+
+async function importAlone(
   path: string,
   at: string | undefined,
   errors: Errors,

@@ -161,8 +161,8 @@ const PAGES: { readonly [what: string]: string } = {
   scenario: 'guide/directed-scenarios',
 }
 
-/** The plugins that have been loaded. Each stays registered for the life of the process. */
-const loaded = new Map<string, LoadedPlugin>()
+/** The plugins that are loading or loaded. Each stays registered for the life of the process. */
+const loaded = new Map<string, Promise<LoadedPlugin>>()
 
 /**
  * Loads each plugin once. `kept` maps a path to a stored copy to load in its place. Rejects with an error of
@@ -174,15 +174,15 @@ export async function loadPlugins(
   kept: ReadonlyMap<string, string> = new Map(),
 ): Promise<readonly LoadedPlugin[]> {
   const plugins: LoadedPlugin[] = []
-  // Plugins load one at a time, because paths in a definition are resolved relative to the file that is currently being
-  // loaded.
   for (const from of new Set(paths)) {
     // Resolve the path, so that './mine.ts' and 'mine.ts' count as one plugin.
     const file = isPluginPath(from) ? resolve(from) : from
     const known = loaded.get(file)
-    if (known !== undefined) refuseOtherCode(known, kept.get(from))
-    const plugin = known ?? (await load(from, kept.get(from)))
-    loaded.set(file, plugin)
+    const loading = known ?? load(from, kept.get(from))
+    loaded.set(file, loading)
+    loading.catch(() => loaded.delete(file)) // A missing file may be there at the next call.
+    const plugin = await loading
+    if (known !== undefined) refuseOtherCode(plugin, kept.get(from))
     plugins.push({ ...plugin, from })
     refuseNamesakes(systemsOf(plugins), from)
   }

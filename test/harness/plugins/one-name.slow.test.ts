@@ -1,4 +1,4 @@
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -103,6 +103,25 @@ describe('systems of one name as vitest tests', () => {
     const pages = globSync(join(out, stale.label, '*/*/report.html'))
     expect(new Set(pages.map(givenUpIn))).toEqual(new Set(['freshness']))
   })
+})
+
+it('plugins that load at the same time keep their own folders and files, and each loads once', async () => {
+  const files = ['a', 'b'].map((name) => {
+    mkdirSync(join(out, name))
+    writeFileSync(join(out, name, 'port.mjs'), 'export const port = 7100')
+    writeFileSync(
+      join(out, name, 'server.mjs'),
+      `import { defineSystem, WORKLOADS } from ${JSON.stringify(join(ROOT, 'harness/index.ts'))}
+      import { port } from './port.mjs'
+      const client = (_, folder) => ({ folder, invoke() {}, close() {} })
+      export default [defineSystem({ name: 'server', image: 'none', port, client }), { ...WORKLOADS[0], name: 'of-${name}' }]`,
+    )
+    return join(out, name, 'server.mjs')
+  })
+  const planners = await Promise.all([...files, files[0]].map((system) => runPlanner({ system })))
+  expect(
+    planners.map(({ system, code }) => [system.open({ address: '127.0.0.1' }, {}).folder, code[0].files.length]),
+  ).toEqual(['a', 'b', 'a'].map((name) => [join(out, name), 3]))
 })
 
 it('a system that one run has registered can be named by the next', async () => {
