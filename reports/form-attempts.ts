@@ -19,6 +19,8 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly missed?: readonly string[]
   /** The names of the refuted facts and the anomalies of an invalid attempt. */
   readonly kinds?: readonly string[]
+  /** This is set if only monitors found a violation, which need not concern the scenario's guarantee. */
+  readonly isByMonitors?: true
 }
 
 /** The attempts of one form of a scenario. Only the try in `shown` is printed in detail. */

@@ -66,7 +66,9 @@ export function formName({ scenario, form }: AttemptSpec): string {
 /** Returns a verdict, and a text such as 'held 3/3'. Only an attempt that reached its situation can violate the guarantee. */
 export function resultOf({ results }: FormAttempts): { readonly verdict: Verdict; readonly text: string } {
   const { plays: total, reached, held, violated: invalid } = countsOf(results)
-  const violated = results.filter(({ outcome, verdict }) => outcome !== 'not reached' && verdict === 'invalid').length
+  const violated = results.filter(
+    ({ outcome, verdict, isByMonitors }) => outcome !== 'not reached' && verdict === 'invalid' && !isByMonitors,
+  ).length
   if (invalid > 0)
     return { verdict: 'invalid', text: violated > 0 ? `violated ${violated}/${total}` : `invalid ${invalid}/${total}` }
   if (held === total) return { verdict: 'valid', text: `held ${held}/${total}` }

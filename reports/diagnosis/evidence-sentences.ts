@@ -26,7 +26,8 @@ export function insideSentences(
   const isLoss = results.some(({ anomalies }) => anomalies.some(({ name }) => LOSSES.includes(name)))
   const loss = isLoss && inside?.lostWrite !== undefined ? [`A write was lost: ${inside.lostWrite.proof}.`] : []
   // The gist may be a monitor's finding, which the report has already given as what happened.
-  if (inside?.gist !== undefined && !inside.gist.includes(lead.sentence)) return [spelledOut(inside.gist), ...loss]
+  if (inside?.gist !== undefined && !inside.gist.includes(`: ${lead.sentence}`))
+    return [spelledOut(inside.gist), ...loss]
   if (inside !== undefined) return loss
   if (finalLogs?.transaction !== undefined) return [`Compared with the markers: ${finalLogs.transaction}.`]
   if (finalLogs?.log !== undefined && finalLogs.writes.length === 1)

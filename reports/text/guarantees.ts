@@ -8,7 +8,7 @@ import type { Verdict } from '../../harness/core/verdict.ts'
 import { type AttemptResult, countsOf, type FormAttempts, formOf, type KeptTry, type Tries } from '../form-attempts.ts'
 import { asSentence, capitalized, counted, wrapped } from '../format.ts'
 import { findingOf, formName, formsUnder, HEADINGS, type ReportedForm, resultOf } from '../guarantee-cases.ts'
-import { VERDICT_SYMBOL } from '../run-sentences.ts'
+import { VERDICT_SYMBOL, withMonitorsCounted } from '../run-sentences.ts'
 import { clipped, visibleLine } from '../visible.ts'
 
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
@@ -111,12 +111,15 @@ function attemptLines(
   mostLines: number,
 ): readonly string[] {
   const stopped = record.stopped === undefined ? [] : [`  ${paint('1;33', 'stopped')}  ${visibleLine(record.stopped)}`]
-  const clients = record.results.flatMap(({ checker, verdict, reason, anomalies }) => {
+  const clients = withMonitorsCounted(record.results).flatMap(({ checker, verdict, reason, anomalies, isMonitor }) => {
     const symbol = verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'
-    const source = checker === 'raft-log' ? "members' logs" : "clients' history"
+    const source = isMonitor ? "nodes' steps" : checker === 'raft-log' ? "members' logs" : "clients' history"
     return [
       `  ${symbol} ${source}, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
-      ...anomalies.map(({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`),
+      // A monitor reports one defect again at each later entry.
+      ...(isMonitor ? anomalies.slice(0, 1) : anomalies).map(
+        ({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`,
+      ),
     ]
   })
   const linesOf = (facts: readonly Fact[]) =>

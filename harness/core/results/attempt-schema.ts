@@ -12,6 +12,7 @@ const attemptSchema = v.strictObject({
   form: v.string(),
   load: v.optional(v.pick(scenarioSchema, ['workload', 'rate', 'concurrency'])),
   seed: v.optional(scenarioSchema.entries.seed),
+  monitors: scenarioSchema.entries.monitors,
   attempt: v.pipe(v.number(), v.integer(), v.minValue(1)),
 })
 

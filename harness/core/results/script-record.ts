@@ -36,6 +36,8 @@ export type AttemptSpec = {
   readonly limits?: NodeLimits
   /** The seed of a simulated attempt. Together with the attempt number, it determines every byte of the result. */
   readonly seed?: number
+  /** If set, monitors check Raft's safety at every step of the simulated nodes. The attempts of earlier releases lack it. */
+  readonly monitors?: true
   /** The attempt's number, from 1. A scenario that did not reach its situation is tried again on a fresh cluster. */
   readonly attempt: number
 }

@@ -224,6 +224,7 @@ function planAttempt(
     settings: { ...resolveSettings(table, { ...parseSettings(options.set ?? []), ...neededBy(system, form) }) },
     nodes: form.nodes,
     ...(workload && { load: paced(workload, scenario, nodesWithClients(nodeNames(form.nodes), system.roles).length) }),
+    ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     attempt: 1,
   }
   checkCombination(system, { ...plan, functions: functionsOf(system, scenario) })

@@ -9,7 +9,7 @@ import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
 import { Random } from '../../core/random.ts'
 import { kindsOf } from '../../core/results/expectation.ts'
-import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
+import { type AttemptSpec, isRetried, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
@@ -18,8 +18,10 @@ import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-
 import { simulateUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster } from '../../runtime/sim/cluster.ts'
+import type { SimObserver } from '../../runtime/sim/observer.ts'
 import { SEED_MAX } from '../../scenario/option-values.ts'
 import { displayPath } from '../display-path.ts'
+import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
@@ -57,7 +59,9 @@ export function simulate(
     const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
-    const found = verdict === 'invalid' && { kinds: kindsOf(judged) }
+    const isByMonitors =
+      outcome !== 'violated' && judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
+    const found = verdict === 'invalid' && { kinds: kindsOf(judged), ...(isByMonitors && { isByMonitors }) }
     return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
   })
 }
@@ -90,25 +94,40 @@ export function simulateAndKeep(
 }
 
 export function simulateTry(
-  { scenario, system, plan }: PreparedAttempt,
+  prepared: PreparedAttempt,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
 ): FinishedAttempt {
+  const { scenario, system, plan } = prepared
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
-  return runSimulatedAttempt({
+  const monitored =
+    plan.monitors && raft && startMonitored(raft, plan.settings, (observe) => startCluster(system, plan, observe))
+  const finished = runSimulatedAttempt({
     scenario,
     system,
     plan,
-    cluster: startCluster(system, plan),
+    cluster: monitored?.cluster ?? startCluster(system, plan),
     logged: (request) => raft?.logged(request),
     startedAt,
     versions,
     replay: replayOf(plan),
   })
+  if (monitored === undefined || (monitored.findings().length > 0 && isConvictedByRetry(prepared, finished)))
+    return finished
+  return { ...finished, details: { ...finished.details, monitors: monitored.results() } }
 }
 
-function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: AttemptSpec) {
+/**
+ * A monitor's violation ends the retries. It must not do so if a retry shows a violation of its own, because that one is
+ * what the scenario is about and what `--expect` may name.
+ */
+function isConvictedByRetry(prepared: PreparedAttempt, finished: FinishedAttempt): boolean {
+  const { monitors: _, ...plan } = prepared.plan
+  return isRetried(judgeAttempt(finished), plan.attempt) && simulate({ ...prepared, plan }).verdict === 'invalid'
+}
+
+function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: AttemptSpec, observe?: SimObserver) {
   const drawn = attempt === 1 ? seed : Random.stream(seed, `attempt ${attempt}`).integer(0, SEED_MAX)
-  return startSimCluster(system, { nodes, settings, seed: drawn })
+  return startSimCluster(system, { nodes, settings, seed: drawn, ...(observe && { observe }) })
 }

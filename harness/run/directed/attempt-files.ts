@@ -9,6 +9,7 @@ import type { Json } from '../../core/json.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptTimings } from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
+import type { CheckResult } from '../../core/verdict.ts'
 import { type RunStore, SCRIPT_FILE, storedKind } from '../store/store.ts'
 
 const ATTEMPT_FILE = 'play.json'
@@ -32,6 +33,8 @@ export type AttemptFacts = {
   readonly warnings?: readonly string[]
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
+  /** The results of the monitors of a simulated Raft system. */
+  readonly monitors?: readonly CheckResult[]
 }
 
 export function writePlan(store: RunStore, plan: AttemptSpec): void {

@@ -40,12 +40,13 @@ export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 're
  */
 export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const { scenario, plan, details, evidence } = judged
-  const { stopped, stoppedAfterScript } = details
+  const { stopped, stoppedAfterScript, monitors = [] } = details
   const checks = checksOf(judged)
   const results = [
     ...failureRows(details.failures ?? []),
     ...compose(checks.checkers, evidence.history, checks.facts),
     ...contradictionsInLogs(evidence.raft),
+    ...monitors.filter(({ verdict }) => verdict === 'invalid'),
   ]
   const form = scenario.forms.find(({ name }) => name === plan.form)
   const isStopped = stopped !== undefined
@@ -56,7 +57,9 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const facts = stated.map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
   const concluded = concludeFacts(facts)
   const outcome = isStopped && concluded !== 'violated' ? 'not reached' : concluded
-  return { outcome, verdict: verdictOf(outcome, results), facts, results }
+  // A monitor that found nothing proves no fact, because it says nothing about what clients saw.
+  const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
+  return { outcome, verdict: verdictOf(outcome, results), facts, results: [...results, ...silent] }
 }
 
 function statedFacts({ scenario, plan, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {

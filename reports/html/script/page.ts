@@ -91,7 +91,7 @@ function checks({ results, versions }: ScriptRecord): Markup {
     scrollable('Checks', table(CHECK_COLUMNS, results), 'stacked'),
     html`<h3 class="lead">Versions</h3>${versionList}`,
   )
-  return card('checks', 'Checks of what clients saw', body)
+  return card('checks', results.some(({ isMonitor }) => isMonitor) ? 'Checks' : 'Checks of what clients saw', body)
 }
 
 function foundCell({ reason, anomalies }: CheckResult): Content {

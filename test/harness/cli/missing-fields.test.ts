@@ -11,7 +11,7 @@ async function errorOf(command, file, text) {
 }
 
 describe('a file that lacks a field says so in words', () => {
-  const { pace, intensity, ...scenario } = scenarioFromOptions({}, 1)
+  const { pace, intensity, monitors, ...scenario } = scenarioFromOptions({}, 1)
 
   it.each(Object.keys(scenario))('a scenario.json without %s', async (field) => {
     const text = JSON.stringify({ ...scenario, [field]: undefined })

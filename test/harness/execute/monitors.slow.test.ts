@@ -1,7 +1,9 @@
-/** Every new run of a simulated Raft system has the monitors of Raft's safety. */
+/** Every new run or attempt on a simulated Raft system has the monitors of Raft's safety. */
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
 import { judge, run } from '../../../harness/index.ts'
 import { circumstancesOf } from '../../../harness/run/judge/judge.ts'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
@@ -93,5 +95,45 @@ describe('the monitors', () => {
     const { record } = await runOf({ nemesis: 'all', settings: { reads: 'lease', snapshots: '30' }, rate: 5, seed })
     expect(monitorsOf(record).filter(({ verdict }) => verdict === 'valid').length).toBeGreaterThan(9)
     expect(brokenIn(record)).toEqual([])
+  })
+})
+
+describe('an attempt whose facts hold despite a defect', () => {
+  const FORM = 'leader-crash-after-commit:small'
+  const prepare = () => planScripts([FORM], { system: 'raft-kv', set: ['bug=log-before-fsync'] }, 1)[0]
+
+  it('is invalid, also when it is checked or repeated, but its guarantee is not called violated', async () => {
+    const out = temporaryFolder()
+    const command = `guarantees ${FORM} --system raft-kv --set bug=log-before-fsync --seed 1`
+    const { exitCode, stdout } = await ordealHere([...command.split(' '), '--out', out])
+    expect(exitCode).toBe(1)
+    expect(stdout).toContain("nodes' steps, commit-quorum: invalid")
+    expect(stdout).not.toContain('violated')
+    const folder = realpathSync(join(out, 'latest'))
+    expect(brokenIn(await printed('check', folder))).toEqual(['commit-quorum'])
+    expect((await ordealHere(['run', folder, '--out', out])).exitCode).toBe(1)
+  })
+
+  it('stays valid if an earlier release planned it', () => {
+    const { monitors, ...plan } = prepare().plan
+    expect(simulate({ ...prepare(), plan }).verdict).toBe('valid')
+  })
+
+  it.each([
+    ['is retried if the retry refutes a fact', 'refuted', 2, 'mine'],
+    ['is not retried otherwise', 'proved', 1, 'committed-before-synced'],
+  ])('and that misses its situation %s', (_, status, tries, kind) => {
+    const prepared = prepare()
+    let firstNs: number | undefined
+    const facts = (_, { history }) => {
+      const endNs = history.op(history.length - 1).time
+      firstNs ??= endNs
+      return [
+        { kind: 'reached', name: 'later', status: endNs === firstNs ? 'refuted' : 'proved', sentence: '', proofs: [] },
+        { kind: 'held', name: 'mine', status, sentence: '', proofs: [] },
+      ]
+    }
+    const result = simulate({ ...prepared, scenario: { ...prepared.scenario, facts } })
+    expect([result.verdict, result.tries, result.kinds[0]]).toEqual(['invalid', tries, kind])
   })
 })
