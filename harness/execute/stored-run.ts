@@ -8,6 +8,7 @@ import type { System } from '../contracts/system.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
+import { observedFacts } from '../observers/index.ts'
 import { insideFacts } from '../run/judge/inside.ts'
 import { circumstancesOf, judge, seenByTheRun } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
@@ -35,7 +36,7 @@ export function judgeAgain(
   const notRecovered = record === undefined ? 'unknown' : circumstancesOf(record).notRecovered
   const facts = {
     ...runFacts(scenario, workload, notRecovered, record?.declared ?? declaredBy({ system, workload }, scenario)),
-    unfinished: record?.eventBridge?.unfinished,
+    ...observedFacts(record),
     ownFamilies: record?.ownFamilies,
     ...insideFacts(run.directory, scenario, reader, history, record?.ownFamilies),
   }
