@@ -7,9 +7,8 @@ import type { Checker, RecheckFinding, SampleOperation } from '../../harness/con
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
 import { type Answer, answersOf } from '../../harness/core/tenures.ts'
-import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
+import { type Anomaly, type CheckResult, unknown } from '../../harness/core/verdict.ts'
 import { at, finding, firstClockFault } from '../leadership/finding.ts'
-import { unknown } from '../unknown.ts'
 
 const NAME = 'lease-expiry'
 const EARLY = 'lease-ended-early'

@@ -6,12 +6,11 @@
  * The cost is O(n log n) for n sends and offsets polled. If that exceeds the budget, the verdict is unknown.
  */
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
-import { isPhaseOp } from '../../harness/core/history/op.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import type { CheckResult } from '../../harness/core/verdict.ts'
+import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
 import { opsOf } from '../operation-text.ts'
-import { unknown } from '../unknown.ts'
+import { finalPhaseStart } from '../stats.ts'
 import {
   duplicates,
   inconsistentOffsets,
@@ -54,7 +53,7 @@ export const logChecker: Checker = {
 type TabledLog = { readonly log: LogHistory; readonly table: LogTable }
 
 function judged(history: History, run: RunFacts, budget: Budget): CheckResult {
-  const finalPhase = run.expectsFinalPhase ? finalPhaseAt(history) : 0
+  const finalPhase = run.expectsFinalPhase ? (finalPhaseStart(history) ?? Infinity) : 0
   return hasSteps(history) ? judgedSteps(history, budget, finalPhase) : judgedPlain(history, budget, finalPhase)
 }
 
@@ -135,16 +134,6 @@ function unreadIn({ log, table }: TabledLog, since: number): number {
   const end = reachedSince(table, since)
   const isUnread = (send: number) => table.placeOf(send) === NO || table.placeOf(send) >= end
   return log.sends.filter(({ outcome }, send) => outcome === 'ok' && isUnread(send)).length
-}
-
-/** Returns the index of the op that begins the final phase, or Infinity if the run never reached it. */
-function finalPhaseAt(history: History): number {
-  for (let index = history.length - 1; index >= 0; index--) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
-    if (isPhaseOp(op) && op.value.phase === 'final') return index
-  }
-  return Number.POSITIVE_INFINITY
 }
 
 function passedBy(polls: readonly Poll[]): number {

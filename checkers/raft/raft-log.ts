@@ -5,8 +5,7 @@
 
 import type { Checker } from '../../harness/contracts/checker.ts'
 import type { RaftEvidence } from '../../harness/core/raft/evidence.ts'
-import type { CheckResult } from '../../harness/core/verdict.ts'
-import { unknown } from '../unknown.ts'
+import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
 import { RAFT_LOG_ANOMALIES } from './declared.ts'
 import { whyUnreadable } from './log-view.ts'
 import { committedLog } from './oracle/committed-log.ts'

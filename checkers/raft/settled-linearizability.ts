@@ -5,8 +5,8 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { unknown } from '../../harness/core/verdict.ts'
 import { linearizability } from '../linearizability/linearizability.ts'
-import { unknown } from '../unknown.ts'
 import { SETTLED_ANOMALIES } from './declared.ts'
 import { countFates } from './oracle/fate-counts.ts'
 import { settle } from './oracle/settle.ts'

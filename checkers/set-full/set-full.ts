@@ -6,9 +6,9 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
-import { isPhaseOp } from '../../harness/core/history/op.ts'
-import { unknown } from '../unknown.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { unknown } from '../../harness/core/verdict.ts'
+import { finalPhaseStart } from '../stats.ts'
 import { SET_ANOMALIES } from './declared.ts'
 import { elementTable } from './element-table.ts'
 import { fatesOf } from './fates.ts'
@@ -60,17 +60,8 @@ function doubtOf(history: History, judged: readonly JudgedSet[], { expectsFinalP
   const unread = fates.filter(({ name }) => name === 'never-read').length
   if (unread > 0) return `${unread} acknowledged elements were never read after they were added`
   if (!expectsFinalPhase) return undefined
-  const from = finalPhaseAt(history)
+  const from = finalPhaseStart(history)
   if (from === undefined) return 'the final phase was never reached'
   const unreadSets = judged.filter(({ set }) => set.reads.every(({ invocation }) => invocation < from))
   return unreadSets.length === 0 ? undefined : `${unreadSets.length} of ${judged.length} sets have no final read`
-}
-
-function finalPhaseAt(history: History): number | undefined {
-  for (let index = history.length - 1; index >= 0; index--) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
-    if (isPhaseOp(op) && op.value.phase === 'final') return index
-  }
-  return undefined
 }

@@ -13,9 +13,9 @@ import type { Workload } from '../contracts/workload.ts'
 import type { Case, PlannedOperation } from '../core/case.ts'
 import type { Fault, PlannedFault } from '../core/faults/fault.ts'
 import { nodeNames } from '../core/node-names.ts'
-import { once } from '../generator/limit.ts'
 import { clients, onWorkers } from '../generator/route.ts'
 import { sequence } from '../generator/sequence.ts'
+import { nemesisOp } from '../run/drive/phases.ts'
 import { campaignLoad, REGISTER } from './campaign-loads.ts'
 import { coreOperations } from './core-operations.ts'
 import { mainPhase } from './main-phase.ts'
@@ -115,17 +115,6 @@ function ignoreUpdates(inner: Generator): Generator {
       return this
     },
   }
-}
-
-function nemesisOp(f: 'heal-all' | 'recover' | 'apply', value: number | null = null): Generator {
-  const generator: Generator = {
-    next: ({ free }) =>
-      free.includes('nemesis')
-        ? { type: 'op', op: { worker: 'nemesis', f, value }, next: generator }
-        : { type: 'pending', next: generator },
-    update: () => generator,
-  }
-  return once(generator)
 }
 
 const READERS = 2

@@ -12,7 +12,7 @@ import { type ClientOp, isFaultOp } from '../core/history/op.ts'
 import { type Statement, TRANSACTION } from '../core/isolation.ts'
 import type { StateHash } from '../core/raft/evidence.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
-import type { CheckResult } from '../core/verdict.ts'
+import { type CheckResult, unknown } from '../core/verdict.ts'
 import { summarize } from '../run/judge/summary.ts'
 import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { CaseParts } from './case-parts.ts'
@@ -62,13 +62,7 @@ export function checkCase(
 }
 
 /** Reads of an empty store fit every isolation level, so they show nothing. */
-const NOTHING_WRITTEN: CheckResult = {
-  checker: 'writes',
-  verdict: 'unknown',
-  reason: 'no transaction that writes succeeded',
-  anomalies: [],
-  stats: {},
-}
+const NOTHING_WRITTEN: CheckResult = unknown('writes', 'no transaction that writes succeeded')
 
 function hasCommittedWrite(history: History): boolean {
   for (const { type, f, value } of history.ops())
@@ -113,17 +107,7 @@ export function hasEnded({ results }: CaseResult): boolean {
 }
 
 export function notEnded(reason: string): CheckResult {
-  return { checker: END, verdict: 'unknown', reason, anomalies: [], stats: {} }
-}
-
-export function notRecovered(reason: string): CheckResult {
-  return {
-    checker: 'recovery',
-    verdict: 'unknown',
-    reason: `not live after the final heal: ${reason}`,
-    anomalies: [],
-    stats: {},
-  }
+  return unknown(END, reason)
 }
 
 export function resultOf(results: readonly CheckResult[], history: History, cluster: ObservableSimCluster): CaseResult {

@@ -22,6 +22,7 @@ import { Random } from '../core/random.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
 import { failureRows } from '../core/results/system-failure.ts'
 import { driveSim } from '../run/drive/drive-sim.ts'
+import { notLive } from '../run/judge/judge.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import { latencyUsMax } from '../runtime/sim/latency.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -30,7 +31,7 @@ import { aimedFaultsOf } from './aimed-faults.ts'
 import { BufferedObserver } from './buffered-observer.ts'
 import type { CaseParts } from './case-parts.ts'
 import { caseProgram, isolation } from './case-program.ts'
-import { judgeCase, malformedAnswers, notEnded, notRecovered, resultOf, votersOf } from './judge-case.ts'
+import { judgeCase, malformedAnswers, notEnded, resultOf, votersOf } from './judge-case.ts'
 import { LeaderWatch } from './leader-watch.ts'
 import { LivenessWatch } from './liveness-watch.ts'
 import { together } from './observers.ts'
@@ -107,7 +108,7 @@ export function runCase(planned: Case, parts: CaseParts): CaseRun {
     ...malformed,
     ...(system.raft === undefined ? [] : monitor.rows()),
     ...(liveness === undefined ? [] : [judgeLiveness(liveness, bounds)]),
-    ...(nemesis.notRecovered === undefined ? [] : [notRecovered(nemesis.notRecovered)]),
+    ...(nemesis.notRecovered === undefined ? [] : [notLive(nemesis.notRecovered)]),
     ...(endless === undefined ? [] : [notEnded(endless)]),
   ]
   return { result: resultOf(results, history, cluster), history, cluster, monitor }

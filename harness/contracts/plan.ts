@@ -137,8 +137,6 @@ export function verbsFor(families: FaultFamily[]): Verbs {
   } satisfies Partial<Verbs> as unknown as Verbs
 }
 
-export const verbs: Verbs = verbsFor([])
-
 function isScript(value: unknown): value is PlanScript {
   return Object.prototype.toString.call(value) === '[object Generator]'
 }

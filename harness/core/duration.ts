@@ -1,6 +1,9 @@
 /** Parses and formats durations as users type them: '500ms', '60s', '2m', '1h'. */
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 
+/** Node fires a timer at once if its delay is longer than this. */
+export const TIMER_MAX_MS = 2 ** 31 - 1
+
 /** Returns the duration in whole milliseconds, or undefined if the text is malformed or rounds to zero. */
 export function parseDurationMs(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text)

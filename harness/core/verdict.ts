@@ -99,3 +99,8 @@ export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.length === 0) return 'unknown'
   return verdicts.reduce((worst, verdict) => (SEVERITY[verdict] > SEVERITY[worst] ? verdict : worst))
 }
+
+/** Builds the result of a checker that cannot reach a verdict. It has a reason, but no anomalies and no statistics. */
+export function unknown(checker: string, reason: string): CheckResult {
+  return { checker, verdict: 'unknown', reason, anomalies: [], stats: {} }
+}

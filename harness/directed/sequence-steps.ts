@@ -1,6 +1,6 @@
 /** The steps that the sequences of several scenarios share. */
-import { idText } from '../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../contracts/script.ts'
+import { idText } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
 import type { LogPoint, NodeState, SequenceStep } from '../core/sequence.ts'
 import { type Subject, subjectOf } from './evidence-of.ts'

@@ -3,7 +3,7 @@
  * may quote the system under test, so it is escaped and only the label is coloured.
  */
 import { styleText } from 'node:util'
-import { HarnessError, InternalError } from '../core/errors.ts'
+import { HarnessError, InternalError, messageOf } from '../core/errors.ts'
 import type { Json } from '../core/json.ts'
 import { visible } from '../core/visible.ts'
 import { withPagesInHint } from './package-paths.ts'
@@ -13,7 +13,7 @@ const BREACHES_MAX = 10
 export function errorText(error: unknown, colours: boolean): string {
   if (error instanceof HarnessError && !(error instanceof InternalError)) return expected(error, colours)
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  const cause = error instanceof Error && error.cause !== undefined ? `\n  cause: ${reasonOf(error.cause)}` : ''
+  const cause = error instanceof Error && error.cause !== undefined ? `\n  cause: ${messageOf(error.cause)}` : ''
   const advice =
     '  This is a mistake in ordeal, not in the system under test. Please report it with the lines above and the command.'
   return `${label('internal error:', colours)} ${visible(`${text}${cause}\n${advice}\n`)}`
@@ -28,7 +28,7 @@ export function errorForReport(error: unknown): string {
 
 function expected(error: HarnessError, colours: boolean): string {
   const lines = [`${error.message} (${error.code})`]
-  const reason = error.cause === undefined ? '' : reasonOf(error.cause)
+  const reason = error.cause === undefined ? '' : messageOf(error.cause)
   if (reason !== '' && !error.message.includes(reason)) lines.push(`  why: ${reason}`)
   const breaches = error.facts['breaches']
   if (Array.isArray(breaches)) lines.push(...breachLines(breaches as readonly Json[]))
@@ -47,10 +47,6 @@ function breachLines(breaches: readonly Json[]): readonly string[] {
 
 function breachText(json: Json): string {
   return typeof json === 'string' ? json : JSON.stringify(json)
-}
-
-function reasonOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause)
 }
 
 function label(text: string, colours: boolean): string {

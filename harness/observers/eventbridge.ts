@@ -4,7 +4,7 @@ import type { EventBridgeRecord, Fate, Happenings, JournalLine, StandInReport } 
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp } from '../core/history/op.ts'
-import type { Anomaly, CheckResult } from '../core/verdict.ts'
+import { type Anomaly, type CheckResult, unknown } from '../core/verdict.ts'
 import type { ObservedRun, RunObserver } from './run-observer.ts'
 
 const JOURNAL_FILE = 'eventbridge.jsonl'
@@ -105,7 +105,7 @@ function countsOf(lines: readonly JournalLine[]): Happenings {
 /** A run that has not tested the application against EventBridge's contract cannot be valid. */
 export function eventBridgeDoubts(record: EventBridgeRecord | undefined): readonly CheckResult[] {
   const reason = record && whyUntested(record)
-  return reason === undefined ? [] : [{ checker: 'eventbridge', verdict: 'unknown', reason, anomalies: [], stats: {} }]
+  return reason === undefined ? [] : [unknown('eventbridge', reason)]
 }
 
 function whyUntested({ counts, published, hits }: EventBridgeRecord): string | undefined {

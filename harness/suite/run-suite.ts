@@ -4,6 +4,7 @@ import { join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '../../reports/format.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
+import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import { hideSecrets } from '../core/secrets.ts'
@@ -20,9 +21,6 @@ import type { ReadyCell, ReadySuite } from './suite-plan.ts'
  * servers, every run that did not pass is kept, because its seed does not reproduce it.
  */
 const KEPT = { passed: 3, failed: 10, unknown: 10 }
-
-/** Node fires a timer at once if its delay is longer than this. */
-const TIMER_MAX_MS = 2 ** 31 - 1
 
 /**
  * The command that a report prints for repeating one run has this `--out` folder, so that it does not overwrite the

@@ -3,12 +3,12 @@
  * completed.
  */
 
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import type { InsideEvent } from '../core/results/inside-record.ts'
 import type { CommittedEntries } from './committed-entries.ts'
 import type { FocusOperation } from './focus.ts'
 import type { NodeNow } from './node-now.ts'
-import { idText, type Note } from './note.ts'
+import type { Note } from './note.ts'
 
 /**
  * Builds the report's note about how one operation of the witness completed. `entries` are the log entries that the

@@ -2,11 +2,10 @@
  * Finds the step at which a node departed from Raft's algorithm. The event log records the damage, such as a leader that
  * lacks a committed entry, but several mistakes lead to the same damage. Section numbers refer to the extended Raft paper.
  */
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import type { InstalledSnapshot } from '../core/results/inside-record.ts'
 import type { InsideFocus } from './focus.ts'
 import { firstDifference, type NodeNow } from './node-now.ts'
-import { idText } from './note.ts'
 
 type Cause = { readonly sentence: string; readonly concerns: (entry: EntryId) => boolean }
 

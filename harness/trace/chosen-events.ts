@@ -3,11 +3,11 @@
  * elections and faults around them.
  */
 
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import type { InsideEvent } from '../core/results/inside-record.ts'
 import type { FaultSummary } from '../core/results/record.ts'
 import { type FocusFinding, findingText, type InsideFocus } from './focus.ts'
-import { idText, type Note } from './note.ts'
+import type { Note } from './note.ts'
 
 const EVENTS_MAX = 18
 const WRONG_MAX = 5

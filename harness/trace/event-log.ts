@@ -3,10 +3,10 @@
  * log entries that the violation under study concerns. It does not depend on the monitors, so it also explains
  * anomalies that only clients noticed. Section numbers refer to the extended Raft paper.
  */
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import { type Committed, CommittedEntries, holds, whoCommitted } from './committed-entries.ts'
 import { commandAt, firstDifference, type NodeNow } from './node-now.ts'
-import { idText, type Note } from './note.ts'
+import type { Note } from './note.ts'
 
 type Draft = Omit<Note, 'timeNs' | 'kind' | 'entries'> & {
   readonly kind?: Note['kind']

@@ -3,10 +3,10 @@
  * entries. Logs are immutable, so it keeps references to them until the end of the run shows which indexes matter.
  */
 
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import type { InsideEntry, InsideLog, InsideMoment } from '../core/results/inside-record.ts'
 import { commandAt, type NodeNow, sameEntry } from './node-now.ts'
-import { idText, type NoteWeight } from './note.ts'
+import type { NoteWeight } from './note.ts'
 
 const MOMENTS_MAX = 6
 /** At most this many snapshots of the nodes' logs are kept during the run, as candidates for the report. */

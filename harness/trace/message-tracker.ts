@@ -3,10 +3,9 @@
  * selects those that the report shows.
  */
 
-import type { EntryId, RaftMessage } from '../core/raft/message.ts'
+import { type EntryId, idText, type RaftMessage } from '../core/raft/message.ts'
 import type { InsideMessage } from '../core/results/inside-record.ts'
 import { isNear } from './focus.ts'
-import { idText } from './note.ts'
 
 const MESSAGES_MAX = 72
 const NEAR_MAX = 6000

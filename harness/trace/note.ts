@@ -22,7 +22,3 @@ export type Note = Omit<InsideEvent, 'wrong'> & {
   /** The Raft log entries that this recorded event concerns. */
   readonly entries: readonly EntryId[]
 }
-
-export function idText({ term, index }: EntryId): string {
-  return `(${term}, ${index})`
-}

@@ -2,11 +2,11 @@
  * Summarises the notes up to a violation: it finds the log entries that the violation concerns, and the sentence that
  * explains it best.
  */
-import type { EntryId } from '../core/raft/message.ts'
+import { type EntryId, idText } from '../core/raft/message.ts'
 import { isCommitted } from './answers.ts'
 import type { CommittedEntries } from './committed-entries.ts'
 import { findingText, type InsideFocus } from './focus.ts'
-import { idText, type Note } from './note.ts'
+import type { Note } from './note.ts'
 
 const SUBJECTS_MAX = 4
 

@@ -5,6 +5,7 @@
 
 import type { TestContext } from 'vitest'
 import { isLocal, type System } from '../contracts/system.ts'
+import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { visible } from '../core/visible.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -18,8 +19,6 @@ export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
 
 const REMOVAL_MS = 120_000
-/** Node fires a timer at once if its delay is longer than this. */
-const TIMER_MAX_MS = 2 ** 31 - 1
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
 const AROUND_MS = 180_000
 /**

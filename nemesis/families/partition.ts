@@ -25,12 +25,16 @@ export const partition: BuiltInFamily = {
     return { type: 'partition', target, parameters: { direction: target === 'all' ? 'both' : direction } }
   },
   planDefaults: () => ({ direction: 'both' }),
-  apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: grudgeOf(applied) }],
-  verify: (applied) => [{ port: 'links', grudge: grudgeOf(applied) }],
+  apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: linksOf(applied) }],
+  verify: (applied) => [{ port: 'links', grudge: linksOf(applied) }],
   heal: ({ id }) => [{ port: 'links', do: 'restore', fault: id }],
 }
 
-function grudgeOf({ fault, hit, nodes }: AppliedFault): Grudge {
+/**
+ * Returns the links between the hit nodes and the others, in the fault's direction. If all nodes are hit, it returns
+ * every link.
+ */
+export function linksOf({ fault, hit, nodes }: AppliedFault): Grudge {
   const direction = choiceParameter(fault, 'direction', DIRECTIONS)
   return hit.length === nodes.length ? separate(nodes.map((node) => [node])) : isolate(hit, nodes, direction)
 }

@@ -4,10 +4,10 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { Fault, Grudge } from '../../harness/core/faults/fault.ts'
+import type { Fault } from '../../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../../harness/core/faults/link-quality.ts'
-import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
+import { linksOf } from './partition.ts'
 
 const MILLION = 1_000_000
 /** The longest packet delay is one minute. */
@@ -57,13 +57,4 @@ function qualityOf({ fault }: AppliedFault): LinkQuality {
     clogged: choiceParameter(fault, 'clogged', [true, false]),
     ...(fault.parameters['jitterUs'] === undefined ? {} : { jitterUs: us('jitterUs') }),
   }
-}
-
-/**
- * Returns the links between the hit nodes and the others, in the fault's direction. If all nodes are hit, it returns
- * every link.
- */
-export function linksOf({ fault, hit, nodes }: AppliedFault): Grudge {
-  const direction = choiceParameter(fault, 'direction', DIRECTIONS)
-  return hit.length === nodes.length ? separate(nodes.map((node) => [node])) : isolate(hit, nodes, direction)
 }

@@ -8,7 +8,7 @@ import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
-import { linksOf } from './quality-fault.ts'
+import { linksOf } from './partition.ts'
 
 const MBIT = 1_000_000
 /** The range of bits per second. Below it even heartbeats are late, and above it no probe can measure the limit. */

@@ -6,10 +6,10 @@
 
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
-import { invariant } from '../../harness/core/errors.ts'
+import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
-import { Connection, messageOf, NotConnected } from './connection.ts'
+import { Connection, NotConnected } from './connection.ts'
 import { consume } from './consume.ts'
 import { declare, subscribe } from './declare.ts'
 import { drain, type Remainder } from './drain.ts'

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import { type Channel, type ChannelModel, type ConfirmChannel, connect } from 'amqplib'
+import { messageOf } from '../../harness/core/errors.ts'
 import { within } from './timer.ts'
 
 /** The heartbeat interval in seconds. Either side closes the connection after two intervals of silence. */
@@ -134,8 +135,4 @@ function watched<Kind extends Channel>(channel: Kind): Opened<Kind> {
 /** Returns the connection's socket, because amqplib cannot close a connection without a handshake. */
 function socketOf(model: ChannelModel): Socket {
   return (model.connection as unknown as { readonly stream: Socket }).stream
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

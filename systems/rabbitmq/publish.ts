@@ -6,10 +6,10 @@
 import type { ConfirmChannel } from 'amqplib'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
-import { invariant } from '../../harness/core/errors.ts'
+import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
-import { type Connection, messageOf, type Opened } from './connection.ts'
+import type { Connection, Opened } from './connection.ts'
 import { within } from './timer.ts'
 
 const TIMED_OUT = Symbol('timed out')

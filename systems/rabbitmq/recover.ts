@@ -12,9 +12,10 @@
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import { messageOf } from '../../harness/core/errors.ts'
 import type { StuckNode } from '../../harness/core/results/liveness.ts'
 import { openClient } from './client.ts'
-import { Connection, messageOf } from './connection.ts'
+import { Connection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { type QueueReport, queues } from './management.ts'
 import { PROBE } from './probe-queue.ts'

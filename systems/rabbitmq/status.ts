@@ -5,10 +5,10 @@
 
 import { Agent } from 'node:http'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
-import { EnvironmentError } from '../../harness/core/errors.ts'
+import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
-import { Connection, messageOf } from './connection.ts'
+import { Connection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { brokerVersion } from './delivery-limit.ts'
 import { Elections } from './elections.ts'

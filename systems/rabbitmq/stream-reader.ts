@@ -6,8 +6,9 @@
  * takes more records than its initial credit.
  */
 import type { Channel, ConsumeMessage } from 'amqplib'
+import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { type Connection, messageOf } from './connection.ts'
+import type { Connection } from './connection.ts'
 import { messageIn } from './receiver.ts'
 import { within } from './timer.ts'
 

@@ -3,9 +3,9 @@
  * term. They are decided from the members' stored Raft logs.
  */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
-import type { EntryId } from '../../../harness/core/raft/message.ts'
+import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown, witnessed } from './sentences.ts'
+import { all, type Finding, fromLogs, inLog, proved, refuted, unknown, witnessed } from './sentences.ts'
 
 /**
  * Checks that none of these members knew the entry to be committed during the entry's term. The first hard state of a

@@ -5,10 +5,10 @@
  */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, LoggedWrite, RaftLogEvent } from '../../../harness/core/raft/log.ts'
-import type { EntryId } from '../../../harness/core/raft/message.ts'
+import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { finalLog, whyUnreadable } from '../log-view.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromCopy, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
+import { all, type Finding, fromCopy, fromLogs, inLog, proved, refuted, unknown } from './sentences.ts'
 
 export { whyUnreadable }
 

@@ -5,10 +5,10 @@
 import type { Proof } from '../../../harness/core/fact.ts'
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
-import type { EntryId } from '../../../harness/core/raft/message.ts'
+import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { finalLog, truncationsOf } from '../log-view.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted } from './sentences.ts'
+import { all, type Finding, fromLogs, inLog, proved, refuted } from './sentences.ts'
 
 /** Checks that the entry is in the final logs of a majority, and that no final log has another entry at its index. */
 export function survives(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {

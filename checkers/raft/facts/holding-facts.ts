@@ -4,11 +4,11 @@
  */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
-import type { EntryId } from '../../../harness/core/raft/message.ts'
+import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { entryWritten, firstStateAfterTerm } from '../log-view.ts'
 import { holdingInTerm } from './holding.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
+import { all, type Finding, fromLogs, inLog, proved, refuted, unknown } from './sentences.ts'
 
 /**
  * Checks that each of these members held the entry during the entry's own term, and that it is the client's write. An

@@ -13,7 +13,7 @@
  */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, RaftLogEvent } from '../../../harness/core/raft/log.ts'
-import { arrived, type EntryId, type TraceRecord } from '../../../harness/core/raft/message.ts'
+import { arrived, type EntryId, isSameId, type TraceRecord } from '../../../harness/core/raft/message.ts'
 
 export type Holding =
   | { readonly held: 'yes' | 'unclear'; readonly entry: LogEntry }
@@ -21,7 +21,7 @@ export type Holding =
 
 export function holdingInTerm(evidence: RaftEvidence, log: MemberLog, id: EntryId): Holding {
   const { events, node } = log
-  const at = events.findIndex((event) => event.type === 'entry' && isSame(event, id))
+  const at = events.findIndex((event) => event.type === 'entry' && isSameId(event, id))
   const entry = events[at]
   if (entry?.type !== 'entry') return { held: 'no' }
   const later = events.findIndex((event) => event.type === 'hard-state' && event.term > id.term)
@@ -47,7 +47,7 @@ function sentOrAcknowledged({ trace }: RaftEvidence, node: string, id: EntryId):
   return (
     trace?.records.some(({ message }) => {
       if (message.from !== node || message.term !== id.term) return false
-      if (message.type === 'append') return message.entries.some((entry) => isSame(entry, id))
+      if (message.type === 'append') return message.entries.some((entry) => isSameId(entry, id))
       return message.type === 'append-reply' && !message.reject && message.index >= id.index
     }) === true
   )
@@ -63,7 +63,7 @@ function cameFromLaterLeader({ trace }: RaftEvidence, node: string, id: EntryId)
 }
 
 function carries({ message, delivered }: TraceRecord, id: EntryId): boolean {
-  return message.type === 'append' && (delivered ?? message.entries).some((entry) => isSame(entry, id))
+  return message.type === 'append' && (delivered ?? message.entries).some((entry) => isSameId(entry, id))
 }
 
 /**
@@ -93,14 +93,10 @@ function someCandidateHadIt({ members }: RaftEvidence, id: EntryId): boolean {
         event.vote !== undefined &&
         (self === undefined || event.vote === self),
     )
-    return (stood || self === undefined) && events.some((event) => event.type === 'entry' && isSame(event, id))
+    return (stood || self === undefined) && events.some((event) => event.type === 'entry' && isSameId(event, id))
   })
 }
 
 function isOverwriting(event: RaftLogEvent, { term, index }: EntryId): boolean {
   return event.type === 'truncation' && event.index === index && event.oldTerm === term
-}
-
-function isSame(a: EntryId, b: EntryId): boolean {
-  return a.term === b.term && a.index === b.index
 }

@@ -145,3 +145,11 @@ export function matchesPattern(pattern: MessagePattern, record: TraceRecord): bo
     (pattern.fates ?? ARRIVED).includes(fate)
   )
 }
+
+export function idText({ term, index }: EntryId): string {
+  return `(${term}, ${index})`
+}
+
+export function isSameId(a: EntryId, b: EntryId): boolean {
+  return a.term === b.term && a.index === b.index
+}

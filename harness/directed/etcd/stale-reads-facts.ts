@@ -8,7 +8,6 @@ import {
   type Finding,
   fact,
   fromLogs,
-  idText,
   inLog,
   inTrace,
   proved,
@@ -20,7 +19,7 @@ import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ClientOp } from '../../core/history/op.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
-import { type MessagePattern, matchesPattern, type TraceRecord } from '../../core/raft/message.ts'
+import { idText, type MessagePattern, matchesPattern, type TraceRecord } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from '../evidence-of.ts'
 

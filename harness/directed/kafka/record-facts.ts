@@ -23,7 +23,6 @@ import {
   type Finding,
   fact,
   fromLogs,
-  idText,
   inLog,
   proved,
   refuted,
@@ -36,7 +35,7 @@ import type { Fact, Proof } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { METADATA_LOG } from '../../core/raft/kafka-metadata.ts'
-import type { EntryId } from '../../core/raft/message.ts'
+import { type EntryId, idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { logIn, ofFiles, subjectOf } from '../evidence-of.ts'
 

@@ -6,7 +6,6 @@ import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import {
   type Finding,
   fromLogs,
-  idText,
   inLog,
   proved,
   refuted,
@@ -18,7 +17,7 @@ import type { History } from '../../core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../core/history/op.ts'
 import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { LoggedWrite } from '../../core/raft/log.ts'
-import type { EntryId } from '../../core/raft/message.ts'
+import { type EntryId, idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { leftNothing, messagesIn } from './queue-steps.ts'
 

@@ -11,7 +11,6 @@ import {
   type Finding,
   fact,
   fromLogs,
-  idText,
   inLog,
   proved,
   refuted,
@@ -21,6 +20,7 @@ import {
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
+import { idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { logIn, subjectOf } from '../evidence-of.ts'
 import { allDelivered, entryKept, notApplied, onceDrained, receiptProof, receipts, received } from './queue-facts.ts'

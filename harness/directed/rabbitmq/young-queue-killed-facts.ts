@@ -4,21 +4,13 @@
  */
 import { acknowledgedBefore } from '../../../checkers/raft/facts/client-facts.ts'
 import { entryWith } from '../../../checkers/raft/facts/copy-facts.ts'
-import {
-  all,
-  type Finding,
-  fact,
-  fromCopy,
-  idText,
-  inLog,
-  proved,
-  refuted,
-} from '../../../checkers/raft/facts/sentences.ts'
+import { all, type Finding, fact, fromCopy, inLog, proved, refuted } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
 import { isClientOp } from '../../core/history/op.ts'
 import type { MemberLog } from '../../core/raft/evidence.ts'
+import { idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { logIn, momentOf, subjectOf } from '../evidence-of.ts'
 import { allDelivered, entryKept } from './queue-facts.ts'

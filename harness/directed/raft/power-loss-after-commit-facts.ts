@@ -6,11 +6,12 @@ import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../chec
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
 import { heldBy, lackedBy } from '../../../checkers/raft/facts/holding-facts.ts'
-import { type Finding, fact, fromLogs, idText, proved, witnessed } from '../../../checkers/raft/facts/sentences.ts'
+import { type Finding, fact, fromLogs, proved, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { acknowledgedTo } from '../../../checkers/raft/facts/trace-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import { idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { type Subject, subjectOf } from '../evidence-of.ts'
 

@@ -1,6 +1,7 @@
 /** Makes the tries of a search, each as an ordinary run on a cluster of its own, and keeps them within a budget of time. */
 import { rmSync } from 'node:fs'
 import { planSizeText } from '../../../reports/text/shrink.ts'
+import { TIMER_MAX_MS } from '../../core/duration.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { planText } from '../../core/plan/write.ts'
 import { showsSame } from '../../core/results/case-result.ts'
@@ -12,7 +13,6 @@ import { sizeOf, type Timeline } from './timeline.ts'
 
 /** A cluster may fail to start once by chance. After this many failures in a row, more tries would only waste the budget. */
 const FAILURES_MAX = 3
-const TIMER_MAX_MS = 2 ** 31 - 1
 
 export type Example = Pick<FinishedRun, 'directory' | 'record'>
 

@@ -1,7 +1,7 @@
 /** Finds the disk faults of real nodes that were in force and yet tested nothing, so that their run cannot be valid. */
 import type { DiskUse } from '../../core/faults/disk-faults.ts'
 import type { FaultSummary } from '../../core/results/record.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import { type CheckResult, unknown } from '../../core/verdict.ts'
 
 /** Returns the reasons for the verdict unknown. One fault may miss by chance, so a family counts only if all its faults did. */
 export function diskDoubts(
@@ -22,5 +22,5 @@ export function diskDoubts(
 
 export function diskResults(use: DiskUse | undefined, faults: readonly FaultSummary[]): readonly CheckResult[] {
   const reason = diskDoubts(use, faults).join('; ')
-  return reason === '' ? [] : [{ checker: 'disk-faults', verdict: 'unknown', reason, anomalies: [], stats: {} }]
+  return reason === '' ? [] : [unknown('disk-faults', reason)]
 }

@@ -7,7 +7,7 @@ import { isClientOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { LogEntry, RaftLogEvent } from '../../core/raft/log.ts'
-import type { EntryId } from '../../core/raft/message.ts'
+import { type EntryId, isSameId } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { LogPoint, RecordedStep, Sequence, SequenceStep, StepEntry, StepLog } from '../../core/sequence.ts'
 import { answersOf } from './step-answers.ts'
@@ -39,9 +39,9 @@ export function sequenceOf(stated: readonly SequenceStep[], parts: SequenceParts
     logs = logs.map((before) => {
       const { node } = before
       const shown = changed.get(node) ?? before
-      const has = (id: EntryId) => shown.entries?.some((entry) => isSame(entry, id))
+      const has = (id: EntryId) => shown.entries?.some((entry) => isSameId(entry, id))
       const knows = before.commit >= index || (step.committedAt === node && status === 'proved')
-      const wasShown = before.entries?.some((entry) => isSame(entry, subject)) === true || before.commit < index
+      const wasShown = before.entries?.some((entry) => isSameId(entry, subject)) === true || before.commit < index
       const state = step.states?.[node] === undefined ? before.state : step.states[node]
       return {
         node,
@@ -62,10 +62,6 @@ export function sequenceOf(stated: readonly SequenceStep[], parts: SequenceParts
     }
   })
   return { indexes, steps }
-}
-
-function isSame(a: EntryId, b: EntryId): boolean {
-  return a.term === b.term && a.index === b.index
 }
 
 function statusOf(facts: readonly Fact[]): FactStatus {
@@ -115,7 +111,7 @@ function logReader(parts: SequenceParts, indexes: readonly number[]): (node: str
 function lengthAt(events: readonly RaftLogEvent[], point: LogPoint): number {
   const through = (matches: (event: RaftLogEvent) => boolean) => events.findIndex(matches) + 1
   if (point === 'end' || 'copy' in point) return events.length
-  if ('stored' in point) return through((event) => event.type === 'entry' && isSame(event, point.stored))
+  if ('stored' in point) return through((event) => event.type === 'entry' && isSameId(event, point.stored))
   if ('committed' in point) return through((event) => event.type === 'hard-state' && event.commit >= point.committed)
   if ('storedAfterTerm' in point)
     return through((event) => event.type === 'entry' && event.term > point.storedAfterTerm)

@@ -113,11 +113,12 @@ function whilePlansRun(plans: { readonly endNs: number }, inner: Generator | und
   }
 }
 
-function nemesisOp(f: 'heal-all' | 'recover'): Generator {
+/** Gives the nemesis one op as soon as it is free. For `apply`, `value` is the id of the planned fault. */
+export function nemesisOp(f: 'heal-all' | 'recover' | 'apply', value: number | null = null): Generator {
   const generator: Generator = {
     next: ({ free }) =>
       free.includes('nemesis')
-        ? { type: 'op', op: { worker: 'nemesis', f, value: null }, next: generator }
+        ? { type: 'op', op: { worker: 'nemesis', f, value }, next: generator }
         : { type: 'pending', next: generator },
     update: () => generator,
   }

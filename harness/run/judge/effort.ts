@@ -17,7 +17,7 @@ import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import { type CheckResult, unknown } from '../../core/verdict.ts'
 import { faultSummaries } from './summary.ts'
 
 /** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
@@ -95,8 +95,7 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
     restarts: restarts.count,
   }
   const reason = [...progressDoubts(tried, successes, spans), ...failoverDoubts(tried, spans)].join('; ')
-  const unknown: CheckResult = { checker: NEMESIS_CHECKER, verdict: 'unknown', reason, anomalies: [], stats: {} }
-  return { effort, results: reason === '' ? [] : [unknown] }
+  return { effort, results: reason === '' ? [] : [unknown(NEMESIS_CHECKER, reason)] }
 }
 
 function spansOf({ history, families, ownFamilies, restarts }: Tried): readonly Span[] {

@@ -8,7 +8,7 @@ import { refuseUnknown } from '../../core/nearest.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import { CIRCUMSTANCES, RECORD_FORMAT, type RunCircumstances, type RunRecord } from '../../core/results/record.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
-import { type CheckResult, mergeVerdicts, namesOf, type Verdict } from '../../core/verdict.ts'
+import { type CheckResult, mergeVerdicts, namesOf, unknown, type Verdict } from '../../core/verdict.ts'
 import { availabilityOf, errorClasses } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
@@ -42,7 +42,7 @@ export function seenByTheRun(
   )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
-  return [...seen, { checker: HISTORY, verdict: 'unknown', reason, anomalies: [], stats: {} }]
+  return [...seen, unknown(HISTORY, reason)]
 }
 
 /**
@@ -119,14 +119,8 @@ export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
 /**
  * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
  */
-function notLive(reason: string): CheckResult {
-  return {
-    checker: RECOVERY,
-    verdict: 'unknown',
-    reason: `${NOT_LIVE}${reason}`,
-    anomalies: [],
-    stats: {},
-  }
+export function notLive(reason: string): CheckResult {
+  return unknown(RECOVERY, `${NOT_LIVE}${reason}`)
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {

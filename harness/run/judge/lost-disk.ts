@@ -1,7 +1,7 @@
 /** Gives a run whose disk has died the verdict unknown. */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import { type CheckResult, unknown } from '../../core/verdict.ts'
 
 export const LOST_DISK = 'disks'
 
@@ -26,11 +26,5 @@ export async function lostDiskResult(
   if (cluster.lost?.aborted === false) await cluster.syncDisks?.().catch(() => {})
   const lost: unknown = cluster.lost?.reason
   if (!(lost instanceof EnvironmentError) || lost.code !== 'DISK_LOST') throw error
-  return {
-    checker: LOST_DISK,
-    verdict: 'unknown',
-    reason: `the run ended early: ${lost.message}`,
-    anomalies: [],
-    stats: {},
-  }
+  return unknown(LOST_DISK, `the run ended early: ${lost.message}`)
 }

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { rehearse } from '../../../harness/conductor/plan/rehearse.ts'
-import { isPlan, plan, verbs } from '../../../harness/contracts/plan.ts'
+import { isPlan, plan, verbsFor } from '../../../harness/contracts/plan.ts'
 import { BUILT_IN_VERBS } from '../../../harness/core/plan/grammar.ts'
 import { parsePlanText } from '../../../harness/plugins/plan-file.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { BUILT_IN_FAMILIES, knownFamily } from '../../../nemesis/index.ts'
+
+const verbs = verbsFor([])
 
 function rehearsed(one) {
   const family = (type) => one.families?.find((own) => own.type === type) ?? knownFamily(type)

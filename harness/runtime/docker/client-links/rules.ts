@@ -12,8 +12,8 @@
  * all other packets. A reset from a client passes, so that the server's side of the connection ends too.
  */
 
-import { EnvironmentError } from '../../../core/errors.ts'
 import type { ClientMishap } from '../../../core/faults/client-links.ts'
+import { listedRules } from '../ports/nft-rules.ts'
 
 export type ClientRule = ClientMishap | 'reset'
 
@@ -60,15 +60,8 @@ function ended(rule: ClientRule): readonly string[] {
   return [`add table ip ${tableOf(rule)}`, `flush table ip ${tableOf(rule)}`]
 }
 
-type ListedRule = { readonly expr?: readonly { readonly counter?: { readonly packets: number } }[] }
-
 /** Returns the number of packets that matched the rule, from the output of `nft -j list table ip TABLE`. */
 export function metPackets(text: string): number {
-  try {
-    const { nftables } = JSON.parse(text) as { nftables: readonly { rule?: ListedRule }[] }
-    const counters = nftables.flatMap(({ rule }) => rule?.expr ?? []).flatMap(({ counter }) => counter?.packets ?? [])
-    return counters.reduce((sum, packets) => sum + packets, 0)
-  } catch (cause) {
-    throw new EnvironmentError('LINKS_FAILED', `nft printed what is not its JSON: ${text.slice(0, 200)}`, { cause })
-  }
+  const expressions = listedRules(text).flatMap(({ expr }) => expr ?? [])
+  return expressions.reduce((sum, { counter }) => sum + (counter?.packets ?? 0), 0)
 }

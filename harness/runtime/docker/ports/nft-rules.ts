@@ -88,7 +88,7 @@ export function countersByComment(text: string): ReadonlyMap<string, number> {
   return counts
 }
 
-function listedRules(text: string): readonly ListedRule[] {
+export function listedRules(text: string): readonly ListedRule[] {
   try {
     const { nftables } = JSON.parse(text) as { nftables: readonly { rule?: ListedRule }[] }
     return nftables.flatMap(({ rule }) => rule ?? [])

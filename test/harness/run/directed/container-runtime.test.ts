@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ScriptConductor } from '../../../../harness/conductor/script-conductor.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
-import { verbs } from '../../../../harness/contracts/plan.ts'
+import { verbsFor } from '../../../../harness/contracts/plan.ts'
 import type { Script } from '../../../../harness/contracts/script.ts'
 import {
   begin,
@@ -18,6 +18,8 @@ import type { Op } from '../../../../harness/core/history/op.ts'
 import { ContainerRuntime } from '../../../../harness/run/directed/container-runtime.ts'
 import { DIRECTED_SCHEMA } from '../../../../harness/workloads/directed.ts'
 import { scriptCluster } from '../../../support/script-cluster.ts'
+
+const verbs = verbsFor([])
 
 const WRITE: ClientRequest = { f: 'write', key: 'k', value: 2 }
 const never = () => new Promise<Completion>(() => undefined)
