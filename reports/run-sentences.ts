@@ -2,6 +2,7 @@
 
 import { inPlainWords } from '../harness/core/plain-words.ts'
 import { quoted } from '../harness/core/replay-command.ts'
+import { expectedText } from '../harness/core/results/expectation.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import { NEMESIS_CHECKER, type OpCounts, type RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
@@ -86,8 +87,7 @@ export function effortText({ effort }: RunRecord): string | undefined {
  * none.
  */
 export function expectationText({ scenario: { expect } }: RunRecord): string | undefined {
-  if (expect === undefined) return undefined
-  return expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`
+  return expect && expectedText(expect)
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import { formatDurationMs } from './duration.ts'
 import { formatBytes, LIMIT_OPTIONS, type NodeLimits } from './node-limits.ts'
+import { expectedText } from './results/expectation.ts'
 import { nodesWithClients, type Roles, roleNames } from './roles.ts'
 import type { AttachedCluster, Scenario, TimeRange } from './scenario.ts'
 
@@ -65,7 +66,7 @@ export function replayCommand(scenario: Scenario): string {
   args.push('--deadline', formatDurationMs(scenario.deadlineMs), '--seed', String(scenario.seed))
   if (scenario.stopOnViolation === true) args.push('--stop-on-violation')
   if (expect !== undefined) {
-    args.push('--expect', expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`)
+    args.push('--expect', expectedText(expect))
   }
   if (scenario.name !== scenarioName(scenario)) args.push('--name', scenario.name)
   args.push(...sameImageArgs(scenario))

@@ -5,10 +5,11 @@
 
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
+import { isExpected, kindsOf } from '../../core/results/expectation.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import { CIRCUMSTANCES, RECORD_FORMAT, type RunCircumstances, type RunRecord } from '../../core/results/record.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
-import { type CheckResult, mergeVerdicts, namesOf, unknown, type Verdict } from '../../core/verdict.ts'
+import { type CheckResult, mergeVerdicts, unknown, type Verdict } from '../../core/verdict.ts'
 import { availabilityOf, errorClasses } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
@@ -124,7 +125,5 @@ export function notLive(reason: string): CheckResult {
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
-  if (verdict !== expected.verdict) return false
-  const names = results.flatMap(({ anomalies }) => anomalies.flatMap(namesOf))
-  return expected.anomaly === undefined || names.includes(expected.anomaly)
+  return isExpected(expected, verdict, kindsOf({ results }))
 }
