@@ -24,7 +24,7 @@ export async function check(given: string, options: CheckOptions): Promise<numbe
   if (exitCode !== undefined) return exitCode
   const source = new HistorySource(found, options)
   const result = await withinBudget(found.path, options, (budget) =>
-    checkFile({ source, options, budget, onVerdict: json ? () => {} : printHeadline }),
+    checkFile({ given, source, options, budget, onVerdict: json ? () => {} : printHeadline }),
   )
   print(json ? fileJson(result) : fileDetails(result))
   if (json && result.choice !== undefined) printMessage(`note: ${result.choice}`)

@@ -1,4 +1,5 @@
 /** Chooses the judge of a history that belongs to no run, from the options and otherwise from what the file shows. */
+import { realpathSync, statSync } from 'node:fs'
 import { constants, gunzipSync } from 'node:zlib'
 import { refuse, shortened } from '../../../checkers/history-file.ts'
 import { MODELS } from '../../../checkers/linearizability/models/index.ts'
@@ -35,12 +36,17 @@ async function asNamed(check: Check): Promise<CheckedFile> {
     /^(?:dbcop|cobra|plume|awdit)$/.test(source.format) ||
     /\.bincode$/i.test(source.file)
   if (isolation !== undefined || (hasOnlyTransactions && namesNoJudge(options))) return byIsolation(check)
-  if (plugin.length > 0 || configFile() !== undefined)
+  if (plugin.length > 0 || (configFile() !== undefined && trustsConfig(check)))
     await (await import('../../plugins/plugins-of-options.ts')).loadNamed({ plugin })
   if (checker !== undefined) checker.forEach((await import('../../../checkers/index.ts')).checkerNamed)
   assertOptionNames(options)
   // A plugin's checker may be meant to judge a file in ordeal's own format, and needs no model for that.
   return model !== undefined || (plugin.length > 0 && isForAllCheckers(check)) ? asObject(check) : asShown(check)
+}
+
+/** If the working folder is itself the one to check, its config may have come with it, from anybody. */
+function trustsConfig({ given, options }: Check): boolean {
+  return options.trustPlugins === true || !statSync(given).isDirectory() || realpathSync(given) !== realpathSync('.')
 }
 
 async function asShown(check: Check): Promise<CheckedFile> {

@@ -43,6 +43,8 @@ export type CheckOptions = {
 
 /** What a judge of a file is given. */
 export type Check = {
+  /** The file or folder that the user named. */
+  readonly given: string
   readonly source: HistorySource
   readonly options: CheckOptions
   readonly budget: Budget

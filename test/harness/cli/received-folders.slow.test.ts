@@ -205,6 +205,19 @@ describe('a folder from another machine', () => {
     }
   })
 
+  it('executes no config file if it looks like the folder of another tool', async () => {
+    const { folder, isUntouched } = received('run', ({ code, file }) => {
+      code('ordeal.config.mjs', '{}')
+      file('history.edn', ['invoke', 'ok'].map((type) => `{:process 0 :type :${type} :f :write :value 1}\n`).join(''))
+      return {}
+    })
+    for (const name of ['scenario.json', 'history.jsonl']) rmSync(join(folder, name))
+    const { exitCode } = await ordeal(['check', '.', '--model', 'register'], { cwd: folder, env: env() })
+    expect([exitCode, isUntouched()]).toEqual([0, true])
+    await ordeal(['check', '.', '--trust-plugins'], { cwd: folder, env: env() })
+    expect(isUntouched()).toBe(false)
+  })
+
   it('executes nothing when the commands of its README are typed inside it', async () => {
     const { folder, isUntouched } = received('run', ({ code, file }) => {
       code('ordeal.config.mjs')
