@@ -17,6 +17,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: CONTRACTS, may: [CORE] },
   { of: 'harness/generator/', may: [CORE, CONTRACTS] },
   { of: 'harness/workloads/', may: [CORE, CONTRACTS, 'harness/generator/', 'valibot'] },
+  { of: 'nemesis/own-families.ts', may: [CORE, CONTRACTS, 'nemesis/', 'node:util'] },
   {
     of: 'nemesis/',
     may: [CORE, CONTRACTS],
