@@ -1,6 +1,8 @@
 /** Judges a stored run again, which needs no engine. */
+
 import { compose } from '../../checkers/compose.ts'
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
+import { unrecordedFamilies } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
 import { type Budget, DEFAULT_BUDGET, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
@@ -12,6 +14,7 @@ import { observedFacts } from '../observers/index.ts'
 import { insideFacts } from '../run/judge/inside.ts'
 import { circumstancesOf, judge, seenByTheRun } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
+import { faultSummaries } from '../run/judge/summary.ts'
 import type { StoredRun } from '../run/store/reader.ts'
 import { workloadNamed } from '../workloads/index.ts'
 import { BROKER_CHECKER, checkersOf, raftLogOf } from './checkers-of-run.ts'
@@ -34,11 +37,12 @@ export function judgeAgain(
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
   // A run that was cut off has no record, and so nothing shows that its nodes became ready again.
   const notRecovered = record === undefined ? 'unknown' : circumstancesOf(record).notRecovered
+  const ownFamilies = record === undefined ? unrecordedFamilies(faultSummaries(history)) : record.ownFamilies
   const facts = {
     ...runFacts(scenario, workload, notRecovered, record?.declared ?? declaredBy({ system, workload }, scenario)),
     ...observedFacts(record),
-    ownFamilies: record?.ownFamilies,
-    ...insideFacts(run.directory, scenario, reader, history, record?.ownFamilies),
+    ownFamilies,
+    ...insideFacts(run.directory, scenario, reader, history, ownFamilies),
   }
   const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]

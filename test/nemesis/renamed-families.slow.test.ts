@@ -1,5 +1,5 @@
 /** Runs the faults of each simulated family again under another name. own-families.test.ts also covers the families of containers. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { whyNotInjected } from '../../harness/scenario/possible-families.ts'
@@ -53,4 +53,12 @@ it.each([
   expect(outcomeOf(copy.record)).toEqual(outcomeOf(original.record))
   const checked = await ordealHere(['check', copy.folder, '--json'])
   expect(outcomeOf(JSON.parse(checked.stdout))).toEqual(outcomeOf(original.record))
+})
+
+it('a family whose steps no record holds never makes a correct lease invalid', async () => {
+  const mine = withFiles({ 'mine.ts': copyOf('clock-jump') })('mine.ts')
+  const { folder } = await ran('--system', 'store-lease', '--nemesis', mine, '--time', '20s', '--seed', '2')
+  rmSync(join(folder, 'record.json'))
+  const { results } = JSON.parse((await ordealHere(['check', folder, '--json'])).stdout)
+  expect(results[0]).toMatchObject({ anomalies: [], allowed: [{ name: 'lease-ended-early' }] })
 })

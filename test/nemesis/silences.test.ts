@@ -38,6 +38,12 @@ describe('a fault on the leader', () => {
     expect(silences({ ...kill, apply: (applied) => [...kill.apply(applied), ...kill.heal(applied)] })).toBe(false)
   })
 
+  it('does not silence it if an even split leaves no side that could elect', () => {
+    const halves = faultFamily('halves')
+    const fault = halves.plan(Random.stream(1, 'test'), 'leader')
+    expect(silencesLeader(halves, fault, 'n2', NODES.slice(0, 4))).toBe(false)
+  })
+
   it('is judged alike under any name', () => {
     const aimed = BUILT_IN_FAMILIES.filter(({ targets }) => targets.includes('leader'))
     expect(aimed.map((family) => silences(renamed(family)))).toEqual(aimed.map((family) => silences(family)))

@@ -87,15 +87,28 @@ type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'cho
 export function effortOf(tried: Tried): { readonly effort?: Effort; readonly results: readonly CheckResult[] } {
   const { history, leaders, restarts } = tried
   const spans = spansOf(tried)
-  if (spans.length === 0) return { results: [] }
+  const missing = missingFamilies(tried, spans)
+  if (spans.length === 0) return { results: unknownFor(missing) }
   const successes = successesOf(history)
   const effort = {
     okUnderFaults: countWithin(successes, spans),
     ...(leaders && { failovers: failoversOf(leaders, spans) }),
     restarts: restarts.count,
   }
-  const reason = [...progressDoubts(tried, successes, spans), ...failoverDoubts(tried, spans)].join('; ')
-  return { effort, results: reason === '' ? [] : [unknown(NEMESIS_CHECKER, reason)] }
+  const doubts = [...missing, ...progressDoubts(tried, successes, spans), ...failoverDoubts(tried, spans)]
+  return { effort, results: unknownFor(doubts) }
+}
+
+function unknownFor(doubts: readonly string[]): readonly CheckResult[] {
+  const reason = doubts.join('; ')
+  return reason === '' ? [] : [unknown(NEMESIS_CHECKER, reason)]
+}
+
+/** `stats` knows only the families of --nemesis, and not those that a written plan remembers. */
+function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly string[] {
+  return (plans?.plans.flatMap(({ drawn = [] }) => drawn) ?? [])
+    .filter((word) => !spans.some(({ type }) => word === type || word === `${type}:leader`))
+    .map((word) => `the fault '${word}' was never in force. If the plan need not test it, delete it from \`drawn\``)
 }
 
 function spansOf({ history, families, ownFamilies, restarts }: Tried): readonly Span[] {

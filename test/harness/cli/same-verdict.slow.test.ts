@@ -31,6 +31,15 @@ describe('a run that aims at the leader, and has no failover,', () => {
   })
 })
 
+it('calls the written plan unknown too if its run lacked a family', async () => {
+  const short = ['--time', '10s', '--rate', '20', '--seed', '1']
+  const first = await ran('--nemesis', 'kill,cpu', ...short)
+  const again = await ran('--nemesis', join(first.folder, 'plan.yaml'), ...short)
+  expect(again.history).toBe(first.history)
+  for (const { record } of [first, again])
+    expect([record.verdict, record.reasons]).toEqual(['unknown', [expect.stringContaining("'cpu' was never")]])
+})
+
 it('lets the template of a family wait for the election', async () => {
   const mine = withFiles({ 'mine.ts': TEMPLATE })('mine.ts')
   const { record } = await ran('--nemesis', `${mine}:leader`, ...SLOW_ELECTIONS, '--time', '20s')
