@@ -10,7 +10,7 @@ import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
 import { ordeal, ordealHere } from '../../support/ordeal-command.ts'
 import { renamedSystem, withFiles } from '../../support/plan-runs.ts'
 
-const SAMPLES = Number(process.env.STORED_SAMPLES ?? 9)
+const SAMPLES = Number(process.env.STORED_SAMPLES ?? 6)
 const BUGS = ['none', 'none', 'ack-on-leader-write', 'log-before-fsync', 'vote-without-log-check']
 const FORMS = planScripts([], { system: 'raft-kv' }, 0).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
@@ -23,10 +23,10 @@ const COMMANDS = [
   (random, seed) => `explore --first-seed ${seed} --seeds 1 --workers 1 --keep --set bug=${random.pick(BUGS)}`,
 ]
 
-/** The kinds take turns, and every fourth sample has a plugin, so nine samples have every combination. */
+/** The kinds take turns, and the first three of every twelve samples have a plugin, so six have every combination. */
 const samples = Array.from({ length: SAMPLES }, (_, seed) => [
   COMMANDS[seed % COMMANDS.length](Random.stream(seed, 'sample'), seed),
-  seed % 4 === 0 ? 'a plugin' : 'raft-kv',
+  seed % 12 < 3 ? 'a plugin' : 'raft-kv',
 ])
 
 const read = (folder, ...files) => files.map((file) => readFileSync(join(folder, file), 'utf8'))
