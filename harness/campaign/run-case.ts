@@ -203,7 +203,7 @@ const OTHER_ENTRIES = 200
  * the case.
  */
 function boundsOf(
-  { world, core, deadlineMs, operations }: Case,
+  { world, core, deadlineMs, operations, unusedTurns = 0 }: Case,
   timing: SimRaftTiming = DEFAULT_TIMING,
 ): LivenessBounds {
   const { electionTimeoutUs, heartbeatUs, requestTimeoutUs } = timing
@@ -213,7 +213,7 @@ function boundsOf(
     heartbeatUs,
     messageUs: latencyUsMax(networkOptions(world['network'])),
     syncUs: latencyUsMax(diskOptions(world['disk'])),
-    entriesBehindMax: 2 * operations.length + OTHER_ENTRIES,
+    entriesBehindMax: 2 * (operations.length + unusedTurns) + OTHER_ENTRIES,
     deadlineUs: Math.max(deadlineMs * 1000, requestTimeoutUs) + 2 * latencyUsMax(clientOptions(world['clients'])),
   })
 }

@@ -67,5 +67,6 @@ export function withoutTurns(planned: Case, history: History): Case {
     const op = begun[worker]?.shift()
     return op === undefined ? [] : [{ atNs, worker, f: op.f, ...(op.key && { key: op.key }), value: op.value }]
   })
-  return { ...planned, operations }
+  const unusedTurns = planned.operations.length - operations.length
+  return { ...planned, operations, ...(unusedTurns > 0 && { unusedTurns }) }
 }

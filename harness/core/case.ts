@@ -65,6 +65,8 @@ const caseSchema = v.strictObject({
   clients: v.pipe(v.array(nodeName), v.minLength(1)),
   /** The client operations, in order of time. */
   operations: v.array(plannedOperation),
+  /** The number of drawn operations that never began, and are not stored. The time limits of liveness count them too. */
+  unusedTurns: v.optional(positive),
   /** The faults, in order of time. Their ids increase but may have gaps. */
   faults: v.array(plannedFault),
   /** The chains of faults that wait for rare moments, in order of time. A case that has them runs for all of `timeNs`. */

@@ -167,3 +167,13 @@ describe('ordeal explore', () => {
     expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)])
   })
 })
+
+describe('a stored case whose cluster does not serve in time', () => {
+  it('waits as long as the drawn case did, although it lacks the turns that never began', () => {
+    const drawn = drawCase(11, subjectOf('raft-kv'), { settings: { bug: 'ack-on-leader-write' } })
+    const { result, history } = runCase(drawn, partsOf(drawn))
+    const stored = withoutTurns(drawn, history)
+    expect(stored.operations.length).toBeLessThan(drawn.operations.length)
+    expect(runCase(stored, partsOf(stored)).result).toEqual(result)
+  })
+})

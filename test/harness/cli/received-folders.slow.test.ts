@@ -4,6 +4,9 @@ import { createServer, type Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
+import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
+import { keepCase } from '../../../harness/execute/campaign/stored-case.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { FAMILY, LIGHT } from '../../support/plan-runs.ts'
 
@@ -20,7 +23,11 @@ beforeAll(async () => {
   await ordealHere(['run', '--nemesis', 'none', '--time', '1s', ...LIGHT, '--out', join(home, 'run')], sender)
   const script = ['guarantees', 'leader-crash-after-commit:small', '--system', 'raft-kv']
   await ordealHere([...script, '--out', join(home, 'attempt')], sender)
-  await ordealHere(['explore', '--seeds', '1', '--workers', '1', '--keep', '--out', join(home, 'case')], sender)
+  // Hundreds of commands open this case, so it is a small one.
+  const drawn = drawCase(0, subjectOf('raft-kv'), { settings: {}, nodes: 3, standard: true })
+  const small = { ...drawn, operations: drawn.operations.slice(0, 10), faults: [] }
+  const { directory } = keepCase(small, partsOf(small), join(home, 'draft'), 'small')
+  await ordealHere(['run', directory, '--out', join(home, 'case')], sender)
 }, 180_000)
 
 afterAll(() => {

@@ -10,7 +10,7 @@ import { elements, parseXml } from '../../support/well-formed-xml.ts'
 const ATTEMPT = 'guarantees leader-crash-after-commit:small --system raft-kv --seed 1'
 /** Of the three forms, only the second convicts this defect. */
 const VIOLATED = 'guarantees leader-crash-after-commit --system raft-kv --seed 1 --set bug=vote-without-log-check'
-const FAILING_CASE = 'explore --bug log-before-fsync --seeds 1 --workers 1'
+const FAILING_CASE = 'explore --bug log-before-fsync --standard --nodes 3 --first-seed 1 --seeds 1 --workers 1'
 
 async function stored(command, execute = ordealHere) {
   const out = temporaryFolder()
@@ -38,7 +38,6 @@ describe('ordeal guarantees', () => {
   })
 
   it.each([
-    ['invalid', 0, ['passed', 'passed', 'passed', 'passed']],
     ['invalid:entry-survives', 0, ['passed', 'passed', 'passed', 'passed']],
     ['invalid:write-skew', 1, ['passed', 'failure', 'passed', 'failure']],
   ])('ends a violation under --expect %s with exit code %i', async (expected, code, results) => {
