@@ -123,7 +123,7 @@ describe('the folder of a case', () => {
 describe('ordeal explore', () => {
   it('keeps a failure that follows ten kept valid cases, which all stay valid when they are checked', async () => {
     const { stdout, out } = await stored(
-      'explore --bug log-check-by-length --first-seed 3 --seeds 11 --workers 1 --keep --until-failure --json',
+      'explore --bug log-check-by-length --standard --nodes 3 --first-seed 3 --seeds 11 --workers 1 --keep --until-failure --json',
     )
     const { verdicts, failing } = JSON.parse(stdout)
     expect([verdicts.valid >= 10, failing[0].folder]).toEqual([true, expect.any(String)])
