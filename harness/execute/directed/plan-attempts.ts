@@ -154,7 +154,7 @@ function formsNamed(text: string): readonly Chosen[] {
 }
 
 /** Throws UsageError UNKNOWN_SCENARIO, which suggests the most similar name. */
-export function scenarioNamed(name: string): DirectedScenario {
+function scenarioNamed(name: string): DirectedScenario {
   const found = SCENARIOS.find((scenario) => scenario.name === name)
   if (found === undefined)
     throw unknownName(

@@ -15,6 +15,7 @@ it('a suite gets each image just before its first run, outside the budget, and c
   const events: string[] = []
   const cells = ['a', 'missing', 'b'].map((name) => ({
     name,
+    options: {},
     imagesKey: name,
     seeds: name === 'missing' ? [1] : [1, 2],
     leastMs: 0,
