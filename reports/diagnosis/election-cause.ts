@@ -28,7 +28,8 @@ export function electionCause(
   { name, ops }: Anomaly,
   all: readonly FaultView[],
 ): Cause | undefined {
-  const { election, electsAlone } = declaredFor(record.scenario, record.declared)
+  // An old record may name a user's workload that is not loaded, so the built-in one for elections stands in.
+  const { election, electsAlone } = declaredFor({ ...record.scenario, workload: 'leadership' }, record.declared)
   const claims = election === undefined ? [] : answersOf<Claim>(history, 'leads')
   if (claims.length === 0) return undefined
   if (name === 'no-leader' || name === 'leaders-remain')

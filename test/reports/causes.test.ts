@@ -50,7 +50,7 @@ describe('the election messages after the last leader', () => {
   ])('are told from a counter that goes from 40 to %i (case %#)', (count, between, expected) => {
     const events = [...leads(2, null, 40), ...leads(1, 1, 0), ...between, ...leads(2, null, count)]
     const anomaly = { name: 'no-leader', ops: [events.length - 2] }
-    const { sentences } = electionCause({ scenario: { system: 'bully' } }, historyOf(events), anomaly, [])
+    const { sentences } = electionCause({ scenario: { system: 'bully', settings: {} } }, historyOf(events), anomaly, [])
     expect(sentences[1]).toContain(expected)
   })
 })
