@@ -231,13 +231,17 @@ function guarded(family: FaultFamily, path: string): FaultFamily {
       return answer
     }
   }
+  // A renamed copy of a family still draws faults under the original's name.
+  const named =
+    (plan: FaultFamily['plan']): FaultFamily['plan'] =>
+    (...given) => ({ ...plan(...given), type: family.type })
   const { planLasting, planDefaults } = family
   // A family that copies a built-in one has its own `plan`, which the built-in draws for containers must not replace.
   const { onRealFiles: _, ...own } = family as FaultFamily & { readonly onRealFiles?: unknown }
   return {
     ...own,
-    plan: guard('plan', plannedSchema, family.plan),
-    ...(planLasting && { planLasting: guard('planLasting', plannedSchema, planLasting) }),
+    plan: named(guard('plan', plannedSchema, family.plan)),
+    ...(planLasting && { planLasting: named(guard('planLasting', plannedSchema, planLasting)) }),
     ...(planDefaults && { planDefaults: guard('planDefaults', v.record(v.string(), v.any()), planDefaults) }),
     apply: guard('apply', stepsSchema, family.apply),
     verify: guard('verify', checksSchema, family.verify),
