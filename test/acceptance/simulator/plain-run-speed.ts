@@ -1,7 +1,7 @@
 /**
  * Compares the CPU time of plain simulated runs with that of the last release whose runs had no monitors. The two run at
- * the same time, so a change in the machine's load hits both alike. Operations dominate the first command, and heartbeats
- * the second.
+ * the same time, so a change in the machine's load hits both alike. Operations dominate the first two commands, and heartbeats
+ * the third.
  */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync } from 'node:fs'
@@ -13,7 +13,11 @@ import { ROOT } from '../support/ordeal.ts'
 
 const RELEASE = '2fd3d661'
 const RATIO_MAX = 1.2
-const COMMANDS = ['run --system raft-kv --seed 1', 'run --system raft-kv --seed 1 --time 10m --rate 10']
+const COMMANDS = [
+  'run --system raft-kv --seed 1',
+  'run --system raft-kv --seed 1 --time 2m --rate 1000',
+  'run --system raft-kv --seed 1 --time 10m --rate 10',
+]
 const KEEP_USAGE = `data:text/javascript,import { writeFileSync } from 'node:fs';
   process.on('exit', () => writeFileSync('usage.json', JSON.stringify(process.resourceUsage())))`
 

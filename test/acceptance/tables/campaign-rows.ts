@@ -15,6 +15,11 @@ export const SIMULATOR = [
       `${standard.ratio} times as much for the case above, and ${explored.ratio} times for the cases that the release draws`,
   ],
   [
+    'the CPU time of plain runs with the safety monitors, against the release without them',
+    'plain-run-speed',
+    ([{ runs }]) => `at most ${most(runs, 'ratio', 2)} times as much, over ${runs.length} commands`,
+  ],
+  [
     '10 000 random cases without a defect, over all workloads',
     'explore-10000-seeds',
     ([{ verdicts, markedCases }]) =>
