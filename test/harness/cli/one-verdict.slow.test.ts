@@ -12,21 +12,29 @@ import { renamedSystem, withFiles } from '../../support/plan-runs.ts'
 
 const SAMPLES = Number(process.env.STORED_SAMPLES ?? 6)
 const BUGS = ['none', 'none', 'ack-on-leader-write', 'log-before-fsync', 'vote-without-log-check']
-const FORMS = planScripts([], { system: 'raft-kv' }, 0).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+const FORMS = planScripts([], { system: 'raft-kv' }, 0)
+
+/** The kinds take turns, and the first three of every twelve samples have a plugin, so six have every combination. */
+const hasPlugin = (seed) => seed % 12 < 3
+
+/** A scenario that names its systems refuses the plugin. */
+function drawForm(random, seed) {
+  const { plan, scenario } = random.pick(FORMS)
+  return hasPlugin(seed) && scenario.systems !== undefined ? drawForm(random, seed) : `${plan.scenario}:${plan.form}`
+}
 
 const COMMANDS = [
   (random, seed) =>
     `run --seed ${seed} --time 5s --rate 30 --nodes 3 --workload ${random.pick(['register', 'set', 'append'])} ` +
     `--nemesis ${random.pick(['none', 'kill', 'pause:leader', 'partition', 'power'])} ` +
     `--set ${random.pick([`bug=${random.pick(BUGS)}`, 'reads=serializable'])}`,
-  (random, seed) => `guarantees ${random.pick(FORMS)} --seed ${seed} --set bug=${random.pick(BUGS)}`,
+  (random, seed) => `guarantees ${drawForm(random, seed)} --seed ${seed} --set bug=${random.pick(BUGS)}`,
   (random, seed) => `explore --first-seed ${seed} --seeds 1 --workers 1 --keep --set bug=${random.pick(BUGS)}`,
 ]
 
-/** The kinds take turns, and the first three of every twelve samples have a plugin, so six have every combination. */
 const samples = Array.from({ length: SAMPLES }, (_, seed) => [
   COMMANDS[seed % COMMANDS.length](Random.stream(seed, 'sample'), seed),
-  seed % 12 < 3 ? 'a plugin' : 'raft-kv',
+  hasPlugin(seed) ? 'a plugin' : 'raft-kv',
 ])
 
 const read = (folder, ...files) => files.map((file) => readFileSync(join(folder, file), 'utf8'))
