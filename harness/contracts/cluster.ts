@@ -5,6 +5,7 @@
 
 import type { StandInReport } from '../core/eventbridge.ts'
 import type { DiskUse, PowerLossOfNode } from '../core/faults/disk-faults.ts'
+import type { FoundValue } from '../core/found-value.ts'
 import type { NodeStatus, RaftEvidence, StateHash } from '../core/raft/evidence.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
@@ -43,6 +44,10 @@ export interface AsyncCluster {
    * it.
    */
   leader?(): Promise<string | undefined>
+  /** This is set if the system cannot be asked for its leader, so that `leader` returns ordeal's own guess. */
+  readonly isLeaderInferred?: true
+  /** Searches the files of all nodes, whether their servers run or not. Rejects if a node's files cannot be read. */
+  findValues?(values: readonly FoundValue['value'][]): Promise<readonly FoundValue[]>
   /**
    * Returns the leader, term and indexes that each node reports, leaving out nodes that do not answer. Not every system
    * has it.
@@ -143,6 +148,8 @@ export interface SimCluster {
   /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined
+  /** Searches the files of all nodes, whether their servers run or not. */
+  findValues?(values: readonly FoundValue['value'][]): readonly FoundValue[]
   /**
    * Registers a callback that is called once, from `advance`, when a node next becomes leader. The method is absent if
    * elections are not observed.

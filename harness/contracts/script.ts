@@ -175,15 +175,18 @@ export type ScenarioForm = {
   readonly nodes: number
   /**
    * The means by which the script forces the situation: 'messages' uses rules for the system's own protocol, 'packets'
-   * uses only cuts and kills, and 'clients' uses client operations.
+   * uses only cuts and kills, and 'clients' uses client operations. A form by 'outside' also knows nothing about the
+   * system but its client. It runs on `nodes` or more nodes, and only the leader needs to serve clients.
    */
-  readonly by: 'messages' | 'packets' | 'clients'
+  readonly by: 'messages' | 'packets' | 'clients' | 'outside'
   /** A one-line description of this variant of the scenario. */
   readonly summary: string
   /** The settings that this variant of the scenario needs in addition to the user's. */
   readonly settings?: { readonly [name: string]: string }
   /** The log that the facts are about, on a system that has one for each topic or queue. */
   readonly log?: string
+  /** The fault families that only this form needs, beside the scenario's `uses`. */
+  readonly uses?: DirectedScenario['uses']
 }
 
 export type DirectedScenario = {

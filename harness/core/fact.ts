@@ -18,6 +18,9 @@ export type Proof =
 export type FactKind = 'reached' | 'held'
 export type FactStatus = 'proved' | 'refuted' | 'unknown'
 
+/** Both fields hold full sentences. */
+export type Guess = { readonly cause: string; readonly cure: string }
+
 export type Fact = {
   /** The fact's name in kebab-case, unique within its scenario. */
   readonly name: string
@@ -26,6 +29,8 @@ export type Fact = {
   /** The finding as a readable sentence, such as 'n2, n3 and n4 held (3, 17) before any state of term 4'. */
   readonly sentence: string
   readonly proofs: readonly Proof[]
+  /** Why such a fact is usually refuted. Nothing proves that this is the cause here. */
+  readonly guess?: Guess
   /** This is set if the fact is refuted by something that happened, which more time could not have undone. Records do not keep it. */
   readonly isWitnessed?: true
 }

@@ -27,7 +27,7 @@ export type LogPoint =
   | { readonly copy: string }
   | 'end'
 
-export type NodeState = 'leads' | 'crashed' | 'cut off' | 'candidate'
+export type NodeState = 'leads' | 'crashed' | 'cut off' | 'candidate' | 'paused'
 
 export type SequenceStep = {
   /** What happens in this step. If one of `facts` is not proved, the report gives this as what was expected. */
@@ -46,6 +46,12 @@ export type SequenceStep = {
 
 export type StepEntry = EntryId & { readonly what: string }
 
+/**
+ * 'found' and 'not found' are the results of a search of the node's files. 'holds' and 'lacks' follow from the cuts and the
+ * clients' answers. 'dropped' means that the node had the write, and that reads no longer show it while this node leads.
+ */
+export type Holding = 'found' | 'not found' | 'holds' | 'lacks' | 'dropped'
+
 export type StepLog = {
   readonly node: string
   readonly state?: NodeState
@@ -55,6 +61,8 @@ export type StepLog = {
   readonly entries?: readonly StepEntry[]
   /** The entries that an earlier step showed at this node, and that it no longer has. */
   readonly overwritten: readonly StepEntry[]
+  /** In a sequence without indexes, this says whether the node holds the script's write. It is absent if that is unknown. */
+  readonly write?: Holding
 }
 
 /** The answer that a client got. `op` is the index in the history of the first operation that got this answer. */
@@ -69,10 +77,12 @@ export type RecordedStep = {
   readonly facts: readonly string[]
   readonly answers: readonly StepAnswer[]
   readonly logs: readonly StepLog[]
+  /** Two nodes reach each other only if one of these groups has both. Only a sequence without indexes has this. */
+  readonly links?: readonly (readonly string[])[]
 }
 
 export type Sequence = {
-  /** The log indexes that the steps show, in ascending order. */
+  /** The log indexes that the steps show, in ascending order. A form by 'outside' has none. */
   readonly indexes: readonly number[]
   readonly steps: readonly RecordedStep[]
 }

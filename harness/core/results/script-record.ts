@@ -98,6 +98,8 @@ export type ScriptRecord = {
   readonly logs: readonly LogMoment[]
   /** The attempt step by step, if its scenario tells it so. */
   readonly sequence?: Sequence
+  /** The strongest evidence that a form by 'outside' has: parsed logs, a marker in the nodes' files, or measured cuts alone. */
+  readonly evidence?: 'logs' | 'markers' | 'cuts'
   /** This is set if the attempt's folder has no Raft logs of the members. */
   readonly hasNoLogs?: true
   /** The relevant messages of the trace, in order, without heartbeats and repetitions. */
