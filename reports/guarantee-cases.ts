@@ -1,4 +1,5 @@
 /** Raft's two guarantees and their cases in words, and the result of each form, for the terminal and the page. */
+import { concludeFacts } from '../harness/core/fact.ts'
 import type { AttemptSpec } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
@@ -78,10 +79,10 @@ export function resultOf({ results }: FormAttempts): { readonly verdict: Verdict
 /** Returns what kept the shown attempt from holding, or undefined if it held. */
 export function findingOf({ shown }: FormAttempts): string | undefined {
   if (shown === undefined || shown.record.verdict === 'valid') return undefined
-  const { facts, results, stopped, outcome, verdict } = shown.record
+  const { facts, results, stopped, verdict } = shown.record
   const refuted = facts.find(({ kind, status }) => kind === 'held' && status === 'refuted')
   if (verdict === 'invalid')
-    return (outcome === 'violated' ? refuted : results.flatMap(({ anomalies }) => anomalies)[0])?.sentence
+    return (concludeFacts(facts) === 'violated' ? refuted : results.flatMap(({ anomalies }) => anomalies)[0])?.sentence
   return (
     stopped ??
     facts.find(({ status }) => status !== 'proved')?.sentence ??

@@ -1,6 +1,6 @@
 /**
  * Facts are the named proof obligations of a directed scenario. Each is proved, refuted or unknown, and points to its
- * evidence. The scenario's outcome is derived from its facts alone.
+ * evidence.
  */
 
 /**
@@ -37,8 +37,8 @@ export type Fact = {
 
 /**
  * The outcome of a directed scenario:
- * - held: every fact is proved.
- * - violated: the intended situation was reached, and a fact about the guarantee is refuted.
+ * - held: every fact is proved, and no checker found a violation.
+ * - violated: the intended situation was reached, and a fact about the guarantee is refuted or a checker found a violation.
  * - not reached: a fact about reaching the situation is refuted or unknown, so the guarantee was not tested.
  * - undecided: the situation was reached, but a fact about the guarantee is unknown.
  */

@@ -125,7 +125,7 @@ export function whyNotReached(record: Pick<ScriptRecord, 'stopped' | 'facts'>): 
   return record.stopped ?? (missed && `${missed.name}: ${missed.sentence}`)
 }
 
-/** Returns the outcome for a title. `outcome` alone comes from the facts, and can be 'held' although a checker disagrees. */
+/** Returns the outcome for a title. In the records of earlier releases, `outcome` can be 'held' although a checker found a violation. */
 export function outcomeWord({ outcome, verdict }: Pick<ScriptRecord, 'outcome' | 'verdict'>): string {
   if (verdict === 'invalid') return outcome === 'violated' ? outcome : 'invalid'
   return verdict === 'unknown' && outcome === 'held' ? 'undecided' : outcome

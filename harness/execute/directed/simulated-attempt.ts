@@ -7,6 +7,7 @@ import type { AttemptResult } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
+import { concludeFacts } from '../../core/fact.ts'
 import { Random } from '../../core/random.ts'
 import { kindsOf } from '../../core/results/expectation.ts'
 import { type AttemptSpec, isRetried, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
@@ -60,7 +61,8 @@ export function simulate(
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
     const isByMonitors =
-      outcome !== 'violated' && judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
+      concludeFacts(judged.facts) !== 'violated' &&
+      judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
     const found = verdict === 'invalid' && { kinds: kindsOf(judged), ...(isByMonitors && { isByMonitors }) }
     return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
   })

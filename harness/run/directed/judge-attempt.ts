@@ -56,10 +56,12 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
       : []
   const facts = stated.map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
   const concluded = concludeFacts(facts)
-  const outcome = isStopped && concluded !== 'violated' ? 'not reached' : concluded
+  const ofFacts = isStopped && concluded !== 'violated' ? 'not reached' : concluded
+  const verdict = verdictOf(ofFacts, results)
+  const outcome = verdict === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
   // A monitor that found nothing proves no fact, because it says nothing about what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
-  return { outcome, verdict: verdictOf(outcome, results), facts, results: [...results, ...silent] }
+  return { outcome, verdict, facts, results: [...results, ...silent] }
 }
 
 function statedFacts({ scenario, plan, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {

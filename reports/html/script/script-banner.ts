@@ -1,6 +1,6 @@
 /** Builds the top of an attempt's page, which shows the situation that the script forced and the outcome. */
 
-import { CHECKERS_FACT, type ScenarioOutcome } from '../../../harness/core/fact.ts'
+import { CHECKERS_FACT, concludeFacts, type ScenarioOutcome } from '../../../harness/core/fact.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
@@ -32,12 +32,14 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
 /** Only this many facts are shown at the top of the page. The first facts are the closest to the cause. */
 const REFUTED_SHOWN = 4
 
-/** The outcome comes from the facts alone, so the checkers take over the headline whenever they contradict it. */
+/** The checkers take over the headline whenever they contradict the scenario's own facts. */
 function headlineOf({ outcome, verdict, facts }: ScriptRecord): readonly [headline: string, meaning: string] {
   const isByCheckers = facts.some(({ name }) => name === CHECKERS_FACT)
-  if (verdict === 'invalid' && (outcome !== 'violated' || isByCheckers)) {
+  if (verdict === 'invalid' && (concludeFacts(facts) !== 'violated' || isByCheckers)) {
     const ofFacts =
-      outcome === 'held' ? 'The facts of the scenario are proved, but they do not cover this violation.' : ''
+      outcome !== 'not reached' && concludeFacts(facts) === 'held'
+        ? 'The facts of the scenario are proved, but they do not cover this violation.'
+        : ''
     const ofSituation =
       outcome === 'not reached'
         ? 'It is not certain that the situation was reached, but the violation counts anyway.'

@@ -7,6 +7,7 @@ import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
 import { pause } from '../../../../nemesis/families/pause.ts'
+import { tryJunit } from '../../../../reports/guarantees-junit.ts'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { guaranteesText } from '../../../../reports/text/guarantees.ts'
 import { systemNamed } from '../../../../systems/index.ts'
@@ -177,6 +178,17 @@ describe('a scenario without facts', () => {
     const [top] = scriptReport(record, history).split('What was proved')
     expect(top).toContain('A checker found a violation')
     expect(top).toMatch(/isolate n\d.*kill n\d.*although process 1 wrote 2/s)
+  })
+
+  it('is violated if its own facts hold and a checker objects, and reads like a record of an earlier release', () => {
+    const facts = () =>
+      ['reached', 'held'].map((kind) => ({ kind, name: kind, status: 'proved', sentence: '', proofs: [] }))
+    const { record, history } = attempt(failover, { bug: 'ack-on-leader-write', load: 'register', facts })
+    expect(record).toMatchObject({ outcome: 'violated', verdict: 'invalid' })
+    for (const each of [record, { ...record, outcome: 'held' }]) {
+      expect(scriptReport(each, history)).toMatch(/A checker found a violation.*do not cover this violation/s)
+      expect(tryJunit(each)).toMatch(/violated 1\/1: .*process \d/)
+    }
   })
 
   it('does not hold if its facts are an empty list, which may mean that evidence was missing, and says so', () => {
