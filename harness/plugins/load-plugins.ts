@@ -117,7 +117,7 @@ const KINDS: readonly Kind[] = [
           v.looseObject({
             name,
             nodes: v.pipe(v.number(), v.integer(), v.minValue(1)),
-            by: v.picklist(['messages', 'packets', 'clients']),
+            by: v.picklist(['messages', 'packets', 'clients', 'outside']),
             summary: nonEmpty,
           }),
         ),

@@ -40,12 +40,7 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
   const { system, workload, families } = parts
   const scenario = { ...given, settings: resolveSettings(optionsOfRun(system, workload), given.settings) }
   const run = { ...parts, scenario }
-  const { min, max } = system.nodes
-  if (scenario.nodes < min || scenario.nodes > max) {
-    throw new UsageError('NODE_COUNT', `${system.name} runs on ${min} to ${max} nodes, not on ${scenario.nodes}`, {
-      facts: { min, max, got: scenario.nodes },
-    })
-  }
+  checkNodeCount(system, scenario.nodes)
   checkRoles(scenario, system)
   checkVersion(scenario, system)
   checkFileSystem(scenario, system)
@@ -61,6 +56,13 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
   // The schedule is drawn only to raise its errors early, before a folder is created and a cluster is started.
   tryOwnFamilies(drawSchedule(run, drawn), drawn.filter(isUsersFamily), nodeNames(scenario.nodes))
   return scenario
+}
+
+export function checkNodeCount({ name, nodes: { min, max } }: System, got: number): void {
+  if (got >= min && got <= max) return
+  throw new UsageError('NODE_COUNT', `${name} runs on ${min} to ${max} nodes, not on ${got}`, {
+    facts: { min, max, got },
+  })
 }
 
 function checkFileSystem({ attached, settings }: Scenario, system: System): void {

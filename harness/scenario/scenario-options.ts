@@ -169,7 +169,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
 
 type Nodes = { readonly nodes: number; readonly roles?: Roles | undefined }
 
-function nodesOf({ name, nodes, roles, usual }: System, options: ScenarioOptions): Nodes {
+export function nodesOf({ name, nodes, roles, usual }: System, options: Pick<ScenarioOptions, 'nodes'>): Nodes {
   if (options.nodes === undefined)
     return { nodes: roles?.length ?? usual?.nodes ?? Math.min(Math.max(DEFAULTS.nodes, nodes.min), nodes.max), roles }
   if (roles === undefined) return { nodes: integer('nodes', options.nodes, 1, 1_000) }

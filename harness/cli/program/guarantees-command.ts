@@ -29,7 +29,12 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .option('--image <reference>', 'container image to test instead')
     .option('--same-image <name@digest>', 'image of an earlier run, used if it can still be had; repeatable', collect)
     .option('--set <name=value>', 'setting of the systems that have it; repeatable', collect)
-    .option('--by <way>', 'only forms that use messages (a proxy between the nodes), packets, or clients')
+    .option(
+      '--by <way>',
+      'only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside',
+    )
+    .option('--power-loss', 'in containers, also run the forms with disk faults, whose helper needs more rights')
+    .option('--nodes <count>', 'number of nodes (default: as each form needs)')
     .option('--repeat <count>', 'attempts of each form (default: 1)')
     .option('--seed <integer>', 'seed of the first simulated attempt; the next ones count up (default: random)')
     .option('--expect <verdict>', 'exit 0 only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY]')

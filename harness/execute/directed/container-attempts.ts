@@ -51,7 +51,7 @@ async function tryOnce(
   if (!isLocal(system)) await removeDeadRuns(onStep)
   const functions = functionsOf(system, scenario)
   const { pinned: plan, images } = await withImages(system, given, functions, observer)
-  const families = familiesOf(scenario)
+  const families = familiesOf(scenario, plan.form)
   const ports = [...new Set(families.flatMap(({ needs }) => needs))]
   const refusals = {
     ...(await tryWhatIsNeeded(system, families)),

@@ -78,7 +78,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const { object } = scenario
   const { nodes, messages } = runtime.cluster
   const { schema } = checksOf(parts).facts
-  const families = [...familiesOf(scenario)]
+  const families = [...familiesOf(scenario, plan.form)]
   const conductor = new ScriptConductor({
     runtime,
     schema,
@@ -135,9 +135,10 @@ function hasRegisters(schema: OpSchema): boolean {
   return schema['read']?.keyed === true && schemaProblem(schema, 'read', 'invoke', null) === undefined
 }
 
-/** Returns the fault families that the scenario declares in `uses`. Throws UsageError UNKNOWN_NEMESIS. */
-export function familiesOf({ uses = [] }: DirectedScenario): readonly FaultFamily[] {
-  return uses.map((family) => (typeof family === 'string' ? faultFamily(family) : family))
+/** Returns the fault families that the scenario and its form declare in `uses`. Throws UsageError UNKNOWN_NEMESIS. */
+export function familiesOf({ uses = [], forms }: DirectedScenario, form?: string): readonly FaultFamily[] {
+  const ofForm = forms.find(({ name }) => name === form)?.uses ?? []
+  return [...uses, ...ofForm].map((family) => (typeof family === 'string' ? faultFamily(family) : family))
 }
 
 /**
