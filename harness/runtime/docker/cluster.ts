@@ -35,6 +35,7 @@ import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
 import { createLease, type Lease } from './reaping/lease.ts'
 import { removeCluster } from './reaping/reaper.ts'
 import { requireRunName } from './run-name.ts'
+import { findValues } from './search/find-values.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
 import { systemQuestions } from './system-questions.ts'
 import { WallClockPort } from './wall-clock/wall-clock-port.ts'
@@ -303,6 +304,7 @@ async function clusterOf(
       saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog, directory, disks === undefined),
       copyRaftLog: (name: string, directory: string) => copyRaftLog(nodeNamed(nodes, name), raftLog, directory),
     }),
+    findValues: (values) => findValues(nodes, values),
     packages: () => packageLists(nodes, (node) => serverImage({ ...options, image }, node)),
     saveLogs: async (directory) => {
       await Promise.all(nodes.map(({ name, server }) => saveContainerLog(server, join(directory, name, 'server.log'))))

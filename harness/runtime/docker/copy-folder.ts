@@ -4,15 +4,10 @@
  */
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { Readable } from 'node:stream'
-import type Docker from 'dockerode'
-import { extract } from 'tar-stream'
+import { type Archives, filesOf } from './container-files.ts'
 import type { Extent } from './written-extents.ts'
 
 const BLOCK = 4096
-
-type Entry = ReturnType<typeof extract> extends AsyncIterable<infer Each> ? Each : never
-type Archives = Pick<Docker.Container, 'getArchive'>
 
 /**
  * Copies the files that `copies` accepts, one chunk at a time. By default those are the files directly in the folder.
@@ -26,43 +21,9 @@ export async function copyFolder(
   extents?: readonly Extent[],
 ): Promise<void> {
   mkdirSync(directory, { recursive: true })
-  const isCopied = (name: string) => name !== '' && !name.split('/').includes('..') && copies(name)
-  if (extents !== undefined) {
-    for (const extent of extents.filter(({ name }) => isCopied(name)))
-      await writeWithoutTail(join(directory, extent.name), writtenPart(container, path, extent), extent.bytes)
-    return
-  }
-  for await (const entry of entriesOf(container, path)) {
-    const name = entry.header.name.split('/').slice(1).join('/')
-    if (entry.header.type === 'file' && isCopied(name))
-      await writeWithoutTail(join(directory, name), entry as unknown as AsyncIterable<Buffer>, entry.header.size ?? 0)
-    else entry.resume()
-  }
-}
-
-/** Yields the entries of the engine's archive. If the caller stops early, the engine stops sending. */
-async function* entriesOf(container: Archives, path: string): AsyncGenerator<Entry> {
-  const archive = (await container.getArchive({ path })) as unknown as Readable
-  const entries = extract()
-  archive.on('error', (error) => entries.destroy(error))
-  archive.pipe(entries)
-  try {
-    yield* entries
-  } finally {
-    archive.destroy()
-  }
-}
-
-async function* writtenPart(container: Archives, path: string, { name, writtenBytes }: Extent): AsyncGenerator<Buffer> {
-  if (writtenBytes === 0) return
-  let left = writtenBytes
-  for await (const entry of entriesOf(container, `${path}/${name}`))
-    for await (const chunk of entry as unknown as AsyncIterable<Buffer>) {
-      yield chunk
-      left -= chunk.length
-      if (left <= 0) return
-    }
-  throw new Error(`the engine sent only ${writtenBytes - left} of the ${writtenBytes} bytes of ${name}`)
+  for await (const { name, bytes, content } of filesOf(container, path, extents))
+    if (name !== '' && !name.split('/').includes('..') && copies(name))
+      await writeWithoutTail(join(directory, name), content, bytes)
 }
 
 /** Writes a sparse file that skips runs of zeros and ends after the last block that has any data. The original has `bytes`. */

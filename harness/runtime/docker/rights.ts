@@ -123,7 +123,7 @@ export const CONTAINER_KINDS = {
   },
   extents: {
     name: 'log size probe',
-    does: 'finds out how much of the preallocated log of a stopped server was written; lives for a moment',
+    does: 'finds out how much of the preallocated files of a server was written; lives for a moment',
     capabilities: { DAC_OVERRIDE: 'reads the files of the server, whoever owns them' },
     writableFolders: [],
     shares: 'network of the node, and the volumes of its server, read-only',

@@ -1,5 +1,5 @@
 /**
- * Finds out how much of each file in a stopped server's folder was ever written. The engine's archive of a folder has
+ * Finds out how much of each file in a server's folder was ever written. The engine's archive of a folder has
  * every preallocated byte, which for three members of etcd is 384 MB of zeros, and takes seconds to read.
  */
 import type { DockerNode } from './node.ts'

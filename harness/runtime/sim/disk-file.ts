@@ -9,6 +9,8 @@
  */
 import type { DiskRecord, StoredRecord } from '../../contracts/sim-system.ts'
 import { InternalError } from '../../core/errors.ts'
+import type { FoundValue } from '../../core/found-value.ts'
+import { valuesHeldBy } from './held-values.ts'
 import { type ByteRange, type PowerLoss, unsyncedLosses } from './power-loss.ts'
 
 /** A file with more records than this is taken to grow without bound, which is a bug. */
@@ -46,6 +48,15 @@ export class DiskFile {
 
   get records(): readonly StoredRecord[] {
     return this.#records
+  }
+
+  /** Returns the offset of the first undamaged record that holds each value, whether it is synced or not. */
+  offsetsOf(values: readonly FoundValue['value'][]): ReadonlyMap<FoundValue['value'], number> {
+    const offsets = new Map<FoundValue['value'], number>()
+    for (const [i, record] of this.#records.entries())
+      for (const value of record.whole ? valuesHeldBy(record.value, values) : [])
+        if (!offsets.has(value)) offsets.set(value, this.#ends[i - 1] ?? 0)
+    return offsets
   }
 
   /** Appends the records as a single write. */

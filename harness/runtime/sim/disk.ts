@@ -5,6 +5,7 @@
  */
 
 import type { DiskImage, DiskRecord } from '../../contracts/sim-system.ts'
+import type { FoundValue } from '../../core/found-value.ts'
 import { shortList } from '../../core/short-list.ts'
 import { DiskFile } from './disk-file.ts'
 import { comesThrough, type PowerLoss } from './power-loss.ts'
@@ -124,6 +125,12 @@ export class Disk {
   /** Returns a copy of the files as a node would read them now. */
   image(): DiskImage {
     return new Map([...this.#files].map(([name, file]) => [name, [...file.records]]))
+  }
+
+  find(values: readonly FoundValue['value'][]): readonly Omit<FoundValue, 'node'>[] {
+    return [...this.#files].flatMap(([file, content]) =>
+      [...content.offsetsOf(values)].map(([value, offset]) => ({ value, file, offset, encoding: 'record' })),
+    )
   }
 
   /** Makes the creation or removal of a file durable, and discards earlier pending changes to the same file name. */

@@ -23,6 +23,7 @@ import { LINKS_IMAGE } from '../images/links-image.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { CONTAINER_PORTS } from '../port-names.ts'
 import { requireRunName } from '../run-name.ts'
+import { findValues } from '../search/find-values.ts'
 import { awaitStart, serverQuestions, withPatience } from '../server-questions.ts'
 import { type AskedSystem, systemQuestions } from '../system-questions.ts'
 import { AttachedParts, type Owner, type Started } from './attached-parts.ts'
@@ -145,6 +146,7 @@ async function clusterOf(
     watch,
     ready: (deadlineMs, limitMs) =>
       awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
+    findValues: (values) => findValues(nodes, values),
     saveLogs: async (directory) => {
       await Promise.all(
         nodes.map(({ name, server }) =>
