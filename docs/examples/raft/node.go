@@ -1,0 +1,44 @@
+package main
+
+import (
+	"errors"
+	"log"
+	"os"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+func configure() *raft.Config {
+	config := raft.DefaultConfig()
+	config.LocalID, config.LogLevel = raft.ServerID(self), "INFO"
+	// With the library's defaults, a test ends long before the first snapshot.
+	if os.Getenv("SNAPSHOTS") == "often" {
+		config.SnapshotInterval, config.SnapshotThreshold, config.TrailingLogs = 500*time.Millisecond, 20, 10
+	}
+	return config
+}
+
+func start(config *raft.Config, machine raft.FSM, entries raft.LogStore, votes raft.StableStore) *raft.Raft {
+	snapshots := must(raft.NewFileSnapshotStore("/data", 2, os.Stderr))
+	transport := must(raft.NewTCPTransport(self+raftPort, nil, 3, 10*time.Second, os.Stderr))
+	node := must(raft.NewRaft(config, machine, entries, votes, snapshots, transport))
+
+	var members raft.Configuration
+	for _, peer := range peers {
+		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer + raftPort)})
+	}
+	// The library refuses to bootstrap a node that already has state.
+	if err := node.BootstrapCluster(members).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
+		log.Fatal(err)
+	}
+	return node
+}
+
+// leaderOf returns a function that names the node's current leader, or "" if it knows none.
+func leaderOf(node *raft.Raft) func() string {
+	return func() string {
+		_, id := node.LeaderWithID()
+		return string(id)
+	}
+}
