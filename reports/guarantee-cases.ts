@@ -1,12 +1,15 @@
 /** Raft's two guarantees and their cases in words, and the result of each form, for the terminal and the page. */
-import { concludeFacts } from '../harness/core/fact.ts'
-import type { AttemptSpec } from '../harness/core/results/script-record.ts'
+import { concludeFacts, type Fact } from '../harness/core/fact.ts'
+import type { AttemptSpec, ScriptRecord } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
 import { countsOf, type FormAttempts } from './form-attempts.ts'
 
 /** The attempts of one form on one system, with what its scenario says about it. */
 export type ReportedForm = FormAttempts & { readonly summary: string; readonly guarantee: GuaranteeCase | undefined }
+
+/** A form that did not run. `name` is SCENARIO:FORM, and `reason` is a predicate, such as 'needs 5 nodes, but the cluster has 3'. */
+export type LeftOutForm = { readonly system: string; readonly name: string; readonly reason: string }
 
 export type Heading = {
   readonly id: string
@@ -74,6 +77,17 @@ export function resultOf({ results }: FormAttempts): { readonly verdict: Verdict
     return { verdict: 'invalid', text: violated > 0 ? `violated ${violated}/${total}` : `invalid ${invalid}/${total}` }
   if (held === total) return { verdict: 'valid', text: `held ${held}/${total}` }
   return { verdict: 'unknown', text: reached < total ? `reached ${reached}/${total}` : `held ${held}/${total}` }
+}
+
+/** Returns the usual cause and cure of a refuted fact. Without a violation, a guarantee's fact blames the system for nothing. */
+export function guessText({ verdict }: ScriptRecord, { kind, status, guess }: Fact): string | undefined {
+  if (guess === undefined || status !== 'refuted' || (kind === 'held') !== (verdict === 'invalid')) return undefined
+  return `Usual cause (a guess): ${guess.cause} Usual cure: ${guess.cure}`
+}
+
+/** Returns the first guess of an attempt, since the first facts are the closest to the cause. */
+export function firstGuess(record: ScriptRecord): string | undefined {
+  return record.facts.flatMap((fact) => guessText(record, fact) ?? [])[0]
 }
 
 /** Returns what kept the shown attempt from holding, or undefined if it held. */

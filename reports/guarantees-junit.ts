@@ -1,19 +1,31 @@
 /** Renders directed scenarios as JUnit XML, with a test case for each form. junit.ts explains the conventions. */
 import { isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { type Compared, type FormAttempts, formOf, foundIn } from './form-attempts.ts'
-import { findingOf, formName, resultOf } from './guarantee-cases.ts'
+import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
+import { evidenceLine } from './guarantee-limits.ts'
 import { type Case, caseLines, countAttributes } from './junit.ts'
 
-/** If the command met its `--expect`, every form passes. */
-export function guaranteesJunit(forms: readonly FormAttempts[], compared?: Compared): string {
+/** If the command met its `--expect`, every form that ran passes. */
+export function guaranteesJunit(
+  forms: readonly FormAttempts[],
+  compared?: Compared,
+  leftOut: readonly LeftOutForm[] = [],
+): string {
   const cases = forms.map(caseOf)
-  if (compared === undefined) return xmlOf(cases)
+  const skipped = leftOut.map(
+    ({ name, system, reason }): Case => ({
+      name: `${name} on ${system}`,
+      result: 'skipped',
+      message: `${name} ${reason}`,
+    }),
+  )
+  if (compared === undefined) return xmlOf([...cases, ...skipped])
   const { isMet, sentence } = compared
   const all: readonly Case[] = [
     ...cases,
     { name: 'expectation', result: 'failure', type: 'expectation', message: sentence, text: sentence },
   ]
-  return xmlOf(isMet ? all.map((each) => ({ ...each, result: 'passed' })) : all)
+  return xmlOf([...(isMet ? all.map((each): Case => ({ ...each, result: 'passed' })) : all), ...skipped])
 }
 
 /** A try that another one replaces is skipped, so that it does not fail a build that collects every junit.xml. */
@@ -29,9 +41,12 @@ function caseOf(form: FormAttempts): Case {
   const name = [formName(plan), 'on', plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
   const attributes = { time: results.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3) }
   const { verdict, text: counts } = resultOf(form)
-  if (verdict === 'valid') return { name, attributes, result: 'passed' }
+  const evidence = shown && evidenceLine(shown.record)
+  if (verdict === 'valid') return { name, attributes, result: 'passed', ...(evidence && { text: evidence }) }
   const message = [counts, findingOf(form) ?? []].flat().join(': ')
-  const text = shown === undefined ? message : `${message}\nReplay: ${shown.record.replay}`
+  const text = [message, shown && firstGuess(shown.record), evidence, shown && `Replay: ${shown.record.replay}`]
+    .flatMap((line) => line ?? [])
+    .join('\n')
   const [type = verdict] = foundIn([form]).kinds
   return { name, attributes, result: verdict === 'invalid' ? 'failure' : 'error', type, message, text }
 }

@@ -8,6 +8,9 @@ export function visibleLine(text: string): string {
   return visible(text).replaceAll('\t', '\\t').replaceAll('\n', '\\n')
 }
 
+/** A finding often makes its point last, so it is cut only at a length that none but a runaway value reaches. */
+export const LONGEST_SENTENCE = 1_000
+
 /** A run of more characters than this without a space is a value or a path, which may be cut anywhere. */
 const LONGEST_WORD = 32
 

@@ -9,7 +9,7 @@ import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import type { Compared, FormAttempts } from './form-attempts.ts'
-import type { ReportedForm } from './guarantee-cases.ts'
+import type { LeftOutForm, ReportedForm } from './guarantee-cases.ts'
 import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
 import { htmlReport } from './html/page.ts'
 import { guaranteesPage } from './html/script/guarantees-page.ts'
@@ -85,10 +85,11 @@ export function writeGuaranteesPage(
   out: string,
   forms: readonly ReportedForm[],
   startedAt: string,
+  leftOut: readonly LeftOutForm[] = [],
 ): readonly FailedReport[] {
   const pageOf = (folder: string) =>
     [...relative(out, folder).split(sep), 'report.html'].map(encodeURIComponent).join('/')
-  return written(out, GUARANTEES_FILE, () => guaranteesPage({ forms, startedAt, pageOf }))
+  return written(out, GUARANTEES_FILE, () => guaranteesPage({ forms, leftOut, startedAt, pageOf }))
 }
 
 const GUARANTEES_JUNIT = 'guarantees.xml'
@@ -105,8 +106,9 @@ export function writeGuaranteesJunit(
   out: string,
   forms: readonly FormAttempts[],
   compared?: Compared,
+  leftOut: readonly LeftOutForm[] = [],
 ): readonly FailedReport[] {
-  return written(out, GUARANTEES_JUNIT, () => guaranteesJunit(forms, compared))
+  return written(out, GUARANTEES_JUNIT, () => guaranteesJunit(forms, compared, leftOut))
 }
 
 function written(directory: string, file: string, render: () => string): readonly FailedReport[] {

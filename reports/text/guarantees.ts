@@ -6,10 +6,20 @@ import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import type { AttemptSpec } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { type AttemptResult, countsOf, type FormAttempts, formOf, type KeptTry, type Tries } from '../form-attempts.ts'
-import { asSentence, capitalized, counted, wrapped } from '../format.ts'
-import { findingOf, formName, formsUnder, HEADINGS, type ReportedForm, resultOf } from '../guarantee-cases.ts'
+import { asSentence, counted, wrapped } from '../format.ts'
+import {
+  findingOf,
+  firstGuess,
+  formName,
+  formsUnder,
+  HEADINGS,
+  type LeftOutForm,
+  type ReportedForm,
+  resultOf,
+} from '../guarantee-cases.ts'
+import { evidenceLine, evidenceOfForms, notTested } from '../guarantee-limits.ts'
 import { VERDICT_SYMBOL, withMonitorsCounted } from '../run-sentences.ts'
-import { clipped, visibleLine } from '../visible.ts'
+import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
 const COLOUR: Readonly<Record<FactStatus, string>> = { proved: '32', refuted: '1;31', unknown: '1;33' }
@@ -25,7 +35,11 @@ export function guaranteesText(plan: AttemptSpec, attempts: readonly Tries[], co
 }
 
 /** Renders the closing table. Under each guarantee, a form has a row with its result, and a sentence on its situation or on what was found. */
-export function formsTable(forms: readonly ReportedForm[], colour: boolean): string {
+export function formsTable(
+  forms: readonly ReportedForm[],
+  colour: boolean,
+  leftOut: readonly LeftOutForm[] = [],
+): string {
   const widthOf = (text: (form: ReportedForm) => string) => Math.max(...forms.map((form) => text(form).length))
   const resultWidth = widthOf((form) => resultOf(form).text)
   const systemWidth = widthOf(({ plan }) => plan.system)
@@ -34,23 +48,28 @@ export function formsTable(forms: readonly ReportedForm[], colour: boolean): str
     const { plan, results, shown } = form
     const { verdict, text } = resultOf(form)
     const result = painted(colour, VERDICT_COLOUR[verdict], `${VERDICT_SYMBOL[verdict]} ${text.padEnd(resultWidth)}`)
-    const finding = findingOf(form)
-    const sentence =
-      finding === undefined ? asSentence(form.summary) : `${capitalized(clipped(finding, 2 * WIDTH - 20))}.`
+    const sentence = asSentence(clipped(findingOf(form) ?? form.summary, LONGEST_SENTENCE))
     const system = hasSeveralSystems ? `${plan.system.padEnd(systemWidth)}  ` : ''
     return [
       `${result}  ${system}${formName(plan)}  ${countsOf(results).medianSeconds.toFixed(1)} s`,
-      ...folded(`  ${visibleLine(sentence)}`),
+      ...paragraph(sentence),
+      ...paragraph(shown && firstGuess(shown.record)),
       ...warningLines(shown).flatMap(folded),
     ]
   }
-  const blocks = HEADINGS.flatMap((heading) => {
-    const rows = formsUnder(heading, forms).flatMap(rowOf)
-    return rows.length === 0
+  const block = (title: string, rows: readonly string[]) =>
+    rows.length === 0
       ? []
-      : [`${[...wrapped(heading.title, WIDTH).map((line) => painted(colour, '1', line)), ...rows].join('\n')}\n`]
-  })
-  return blocks.join('\n')
+      : [`${[...wrapped(title, WIDTH).map((line) => painted(colour, '1', line)), ...rows].join('\n')}\n`]
+  return [
+    ...HEADINGS.flatMap((heading) => block(heading.title, formsUnder(heading, forms).flatMap(rowOf))),
+    ...block('Evidence', evidenceOfForms(forms).map(asSentence).flatMap(paragraph)),
+    ...block('Not tested', notTested(forms, leftOut).flatMap(paragraph)),
+  ].join('\n')
+}
+
+function paragraph(text: string | undefined): readonly string[] {
+  return text === undefined ? [] : folded(`  ${visibleLine(text)}`)
 }
 
 function painted(colour: boolean, code: string, text: string): string {
@@ -67,11 +86,13 @@ export function formText(attempts: FormAttempts, colour: boolean, namesReport = 
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
   const remarks = [...warningLines(shown), ...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
+  const closing = [shown && firstGuess(shown.record), shown && evidenceLine(shown.record)].flatMap(paragraph)
   const lines = [
     `${paint('1', `${scenario}:${form}`)}  ${[system, version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(VERDICT_COLOUR[verdict], result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
     ...remarks,
     ...(shown === undefined ? [] : attemptLines(shown, paint, FACT_LINES - remarks.length)),
+    ...closing,
     ...(shown !== undefined && namesReport ? [`  report   ${shown.folder}/report.html`] : []),
   ]
   return `${lines.join('\n')}\n`
@@ -99,7 +120,7 @@ function retryLines(results: readonly AttemptResult[]): readonly string[] {
   const sorted = [...groups.values()].sort((a, b) => b.length - a.length)
   const lines = sorted.slice(0, REASONS_SHOWN).map((same) => {
     const example = same.some((reason) => reason !== same[0]) ? ', for example' : ''
-    return `  retried ${counted(same.length, 'time')}${example}: ${clipped(visibleLine(same[0] ?? ''), 200)}`
+    return `  retried ${counted(same.length, 'time')}${example}: ${clipped(visibleLine(same[0] ?? ''), 400)}`
   })
   const others = sorted.slice(REASONS_SHOWN).flat().length
   return others === 0 ? lines : [...lines, `  retried ${counted(others, 'time')} for other reasons`]

@@ -66,3 +66,37 @@ export const violatedScript = () =>
 
 export const stoppedScript = () =>
   sample('leader-crash-after-commit', 'full', LEADER_CRASH_FULL, 'the script: no leader <b>came</b>')
+
+/** An attempt from outside, whose last step shows every state of a node and of the write that fits on this many nodes. */
+export function outsideScript(evidence = 'markers', nodes = 5) {
+  const { record, history } = heldScript()
+  const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
+  const writes = ['found', 'holds', 'not found', 'lacks', 'dropped']
+  const states = ['leads', 'paused', 'cut off', 'crashed', undefined, 'candidate']
+  const guess = { cause: 'A new leader reads <early>.', cure: 'Wait for a barrier.' }
+  const logs = names.map((node) => ({ node, commit: 0, overwritten: [] }))
+  const calm = { sentence: 'A client writes to n1.', status: 'proved', facts: [], answers: [], logs, links: [names] }
+  const last = {
+    ...calm,
+    status: 'refuted',
+    facts: ['kept'],
+    logs: logs.map((log, i) => ({ ...log, write: writes[i], state: states[i] })),
+    links: [
+      ['n1', 'n2'],
+      ['n2', ...names.slice(3)],
+    ],
+  }
+  const changes = {
+    plan: { ...record.plan, scenario: 'survives', form: 'crash', system: 'mine', settings: {}, nodes },
+    summary: 'an acknowledged write survives',
+    story: { ...record.story, roles: { L: 'n1' }, numbers: {} },
+    outcome: 'violated',
+    verdict: 'invalid',
+    facts: [
+      { name: 'there', kind: 'reached', status: 'proved', sentence: 'n1 acknowledged 7', proofs: [] },
+      { name: 'kept', kind: 'held', status: 'refuted', sentence: 'a read missed 7', proofs: [], guess },
+    ],
+    sequence: { indexes: [], steps: [...Array(8).fill(calm), last] },
+  }
+  return { record: { ...record, ...changes, evidence, hasNoLogs: true, logs: [], messages: [] }, history }
+}

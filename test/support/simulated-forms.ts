@@ -17,6 +17,11 @@ export function simulatedForms(names: string[], bug?: string) {
   })
 }
 
-export function pageOfForms(forms) {
-  return guaranteesPage({ forms, startedAt: '2026-08-05T14:13:12.000Z', pageOf: (folder) => `./${folder}/report.html` })
+export function pageOfForms(forms, leftOut = []) {
+  return guaranteesPage({
+    forms,
+    leftOut,
+    startedAt: '2026-08-05T14:13:12.000Z',
+    pageOf: (folder) => `./${folder}/report.html`,
+  })
 }

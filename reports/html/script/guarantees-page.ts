@@ -7,16 +7,19 @@ import { asSentence, capitalized, counted, listed } from '../../format.ts'
 import {
   caseOf,
   findingOf,
+  firstGuess,
   formName,
   formsUnder,
   HEADINGS,
   type Heading,
+  type LeftOutForm,
   type ReportedForm,
   resultOf,
 } from '../../guarantee-cases.ts'
+import { EVIDENCE, evidenceOfForms, gradeOf, notTested, systemsOf } from '../../guarantee-limits.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
-import { clipped } from '../../visible.ts'
-import { bulletList, card, note, scrollable, tag, verdictCard } from '../blocks.ts'
+import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
+import { bulletList, card, definition, details, note, scrollable, tag, verdictCard } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
@@ -35,7 +38,8 @@ const PAGE_STYLE = constantMarkup(`
 .system { display: grid; grid-row: span 3; grid-template-rows: subgrid; grid-template-columns: minmax(0, 1fr);\
  margin-top: 12px; padding-top: 10px; border-top: 2px solid var(--line); }
 .system :is(h3, h4) { margin: 0 0 4px; font-size: 16px; }
-.forms { list-style: none; padding: 0; font-size: 13px; } .forms li { margin-top: 8px; }
+.forms { list-style: none; padding: 0; font-size: 13px; } .forms > li { margin-top: 8px; }
+.limits, .limits dd { font-size: 14px; } .limits p + p { margin-top: 4px; } .guess { display: block; margin-top: 4px; }
 .matrix { margin-top: 16px; } .matrix tbody th[scope="row"] { font-weight: 400; }
 @media screen and (max-width: 640px) {
   .matrix tr { display: flex; flex-wrap: wrap; } .matrix thead th:first-child { display: none; }
@@ -47,6 +51,7 @@ const PAGE_STYLE = constantMarkup(`
 
 export type GuaranteesPage = {
   readonly forms: readonly ReportedForm[]
+  readonly leftOut?: readonly LeftOutForm[]
   readonly startedAt: string
   /** Returns the address of an attempt's page, relative to this page. */
   readonly pageOf: (folder: string) => string
@@ -64,7 +69,7 @@ export function guaranteesPage(page: GuaranteesPage): string {
     brand: ['guarantees', startedAt],
     styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, PAGE_STYLE],
     main: ownLines(
-      verdictCard(verdict, headline, subtitle, [matrix(headings, forms)]),
+      verdictCard(verdict, headline, subtitle, [matrix(headings, forms), limits(page)]),
       ...headings.map((heading) => section(heading, page)),
     ),
     footer:
@@ -72,8 +77,18 @@ export function guaranteesPage(page: GuaranteesPage): string {
   })
 }
 
-function systemsOf(forms: readonly ReportedForm[]): readonly string[] {
-  return [...new Set(forms.map(({ plan }) => plan.system))]
+function limits({ forms, leftOut = [] }: GuaranteesPage): Content {
+  const entry = (term: string, texts: readonly string[]) =>
+    texts.length === 0
+      ? []
+      : [
+          definition(
+            term,
+            texts.map((text) => html`<p>${capitalized(text)}</p>`),
+          ),
+        ]
+  const entries = [...entry('Evidence', evidenceOfForms(forms)), ...entry('Not tested', notTested(forms, leftOut))]
+  return entries.length > 0 && html`<dl class="cause limits">${entries}</dl>`
 }
 
 /** The headline speaks of both guarantees only if each of their cases held on each system. */
@@ -109,7 +124,7 @@ function caseTag([first, ...others]: readonly ReportedForm[]): Content {
 
 function section(heading: Heading, page: GuaranteesPage): Markup {
   const { id, title, about, cases } = heading
-  const hasSteps = formsUnder(heading, page.forms).some(({ shown }) => shown?.record.sequence !== undefined)
+  const sequences = formsUnder(heading, page.forms).flatMap(({ shown }) => shown?.record.sequence ?? [])
   const parts = cases.map(({ is, title: caseTitle }) => {
     const bySystem = Map.groupBy(
       page.forms.filter((form) => caseOf(form) === is),
@@ -129,7 +144,7 @@ function section(heading: Heading, page: GuaranteesPage): Markup {
     ownLines(
       about !== '' && html`<p>${about}</p>`,
       id === 'not-committed' && UNACKNOWLEDGED_WRITE,
-      hasSteps && stepperKey(),
+      stepperKey(sequences),
       ...parts,
     ),
   )
@@ -140,20 +155,25 @@ function column(forms: readonly ReportedForm[], isInCase: boolean, page: Guarant
   const withVerdict = (verdict: string) => forms.find((form) => resultOf(form).verdict === verdict)
   const chosen = withVerdict('invalid') ?? withVerdict('unknown') ?? forms[0]
   if (chosen === undefined) return undefined
-  const { plan, shown } = chosen
+  const { plan } = chosen
   const name = [plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
   const title = [clipped(name, 60), ' ', caseTag(forms)]
-  const others = forms.filter((form) => form !== chosen).map((form) => formLine(form, page))
-  const steps =
-    shown?.record.sequence &&
-    stepper(shown.record, shown.record.sequence, {
-      id: `steps-${page.forms.indexOf(chosen)}`,
-      label: `Steps of ${formName(plan)} on ${name}`,
-      page: page.pageOf(shown.folder),
+  const stepsOf = (form: ReportedForm) =>
+    form.shown?.record.sequence &&
+    stepper(form.shown.record, form.shown.record.sequence, {
+      id: `steps-${page.forms.indexOf(form)}`,
+      label: `Steps of ${formName(form.plan)} on ${name}`,
+      page: page.pageOf(form.shown.folder),
+    })
+  const others = forms
+    .filter((form) => form !== chosen)
+    .map((form) => {
+      const steps = stepsOf(form)
+      return [formLine(form, page), steps && details('Its steps', steps)]
     })
   return html`<div class="system">${ownLines(
     html`<div>${isInCase ? html`<h4>${title}</h4>` : html`<h3>${title}</h3>`}<p class="small">${formLine(chosen, page)}</p></div>`,
-    html`<div>${steps}</div>`,
+    html`<div>${stepsOf(chosen)}</div>`,
     html`<div>${others.length > 0 && [html`<p class="after soft small">Other forms of this case</p>`, bulletList(others, 'forms')]}</div>`,
   )}</div>`
 }
@@ -162,10 +182,16 @@ function formLine(form: ReportedForm, { pageOf }: GuaranteesPage): Content {
   const { plan, shown } = form
   const { verdict, text } = resultOf(form)
   const finding = shown && findingOf(form)
+  const guess = shown && firstGuess(shown.record)
+  const grade = gradeOf(form)
   return [
     `${clipped(asSentence(form.summary), 300)} `,
-    shown && finding !== undefined && html`<b>${capitalized(withNodeNames(shown.record, clipped(finding, 300)))}.</b> `,
+    shown &&
+      finding !== undefined &&
+      html`<b>${capitalized(withNodeNames(shown.record, clipped(finding, LONGEST_SENTENCE)))}.</b> `,
     shown === undefined ? formName(plan) : html`<a href="${pageOf(shown.folder)}">${formName(plan)}</a>`,
     html` <span class="plain">${VERDICT_SYMBOL[verdict]} ${text}</span>`,
+    grade && html` <span class="soft">· evidence: ${EVIDENCE[grade].name}</span>`,
+    guess !== undefined && html`<span class="guess">${guess}</span>`,
   ]
 }

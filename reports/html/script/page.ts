@@ -9,8 +9,9 @@ import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import { outcomeWord, type ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { seconds, value } from '../../format.ts'
+import { guessText } from '../../guarantee-cases.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
-import { clipped } from '../../visible.ts'
+import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
@@ -113,23 +114,26 @@ function files(record: ScriptRecord): Markup {
 
 /** Lists the facts of the attempt with their proofs. */
 function factSection(record: ScriptRecord): Markup {
-  const { messages } = record
   const facts = record.facts.map((fact) => ({ ...fact, sentence: withNodeNames(record, fact.sentence) }))
-  const shown = new Set(messages.map(({ n }) => n))
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
   const body = ownLines(
     facts.length === 0 && html`<p class="soft">The attempt stopped early, so no fact was judged.</p>`,
-    [group('The situation', of('reached'), shown), group('The guarantee', of('held'), shown)],
+    [group('The situation', of('reached'), record), group('The guarantee', of('held'), record)],
   )
   return card('facts', 'What was proved', body)
 }
 
-function group(title: string, facts: readonly Fact[], shown: ReadonlySet<number>): Content {
+function group(title: string, facts: readonly Fact[], record: ScriptRecord): Content {
   if (facts.length === 0) return undefined
+  const shown = new Set(record.messages.map(({ n }) => n))
+  const found = (fact: Fact) => {
+    const guess = guessText(record, fact)
+    return [clipped(fact.sentence, LONGEST_SENTENCE), guess !== undefined && note(guess), proofList(fact.proofs, shown)]
+  }
   const columns: readonly Column<Fact>[] = [
     { head: 'Fact', isRowHeader: true, cell: ({ name }) => name },
     { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_LABEL[status]) },
-    { head: 'Found', cell: ({ sentence, proofs }) => [clipped(sentence, 600), proofList(proofs, shown)] },
+    { head: 'Found', cell: found },
   ]
   return scrollable(
     title,

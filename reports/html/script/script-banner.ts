@@ -6,8 +6,10 @@ import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/
 import { chosenSettings } from '../../declared.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
+import { firstGuess } from '../../guarantee-cases.ts'
+import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
-import { clipped } from '../../visible.ts'
+import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
@@ -75,7 +77,10 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
     warnings !== undefined && html`<p class="lead">Warning: ${clipped(warnings.join(' '), 800)}</p>`,
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
-    sequence && [stepperKey(), stepper(record, sequence, { id: 'steps', label: 'Steps of the attempt', page: '' })],
+    sequence && [
+      stepperKey([sequence]),
+      stepper(record, sequence, { id: 'steps', label: 'Steps of the attempt', page: '' }),
+    ],
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
   ])
@@ -92,16 +97,19 @@ function explanation(record: ScriptRecord): Markup {
   )
   const found = (ofFacts.length > 0 ? ofFacts : results.flatMap(({ anomalies }) => anomalies))
     .slice(0, REFUTED_SHOWN)
-    .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, 300))}</p>`)
+    .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')
   const sequence = html`<ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol>`
   const namesEntry = steps.length === 0 && record.sequence === undefined && T !== undefined && i !== undefined
+  const [guess, evidence] = [firstGuess(record), evidenceText(record)]
   const entries = [
     definition('Promised', `${capitalized(clipped(summary, 300))}.`),
     NEWLINE,
     steps.length > 0 && definition('Sequence', sequence),
     found.length > 0 && definition('Found', found),
     verdict === 'invalid' && why !== '' && definition('Why', why),
+    guess !== undefined && definition('Hint', guess),
+    evidence !== undefined && definition('Evidence', capitalized(evidence)),
     namesEntry && definition('The entry', `(${T}, ${i}): the entry of term ${T} at index ${i}`),
   ]
   return html`<dl class="cause">${entries}</dl>`

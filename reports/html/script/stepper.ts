@@ -6,13 +6,14 @@ import type { Fact } from '../../../harness/core/fact.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { RecordedStep, Sequence, StepLog } from '../../../harness/core/sequence.ts'
 import { capitalized } from '../../format.ts'
-import { clipped } from '../../visible.ts'
+import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList } from '../blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../markup.ts'
 import { entrySample, logKey, logTable, type ShownLog } from '../raft/logs.ts'
+import { nodesKey, nodesPicture } from './nodes-picture.ts'
 import { membersOf, roleOf, withNodeNames } from './roles.ts'
+import { MOST_STEPS } from './stepper-style.ts'
 
-const MOST_STEPS = 8
 const FACT_SYMBOL = { proved: '✓', refuted: '✗', unknown: '?' } as const
 
 export type StepperPlace = {
@@ -28,23 +29,31 @@ export function stepper(record: ScriptRecord, sequence: Sequence, place: Stepper
   const failed = steps.findIndex(({ status }) => status !== 'proved')
   const crash = steps.findIndex(({ logs }) => logs.some(({ state }) => state === 'crashed'))
   // The reader starts where things went wrong, or else at the crash, which shows the situation best.
-  const first = [failed, crash, 1].find((i) => i >= 0)
+  const first = [failed, crash, Math.min(1, steps.length - 1)].find((i) => i >= 0)
   const parts = steps.map((step, i) => {
     const input = html`<input type="radio" name="${place.id}"${i === first && html` checked=""`}>`
     const label = html`<label class="step ${step.status}">${input}<b>${i + 1}</b><span>${stepText(record, step)}</span></label>`
-    const logs = membersOf(record).flatMap((node) => step.logs.find((log) => log.node === node) ?? [])
-    const shown = {
-      title: `The logs after step ${i + 1}`,
-      indexes: sequence.indexes,
-      logs: logs.map((log) => shownLog(record, log)),
-    }
-    return html`${label}<figure>${logTable(shown)}</figure>${evidence(record, step, i + 1, place.page)}`
+    const picture = showsLogs(sequence) ? logsPicture(record, sequence, step, i + 1) : nodesPicture(record, step, i + 1)
+    return html`${label}<figure>${picture}</figure>${evidence(record, step, i + 1, place.page)}`
   })
   return html`<div class="stepper-frame"><div class="stepper" role="group" aria-label="${place.label}">${ownLines(...parts)}</div></div>`
 }
 
-/** Explains the pictures of the steps. */
-export function stepperKey(): Markup {
+function showsLogs({ indexes }: Sequence): boolean {
+  return indexes.length > 0
+}
+
+function logsPicture(record: ScriptRecord, { indexes }: Sequence, step: RecordedStep, number: number): Markup {
+  const logs = membersOf(record).flatMap((node) => step.logs.find((log) => log.node === node) ?? [])
+  return logTable({ title: `The logs after step ${number}`, indexes, logs: logs.map((log) => shownLog(record, log)) })
+}
+
+/** Explains the kinds of picture that these sequences have. */
+export function stepperKey(sequences: readonly Sequence[]): Content {
+  return [sequences.some(showsLogs) && logsKey(), !sequences.every(showsLogs) && nodesKey()]
+}
+
+function logsKey(): Markup {
   return logKey([
     entrySample('committed', 'committed'),
     entrySample('', 'stored, but not known to be committed at this node'),
@@ -61,7 +70,7 @@ function factsOf({ facts }: ScriptRecord, step: RecordedStep): readonly Fact[] {
 /** A step whose facts are not all proved may not have happened, so its sentence is given only as what was expected. */
 function stepText(record: ScriptRecord, step: RecordedStep): Content {
   // The name of an entry must not break across lines.
-  const sentence = clipped(step.sentence, 300)
+  const sentence = clipped(step.sentence, LONGEST_SENTENCE)
     .split(/(\(\d+, \d+\))/)
     .map((part, i) => (i % 2 === 1 ? html`<span class="plain">${part}</span>` : part))
   const [open] = factsOf(record, step).filter(({ status }) => status === step.status)
@@ -74,7 +83,7 @@ function stepText(record: ScriptRecord, step: RecordedStep): Content {
 }
 
 function factText(record: ScriptRecord, { sentence }: Fact): string {
-  return withNodeNames(record, clipped(sentence, 300))
+  return withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))
 }
 
 function shownLog(record: ScriptRecord, { node, state, commit, entries, overwritten }: StepLog): ShownLog {

@@ -1,0 +1,74 @@
+/** Says what the results of directed scenarios rest on and what they leave open, for the terminal, the pages and JUnit. */
+import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import type { FormAttempts } from './form-attempts.ts'
+import { counted, listed } from './format.ts'
+import type { LeftOutForm, ReportedForm } from './guarantee-cases.ts'
+
+type Grade = NonNullable<ScriptRecord['evidence']>
+
+export const EVIDENCE: Readonly<Record<Grade, { readonly name: string; readonly meaning: string }>> = {
+  logs: {
+    name: 'parsed logs',
+    meaning:
+      'The situation is forced from outside, and the nodes’ Raft logs are read afterwards. ' +
+      'They show what each node stored, but not when it synced.',
+  },
+  markers: {
+    name: 'a marker in the nodes’ files',
+    meaning:
+      'Ordeal searches the files for the written value, without parsing them. A match shows that the write reached a node, ' +
+      'but not that it was synced, committed or kept. The guarantee is judged by what clients saw.',
+  },
+  cuts: {
+    name: 'measured cuts alone',
+    meaning:
+      'Nothing shows what a node stored. Who holds a write is deduced from the faults, which are measured, and from the ' +
+      'clients’ answers. The guarantee is judged by what clients saw.',
+  },
+}
+
+/** Returns the grade of evidence with its limits. Only the attempts of a form by 'outside' have one. */
+export function evidenceText({ evidence }: ScriptRecord): string | undefined {
+  return evidence && `${EVIDENCE[evidence].name}. ${EVIDENCE[evidence].meaning}`
+}
+
+export function evidenceLine(record: ScriptRecord): string | undefined {
+  return record.evidence && `Evidence: ${evidenceText(record)}`
+}
+
+/** Returns a paragraph for each grade of evidence among the forms, which says where it applies unless it does everywhere. */
+export function evidenceOfForms(forms: readonly FormAttempts[]): readonly string[] {
+  return [...Map.groupBy(forms, gradeOf)].flatMap(([grade, same]) => {
+    if (grade === undefined) return []
+    const where =
+      same.length === forms.length ? '' : `, in ${counted(same.length, 'form')} on ${listed(systemsOf(same))}`
+    return `${EVIDENCE[grade].name}${where}. ${EVIDENCE[grade].meaning}`
+  })
+}
+
+export function gradeOf({ shown }: FormAttempts): Grade | undefined {
+  return shown?.record.evidence
+}
+
+export function systemsOf(forms: readonly FormAttempts[]): readonly string[] {
+  return [...new Set(forms.map(({ plan }) => plan.system))]
+}
+
+/** Returns a paragraph for each reason why something was not tested. */
+export function notTested(forms: readonly ReportedForm[], leftOut: readonly LeftOutForm[]): readonly string[] {
+  const systems = systemsOf(forms)
+  const fromOutside = systems.filter((system) =>
+    forms.every((form) => form.plan.system !== system || gradeOf(form) !== undefined),
+  )
+  const beyondReach =
+    `Figure 8 of the Raft paper and a double vote were not tested on ${listed(fromOutside)}. ` +
+    'Both need a crash between two particular messages, which cannot be timed from outside.'
+  const hasSeveral = new Set([...systems, ...leftOut.map(({ system }) => system)]).size > 1
+  const groups = Map.groupBy(leftOut, ({ system, reason }) => `${reason}${hasSeveral ? ` (${system})` : ''}`)
+  return [
+    ...(fromOutside.length > 0 ? [beyondReach] : []),
+    ...[...groups].map(
+      ([reason, same]) => `${same.length > 1 ? 'Each of ' : ''}${listed(same.map(({ name }) => name))} ${reason}.`,
+    ),
+  ]
+}
