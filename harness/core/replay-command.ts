@@ -87,7 +87,8 @@ function nodesArgs({ nodes, roles }: Scenario): readonly string[] {
   return roles === undefined ? ['--nodes', String(nodes)] : []
 }
 
-function attachedArgs(
+/** Returns the arguments that name a cluster of the user's. */
+export function attachedArgs(
   { compose, variables = {}, containers = [], servers, port, services, standIn: _, ...commands }: AttachedCluster,
   roles: Roles | undefined,
 ): readonly string[] {

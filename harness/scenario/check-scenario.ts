@@ -65,7 +65,7 @@ export function checkNodeCount({ name, nodes: { min, max } }: System, got: numbe
   })
 }
 
-function checkFileSystem({ attached, settings }: Scenario, system: System): void {
+export function checkFileSystem({ attached, settings }: Pick<Scenario, 'attached' | 'settings'>, system: System): void {
   if (attached === undefined || fileSystemOf(system, settings) === undefined) return
   throw new UsageError('NOT_TOGETHER', 'ordeal holds the data only of containers that it starts', {
     hint: `Leave out the setting ${FILE_SYSTEM}, or let ordeal start the nodes. --image takes your own image.`,

@@ -17,7 +17,7 @@ import { itemOfValue } from '../scenario/nemesis-items.ts'
 import type { ScenarioOptions } from '../scenario/scenario-options.ts'
 import { type CellDefinition, RUN_OPTIONS } from './definition.ts'
 
-const FLAGS = ['campaign', 'standard', 'beyondPromises', 'stopOnViolation'] as const
+const FLAGS = ['campaign', 'standard', 'beyondPromises', 'stopOnViolation', 'powerLoss'] as const
 type Flag = (typeof FLAGS)[number]
 
 export type CellOptions = {
@@ -35,6 +35,8 @@ export const CELL_OPTIONS: readonly string[] = [
   ...Object.keys(RUN_OPTIONS),
   'name',
   'scenario',
+  'by',
+  'powerLoss',
   'campaign',
   'standard',
   'seeds',

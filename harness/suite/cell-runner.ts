@@ -24,6 +24,7 @@ import {
   workloadFromOptions,
 } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
+import { withProject } from '../execute/directed/own-project.ts'
 import { type PreparedAttempt, planScripts } from '../execute/directed/plan-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
@@ -62,6 +63,8 @@ export type CellRunner = {
   readonly leastMs: number
   /** The length of the main phase, if the cell is an ordinary run. */
   readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
+  /** The number of forms, if the cell is a directed scenario. */
+  readonly forms?: number
   /** True if only `ordeal suite` can repeat a failure. That is so for a result of `plan()`, which no option can name. */
   readonly needsSuiteToRepeat?: boolean
   /** Cells with the same key need the same images. */
@@ -113,23 +116,23 @@ export async function runAsCell(
   return run
 }
 
-async function scriptRunner(scenario: string, { settings, expect, ...typed }: Cell['options']): Promise<CellRunner> {
-  const { names, options } = await loadNamedScripts([scenario], {
-    ...withSystemName(typed),
-    set: settingArgs(settings),
-  })
+async function scriptRunner(scenario: string, { expect, ...typed }: Cell['options']): Promise<CellRunner> {
+  const { names, options: named } = await loadNamedScripts([scenario], asTyped(typed))
+  const options = await withProject(named)
   const expected = expect === undefined ? undefined : expectationOf(expect)
-  const [first] = planScripts(names, options, 0)
+  const [first, ...others] = planScripts(names, options, 0)
   invariant(first !== undefined, 'a scenario has a form')
   const { system, plan } = first
   return {
     system,
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
+    forms: 1 + others.length,
     imagesKey: imagesKeyOf(plan),
     getImages: (observer) => getImages(system, plan, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
-      const forms = await formsUntilInvalid(planScripts(names, options, seed), expected?.anomaly, out, observer)
+      const plans = planScripts(names, options, seed, (note) => observer.onMessage?.(note))
+      const forms = await formsUntilInvalid(plans, expected?.anomaly, out, observer)
       const { verdict, kinds } = foundIn(forms)
       const worst = forms.find(({ shown }) => shown?.record.verdict === verdict)
       invariant(worst?.shown !== undefined, 'the first attempt of a form is kept')

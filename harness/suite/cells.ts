@@ -4,6 +4,7 @@
  */
 import { UsageError } from '../core/errors.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
+import { takesAnyCluster } from '../execute/directed/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
 import {
   byName,
@@ -40,8 +41,20 @@ const CELLS_MAX = 10_000
 const SUITE_OPTIONS = ['matrix', 'include', 'exclude', 'budget', ...CELL_OPTIONS]
 const ANY_KIND = ['name', 'seeds', 'system', 'plugin', 'settings', 'expect', 'campaign']
 const OF_CAMPAIGN = [...ANY_KIND, 'nodes', 'standard', 'workload']
-const OF_RUN = CELL_OPTIONS.filter((option) => option !== 'standard')
-const OF_SCENARIO = [...ANY_KIND, 'scenario', 'version', 'image', 'nodeMemory', 'nodeProcesses', 'nodeLog']
+const OF_RUN = CELL_OPTIONS.filter((option) => !['standard', 'by', 'powerLoss'].includes(option))
+const OF_CLUSTER = ['nodes', 'compose', 'env', 'port', 'others', 'client', 'before']
+const OF_SCENARIO = [
+  ...ANY_KIND,
+  ...OF_CLUSTER,
+  'scenario',
+  'by',
+  'powerLoss',
+  'version',
+  'image',
+  'nodeMemory',
+  'nodeProcesses',
+  'nodeLog',
+]
 
 /**
  * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the
@@ -178,8 +191,7 @@ function cellOf(
 ): Cell {
   const all = combined(common, own)
   requireFitting(own, all)
-  // The workload of a whole suite is meant for its runs, so a campaign takes only its own.
-  const ownOnly = all.campaign === true ? ['workload'] : []
+  const ownOnly = notInherited(all)
   const picked = (options: CellOptions, keeps: (option: string) => boolean) =>
     Object.entries(options).filter(([option]) => keeps(option))
   const fitting = (options: CellOptions): CellOptions =>
@@ -189,6 +201,12 @@ function cellOf(
     ])
   const { name = nameOf(fitting(all), mask(own), axes), seeds, ...options } = fitting(combined(all, overrides))
   return { name, place, options, ...(seeds !== undefined && { seeds: parseSeeds(seeds) }) }
+}
+
+/** The workload and the cluster of a whole suite are meant for its runs, and for the scenarios that fit any cluster. */
+function notInherited({ campaign, scenario }: CellOptions): readonly string[] {
+  if (campaign === true) return ['workload']
+  return scenario === undefined || takesAnyCluster(scenario) ? [] : OF_CLUSTER
 }
 
 function validFor({ campaign, scenario }: CellOptions): readonly string[] {

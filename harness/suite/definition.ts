@@ -73,9 +73,13 @@ export type CellDefinition = RunDefinition & {
   readonly name?: string
   /**
    * The directed scenario that the cell runs, as in `ordeal guarantees`: its name, NAME:FORM for one of its variants,
-   * or a file.
+   * a file, or 'all' for all guarantees.
    */
   readonly scenario?: string
+  /** The only way of forms that a directed scenario runs: 'messages', 'packets', 'clients' or 'outside'. */
+  readonly by?: string
+  /** If true, a directed scenario in containers also runs its forms with disk faults. */
+  readonly powerLoss?: boolean
   /**
    * If true, each seed generates a random schedule of operations and faults, which runs in the simulator as with
    * `ordeal explore`.

@@ -6,19 +6,36 @@
 import { comparedWith, type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
+import { withProject } from '../execute/directed/own-project.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { getImages } from '../runtime/start.ts'
 import { expectationOf } from '../scenario/option-values.ts'
-import { settingArgs } from '../suite/cell-options.ts'
+import { asTyped, cellOptions } from '../suite/cell-options.ts'
+import type { CellDefinition } from '../suite/definition.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, NO_TIMEOUT, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** The options of `ordeal guarantees` by their long names. The defaults are the same, except that the seed is 1. */
-export type GuaranteeTest = {
-  /** The directed scenario to run: NAME, NAME:FORM, or the path of the user's file. */
+export type GuaranteeTest = Pick<
+  CellDefinition,
+  | 'compose'
+  | 'env'
+  | 'port'
+  | 'others'
+  | 'client'
+  | 'before'
+  | 'nodes'
+  | 'nodeMemory'
+  | 'nodeProcesses'
+  | 'nodeLog'
+  | 'by'
+  | 'powerLoss'
+  | 'stopOnViolation'
+> & {
+  /** The directed scenario to run: NAME, NAME:FORM, the path of the user's file, or 'all' for all guarantees. */
   readonly scenario: string
   readonly system?: string
   /** The files or packages that define the scenarios or systems that other options name. */
@@ -43,6 +60,19 @@ const OPTIONS: { readonly [name in keyof GuaranteeTest]-?: 1 } = {
   version: 1,
   image: 1,
   settings: 1,
+  compose: 1,
+  env: 1,
+  port: 1,
+  others: 1,
+  client: 1,
+  before: 1,
+  nodes: 1,
+  nodeMemory: 1,
+  nodeProcesses: 1,
+  nodeLog: 1,
+  by: 1,
+  powerLoss: 1,
+  stopOnViolation: 1,
   repeat: 1,
   seed: 1,
   expect: 1,
@@ -56,23 +86,23 @@ const OPTIONS: { readonly [name in keyof GuaranteeTest]-?: 1 } = {
 export function guarantee(name: string, options: GuaranteeTest): void {
   declareAtCaller(guarantee, (test) => {
     refuseUnknown('guarantee()', options, OPTIONS)
-    const { scenario, settings = {}, repeat = 1, seed, expect, out = 'runs', ...others } = options
+    const { scenario, stopOnViolation, repeat = 1, seed, expect, out = 'runs', ...others } = options
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
       const expected = expectationOf(expect ?? 'valid')
-      const set = settingArgs(settings)
-      const typed = { ...others, set, ...(seed !== undefined && { seed: String(seed) }) }
+      const typed = { ...asTyped(cellOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const plans = planScripts(names, named, SEED)
+      const plans = planScripts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
       for (const { system } of plans) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []
-        for await (const { attempts } of runForms(plans, { repeat, out }, observer)) forms.push(attempts)
+        for await (const { attempts } of runForms(plans, { repeat, out, stopOnViolation }, observer))
+          forms.push(attempts)
         return forms
       }
       const forms = await runInTest(
         { signal, onTestFinished },
         {
-          timeoutMs: repeat * timeoutOf({ scenario }),
+          timeoutMs: repeat * plans.length * timeoutOf({ scenario }),
           // The forms of a scenario differ in their settings, but not in their images.
           getImages: async (observer) => plans[0] && getImages(plans[0].system, plans[0].plan, observer),
           run,

@@ -46,7 +46,7 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
           const run = await runInTest(
             { signal, onTestFinished },
             {
-              timeoutMs: timeoutOf(cell.options, runner.length),
+              timeoutMs: timeoutOf(cell.options, runner.length, runner.forms),
               getImages: runner.getImages,
               run: (observer) => runner.run(seed, { ...observer, out }),
             },

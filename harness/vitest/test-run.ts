@@ -22,7 +22,7 @@ const REMOVAL_MS = 120_000
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
 const AROUND_MS = 180_000
 /**
- * The test timeout for one repeat of a directed scenario. It leaves room for containers, and for retries if the
+ * The test timeout for one attempt of a form. It leaves room for containers, and for retries if the
  * scenario fails to force its situation.
  */
 const ATTEMPT_MS = 600_000
@@ -31,8 +31,12 @@ const ATTEMPT_MS = 600_000
 const TRIGGERS_MS = 3_600_000
 
 /** `length` is that of the planned run, which the options alone do not give if there is a plan. */
-export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions, length?: CellRunner['length']): number {
-  if (scenario !== undefined) return ATTEMPT_MS
+export function timeoutOf(
+  { scenario, time = DEFAULTS.time }: CellOptions,
+  length?: CellRunner['length'],
+  forms = 1,
+): number {
+  if (scenario !== undefined) return forms * ATTEMPT_MS
   return (length?.timeMs ?? duration('time', time)) + (length?.untilPlansEnd ? TRIGGERS_MS : 0) + AROUND_MS
 }
 

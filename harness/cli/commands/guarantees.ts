@@ -5,7 +5,7 @@
 
 import { join } from 'node:path'
 import { comparedWith, type FormAttempts, formOf, foundIn } from '../../../reports/form-attempts.ts'
-import { type ReportedForm, resultOf } from '../../../reports/guarantee-cases.ts'
+import { formName, type LeftOutForm, type ReportedForm, resultOf } from '../../../reports/guarantee-cases.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
 import {
   GUARANTEES_FILE,
@@ -13,12 +13,14 @@ import {
   writeGuaranteesJunit,
   writeGuaranteesPage,
 } from '../../../reports/write.ts'
+import { withProject } from '../../execute/directed/own-project.ts'
 import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
 import { planOnSystems } from '../../execute/directed/plan-on-systems.ts'
 import { type FormResult, repeatTry, runForms } from '../../execute/directed/run-forms.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
+import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { expectationOf, integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
@@ -26,12 +28,14 @@ import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
 
-export type GuaranteesOptions = ScriptOptions & {
-  readonly repeat?: string
-  readonly expect?: string
-  readonly out: string
-  readonly json?: boolean
-}
+export type GuaranteesOptions = ScriptOptions &
+  AttachOptions & {
+    readonly stopOnViolation?: boolean
+    readonly repeat?: string
+    readonly expect?: string
+    readonly out: string
+    readonly json?: boolean
+  }
 
 const REPEAT_MAX = 100_000
 
@@ -41,7 +45,12 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const startedAt = new Date().toISOString()
   const { systems, options: ofAll } = await loadNamedSystems(typed)
   const { names, options } = await loadNamedScripts(args, ofAll)
-  const plans = planOnSystems(names, systems, options, randomSeed(), printMessage)
+  const leftOut: LeftOutForm[] = []
+  const onCluster = await withProject({ ...options, ...(systems[0] !== undefined && { system: systems[0] }) })
+  const plans = planOnSystems(names, systems, onCluster, randomSeed(), (note, form) => {
+    printMessage(note)
+    if (form !== undefined) leftOut.push(form)
+  })
   const repeat = integer('repeat', options.repeat ?? '1', 1, REPEAT_MAX)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
   // If this command ends in an error, a build server must not find the result of an earlier one.
@@ -50,10 +59,17 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const colour = coloursOn(process.stdout)
   await interruptible(
     async (terminal) => {
-      for await (const form of runForms(plans, { repeat, out: options.out }, terminal)) {
+      const { out, stopOnViolation } = options
+      const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
+      for await (const form of runForms(plans, { repeat, out, stopOnViolation, onLeftOut }, terminal)) {
         forms.push(form)
         terminal.status.clear()
         if (options.json !== true && plans.length === 1) printColoured(formText(form.attempts, colour))
+        // A simulated form takes an instant, and the table follows at once.
+        if (plans.length > 1 && form.attempts.plan.seed === undefined)
+          printMessage(
+            `${forms.length}/${plans.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).text}`,
+          )
       }
     },
     () => removingAndKeptIn(options.out),
@@ -61,12 +77,12 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   indexRuns(options.out, MESSAGES)
   const all = forms.map(({ attempts }) => attempts)
   const compared = expected && comparedWith(expected, all)
-  warnOfUnwritten(options.out, writeGuaranteesJunit(options.out, all, compared), MESSAGES)
+  warnOfUnwritten(options.out, writeGuaranteesJunit(options.out, all, compared, leftOut), MESSAGES)
   if (plans.length > 1) {
     const reported = plans.flatMap((each) => reportedForm(each, all))
-    const failed = writeGuaranteesPage(options.out, reported, startedAt)
+    const failed = writeGuaranteesPage(options.out, reported, startedAt, leftOut)
     warnOfUnwritten(options.out, failed, MESSAGES)
-    if (options.json !== true) printColoured(formsTable(reported, colour))
+    if (options.json !== true) printColoured(formsTable(reported, colour, leftOut))
     if (options.json !== true && failed.length === 0)
       print(`\nreport: ${displayPath(join(options.out, GUARANTEES_FILE))}\n`)
   }

@@ -1,9 +1,9 @@
 /** Declares the options and help of `ordeal guarantees`, which ../commands/guarantees.ts implements. */
 import type { Command } from 'commander'
-import { LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
+import { addNodeLimits, addRunningCluster } from './run-command.ts'
 
 export function addGuarantees(program: Command, ended: Ended): void {
   const command = program
@@ -11,11 +11,12 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .summary('force situations such as a leader crash right after a commit')
     .description(
       'Runs directed scenarios: each one forces a specific situation on its own cluster, then shows from logs, messages and ' +
-        'client results whether it was reached and whether the guarantee held.',
+        'client results whether it was reached and whether the guarantee held. A store of your own is tested from outside, ' +
+        'and needs only a client with read and write.',
     )
     .argument(
       '[scenarios...]',
-      'NAME, NAME:FORM, a file or a system; see `ordeal list scenarios` (default: every guarantee, every form)',
+      'NAME, NAME:FORM, a file or a system; see `ordeal list scenarios` (default: all, the guarantees in the forms that suit the system)',
     )
     .option(
       '--system <names>',
@@ -38,17 +39,25 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .option('--repeat <count>', 'attempts of each form (default: 1)')
     .option('--seed <integer>', 'seed of the first simulated attempt; the next ones count up (default: random)')
     .option('--expect <verdict>', 'exit 0 only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY]')
+    .option('--stop-on-violation', 'run no further form after the first violation')
     .option('--out <folder>', 'where attempts and the JUnit file guarantees.xml are kept', 'runs')
     .option(
       '--json',
       'print as JSON: for each attempt the list of its tries, as whole records; for each simulated form its counts',
     )
-    .optionsGroup('Limits of each node in containers:')
-    .option('--node-memory <size>', LIMITS_HELP.memory)
-    .option('--node-processes <count>', LIMITS_HELP.processes)
-    .option('--node-log <size>', LIMITS_HELP.log)
     .action(async (scenarios, options) =>
       ended(await (await import('../commands/guarantees.ts')).guarantees(scenarios, options)),
     )
+  addComposeFile(command)
+  addNodeLimits(command)
   addMachineOptions(command)
+}
+
+/** The options for a cluster that is already running are hidden. They are declared so that their refusal can give a reason. */
+function addComposeFile(command: Command): void {
+  addRunningCluster(command, 'Your own store, from a compose file:')
+  for (const option of command.options) {
+    if (['attach', 'servers', 'kill', 'start'].includes(option.name())) option.hideHelp()
+    if (option.name() === 'compose') option.description = 'compose file, which each try starts anew'
+  }
 }

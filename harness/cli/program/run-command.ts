@@ -43,9 +43,9 @@ function addTested(command: Command): void {
 }
 
 /** Adds the options for testing a compose file, or a cluster that is already running. */
-function addRunningCluster(command: Command): void {
+export function addRunningCluster(command: Command, title = 'Compose file, or cluster that is already running:'): void {
   command
-    .optionsGroup('Compose file, or cluster that is already running:')
+    .optionsGroup(title)
     .option('--attach <containers>', 'containers to test, such as kv-1,kv-2,kv-3')
     .option('--compose <project>', 'compose file to start, or running [PROJECT:]SERVICE')
     .option('--env <name=value>', 'variable for the compose file, over those of the environment; repeatable', collect)
@@ -117,7 +117,7 @@ function addOutcome(command: Command): void {
     .option('--json', 'print the record as JSON')
 }
 
-function addNodeLimits(command: Command): void {
+export function addNodeLimits(command: Command): void {
   command
     .optionsGroup('Limits of each node in containers:')
     .option('--node-memory <size>', LIMITS_HELP.memory)

@@ -6,6 +6,8 @@
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
+import type { NodeRole } from '../roles.ts'
+import type { AttachedCluster } from '../scenario.ts'
 import type { ScriptNotes } from '../script-notes.ts'
 import type { Sequence } from '../sequence.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
@@ -30,6 +32,10 @@ export type AttemptSpec = {
   readonly sameImages?: string[]
   readonly settings: { readonly [name: string]: string }
   readonly nodes: number
+  /** The role of each node, if a compose file or the system's roles fix the size of the cluster. */
+  readonly roles?: NodeRole[]
+  /** The user's compose file, if the nodes come from one. They then have the names of its services. */
+  readonly attached?: AttachedCluster
   /** The workload that runs in the background, with its operations per second and its number of clients. */
   readonly load?: { readonly workload: string; readonly rate: number; readonly concurrency: number }
   /** The resource limits of each node, if the user set any. */

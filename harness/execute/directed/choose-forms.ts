@@ -9,23 +9,27 @@ import { type Chosen, type Misfit, misfitOf, type Tested, whyNot } from './form-
 
 export type FormOptions = { readonly by?: string; readonly powerLoss?: boolean }
 
-/** A form that does not run. The reason is a predicate, such as 'needs 5 nodes, but the cluster has 3'. */
-export type LeftOut = Chosen & { readonly system: string; readonly reason: string }
-
+/** This name stands for the forms that run by default. A suite's cell and a test need it, since they must name a scenario. */
+const ALL = 'all'
 const WAYS: readonly ScenarioForm['by'][] = ['messages', 'packets', 'clients', 'outside']
-const ON_REQUEST: Misfit = { code: 'NO_SCENARIO', reason: 'runs only with --power-loss or by its full name' }
+const ON_REQUEST: Misfit = {
+  code: 'NO_SCENARIO',
+  reason: 'runs only with --power-loss or by its full name',
+  hint: 'Add --power-loss.',
+}
 
 /**
  * Returns the named forms, or without names those of the guarantees, and apart from them those that do not fit the user's
  * choices. Throws UsageError for an unknown name, if a form cannot run that was named, and if nothing is left to run.
  */
 export function chooseForms(
-  names: readonly string[],
+  typed: readonly string[],
   tested: Tested,
   { by, powerLoss = false }: FormOptions,
-): { readonly chosen: readonly Chosen[]; readonly leftOut: readonly LeftOut[] } {
+): { readonly chosen: readonly Chosen[]; readonly leftOut: readonly (Chosen & Misfit)[] } {
   const { name: system, runtime } = tested.system
   const way = wayNamed(by)
+  const names = typed.join() === ALL && !SCENARIOS.some(({ name }) => name === ALL) ? [] : typed
   // In containers, disk faults need a helper that has more rights than the others, so the user must ask for them.
   const isOnRequest = (scenario: DirectedScenario, form?: string) =>
     runtime === 'containers' && !powerLoss && familiesOf(scenario, form).some(({ needs }) => needs.includes('disk'))
@@ -34,7 +38,7 @@ export function chooseForms(
       ? names.flatMap(formsNamed)
       : formsOfGuarantees(tested, way).filter(({ scenario }) => !isOnRequest(scenario))
   ).filter(({ form }) => way === undefined || form.by === way)
-  const leftOut: (LeftOut & Misfit)[] = []
+  const leftOut: (Chosen & Misfit)[] = []
   const chosen = asked.filter((each) => {
     const { scenario, form } = each
     const why = whyNot(tested, each)
@@ -44,11 +48,17 @@ export function chooseForms(
     const misfit = misfitOf(tested, each) ?? (isUnasked ? ON_REQUEST : undefined)
     if (misfit === undefined) return true
     if (isNamed || (names.length > 0 && misfit.code === 'SETTING_NEEDED')) throw refusal({ ...each, ...misfit })
-    leftOut.push({ ...each, ...misfit, system })
+    leftOut.push({ ...each, ...misfit })
     return false
   })
   if (chosen.length > 0) return { chosen, leftOut }
   throw leftOut[0] === undefined ? noScenario(names, tested, way) : refusal(leftOut[0])
+}
+
+/** Returns true if the name stands for all guarantees, or for a built-in scenario that takes a cluster as it is. */
+export function takesAnyCluster(text: string): boolean {
+  const scenario = SCENARIOS.find(({ name }) => name === text.split(':')[0])
+  return scenario?.forms.every(({ by }) => by === 'outside') ?? text === ALL
 }
 
 export function fullName({ scenario, form }: Chosen): string {
@@ -56,7 +66,7 @@ export function fullName({ scenario, form }: Chosen): string {
 }
 
 function refusal(misfit: Chosen & Misfit): UsageError {
-  return new UsageError(misfit.code, `${fullName(misfit)} ${misfit.reason}`)
+  return new UsageError(misfit.code, `${fullName(misfit)} ${misfit.reason}`, { hint: misfit.hint })
 }
 
 function noScenario(names: readonly string[], tested: Tested, way: ScenarioForm['by'] | undefined): UsageError {
@@ -64,7 +74,7 @@ function noScenario(names: readonly string[], tested: Tested, way: ScenarioForm[
   const outside = SCENARIOS.flatMap(allForms).find(({ form }) => form.by === 'outside')
   const why = names.length === 0 && (way ?? 'outside') === 'outside' && outside && whyNot(tested, outside)
   if (!why)
-    return new UsageError('NO_SCENARIO', `none of the scenarios has a form by ${way} for ${system.name}`, {
+    return new UsageError('NO_SCENARIO', `none of the scenarios has a form by ${way ?? 'any way'} for ${system.name}`, {
       hint: 'Leave out --by. `ordeal list scenarios NAME` shows the forms of a scenario.',
     })
   const remedy = isLocal(system)

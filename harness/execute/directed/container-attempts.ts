@@ -6,6 +6,7 @@
 import type { Tries } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { portFacts } from '../../contracts/ports.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
@@ -15,6 +16,7 @@ import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
 import { tryUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store/store.ts'
+import { CONTAINER_PORTS } from '../../runtime/docker/port-names.ts'
 import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
 import { tryDisksIfNeeded, tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
@@ -47,12 +49,14 @@ async function tryOnce(
   out: string,
   observer: Observer,
 ) {
-  const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
+  const { onStep = () => {}, onMessage = onStep, onBegun, signal = new AbortController().signal } = observer
   if (!isLocal(system)) await removeDeadRuns(onStep)
   const functions = functionsOf(system, scenario)
   const { pinned: plan, images } = await withImages(system, given, functions, observer)
   const families = familiesOf(scenario, plan.form)
-  const ports = [...new Set(families.flatMap(({ needs }) => needs))]
+  // A script need not declare the usual faults, but a compose project prepares only what it is asked for.
+  const usual = plan.attached === undefined ? [] : CONTAINER_PORTS.filter((port) => portFacts(port).attached === true)
+  const ports = [...new Set([...usual, ...families.flatMap(({ needs }) => needs)])]
   const refusals = {
     ...(await tryWhatIsNeeded(system, families)),
     ...(await tryDisksIfNeeded(system, plan, ports, observer)),
@@ -74,7 +78,12 @@ async function tryOnce(
     store,
     startedAt,
     start: () =>
-      startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep, images }, ports),
+      startContainers(
+        system,
+        plan,
+        { directory: store.directory, signal, onProgress: onStep, onMessage, images },
+        ports,
+      ),
     versions: ownVersions(),
     replay: replayOf(plan),
     warnings,

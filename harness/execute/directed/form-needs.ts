@@ -24,7 +24,7 @@ export type Tested = {
 }
 
 /** A reason why a form does not fit the user's choices. It is a predicate, whose subject is the form. */
-export type Misfit = { readonly code: string; readonly reason: string }
+export type Misfit = { readonly code: string; readonly reason: string; readonly hint: string }
 
 /** This setting makes a system in containers route the messages between its nodes through a proxy. */
 const PROXIED: Settings = { peers: 'proxied' }
@@ -61,18 +61,28 @@ export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
   const { scenario, form } = chosen
   const against = Object.entries(neededBy(system, form)).find(([name, value]) => (settings[name] ?? value) !== value)
   if (against !== undefined)
-    return { code: 'SETTING_NEEDED', reason: `needs ${against.join('=')}, not ${settings[against[0]]}` }
+    return {
+      code: 'SETTING_NEEDED',
+      reason: `needs ${against.join('=')}, not ${settings[against[0]]}`,
+      hint: 'Leave out that setting, or name another form.',
+    }
   const nodes = nodesFor(tested, form)
   const members = nodesWithClients(nodeNames(nodes), system.roles).length
   if (form.by === 'outside' ? members < form.nodes : nodes !== form.nodes && members !== form.nodes) {
     const counted = members === nodes ? 'nodes' : 'nodes that clients call'
-    return { code: 'NODE_COUNT', reason: `needs ${form.nodes} ${counted}, but the cluster has ${members}` }
+    const hint =
+      attached === undefined
+        ? 'Change --nodes, or the nodes of the definition.'
+        : 'Add services or replicas. If --port names a service, clients call only that one, so give just the number.'
+    return { code: 'NODE_COUNT', reason: `needs ${form.nodes} ${counted}, but the cluster has ${members}`, hint }
   }
   if (attached === undefined) return undefined
-  const [reason] = familiesOf(scenario, form.name).flatMap((family) =>
-    whyNotInjected(family, system, { settings, attached }).map((why) => `needs the fault ${family.type}, but ${why}`),
+  const refused = familiesOf(scenario, form.name).find(
+    (family) => whyNotInjected(family, system, { settings, attached }).length > 0,
   )
-  return reason === undefined ? undefined : { code: 'NOT_ON_SYSTEM', reason }
+  const reason = refused && `needs the fault '${refused.type}', which this compose project cannot get`
+  const hint = 'Describe the nodes with defineSystem(), and use --system ./mine.ts.'
+  return reason === undefined ? undefined : { code: 'NOT_ON_SYSTEM', reason, hint }
 }
 
 /** Returns the size of the cluster. A form by 'outside' names only a minimum, so it takes the size that the system needs. */

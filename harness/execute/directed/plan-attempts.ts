@@ -3,6 +3,7 @@
  * and fixes every other choice.
  */
 
+import type { LeftOutForm } from '../../../reports/guarantee-cases.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { resolveSettings } from '../../contracts/options.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
@@ -10,19 +11,28 @@ import type { System } from '../../contracts/system.ts'
 import { optionsOfRun, type Workload, workloadFor } from '../../contracts/workload.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
-import { limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
+import { attachedArgs, limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
+import { SCENARIOS } from '../../directed/index.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import { systemAmong } from '../../plugins/plugins-of-options.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
-import { checkCombination, checkNodeCount, checkVersion } from '../../scenario/check-scenario.ts'
+import { checkCombination, checkFileSystem, checkNodeCount, checkVersion } from '../../scenario/check-scenario.ts'
 import { DEFAULTS } from '../../scenario/defaults.ts'
 import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
 import { lacking, type Refusals } from '../../scenario/possible-families.ts'
-import { type LimitOptions, limitsOf, nodesOf, sameImagesOf, versionOf } from '../../scenario/scenario-options.ts'
-import { chooseForms, type FormOptions, fullName, type LeftOut, scenarioNamed } from './choose-forms.ts'
+import {
+  type LimitOptions,
+  limitsOf,
+  nodesOf,
+  type RunningCluster,
+  sameImagesOf,
+  versionOf,
+} from '../../scenario/scenario-options.ts'
+import { chooseForms, type FormOptions, fullName, scenarioNamed } from './choose-forms.ts'
 import { backgroundWorkload, type Chosen, neededBy, nodesFor, type Tested } from './form-needs.ts'
+import { storedProject, systemOfProject } from './own-project.ts'
 
 export type ScriptOptions = LimitOptions &
   FormOptions & {
@@ -36,6 +46,8 @@ export type ScriptOptions = LimitOptions &
     readonly set?: readonly string[]
     readonly nodes?: string
     readonly seed?: string
+    /** The nodes of the user's compose file, which `withProject` has read. */
+    readonly project?: RunningCluster
   }
 
 export type PreparedAttempt = {
@@ -60,22 +72,62 @@ export function planScripts(
   names: readonly string[],
   options: ScriptOptions,
   randomSeed: number,
-  onLeftOut?: (note: string, form?: LeftOut) => void,
+  onLeftOut?: (note: string, form?: LeftOutForm) => void,
 ): readonly PreparedAttempt[] {
-  const system = systemAmong(options.ownSystems, options.system ?? DEFAULT_SYSTEM)
+  const tested = testedBy(options)
+  const { chosen, leftOut } = chooseForms(names, tested, options)
+  const choices = tested.attached === undefined ? choicesOf(tested.system, options, randomSeed) : {}
+  const plans = chosen.map((each) => planAttempt(tested, each, options, choices))
+  for (const { reason, ...each } of leftOut) {
+    const name = fullName(each)
+    onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })
+  }
+  return plans
+}
+
+function testedBy(options: ScriptOptions): Tested {
+  const settings = parseSettings(options.set ?? [])
+  const named = () => systemAmong(options.ownSystems, options.system ?? DEFAULT_SYSTEM)
+  if (options.project !== undefined) {
+    refuseBesideProject(options)
+    const project = storedProject(options.project)
+    const { attached } = project
+    return { system: systemOfProject(project, named), settings, nodes: attached.containers?.length, attached }
+  }
+  const system = named()
   const nodes = options.nodes === undefined ? undefined : nodesOf(system, options).nodes
   if (nodes !== undefined) checkNodeCount(system, nodes)
-  const tested = { system, settings: parseSettings(options.set ?? []), nodes, attached: undefined }
-  const { chosen, leftOut } = chooseForms(names, tested, options)
-  const choices = choicesOf(system, options, randomSeed)
-  const plans = chosen.map((each) => planAttempt(tested, each, options, choices))
-  for (const each of leftOut) onLeftOut?.(`${fullName(each)} ${each.reason}, so it is left out`, each)
-  return plans
+  return { system, settings, nodes, attached: undefined }
+}
+
+function refuseBesideProject(options: ScriptOptions): void {
+  const { version, image, sameImage = [], seed, powerLoss } = options
+  if (powerLoss === true)
+    throw new UsageError('NO_POWER', "a compose project cannot lose power, because its data is not on ordeal's disks", {
+      hint: 'Leave out --power-loss, or describe the nodes with defineSystem(), and use --system ./mine.ts.',
+    })
+  if (seed !== undefined) throw notSimulated('a compose project')
+  if ((version ?? image ?? sameImage[0] ?? limitsOf(options).limits) !== undefined)
+    throw new UsageError('NOT_TOGETHER', 'the compose file chooses the images and the limits of its nodes', {
+      hint: 'Leave out --version, --image, --same-image and the limits of nodes.',
+    })
+}
+
+function notSimulated(subject: string): UsageError {
+  return new UsageError('NOT_SIMULATED', `${subject} runs in containers: no seed fixes what it does`, {
+    hint: 'Leave out --seed.',
+  })
 }
 
 /** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
 export function attemptPlanOf(plan: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
-  return { scenario: scenarioNamed(plan.scenario), system: systemAmong(ownSystems, plan.system), plan }
+  const { attached, roles } = plan
+  const scenario = scenarioNamed(plan.scenario)
+  const named = () => systemAmong(ownSystems, plan.system)
+  if (attached === undefined) return { scenario, system: named(), plan }
+  // Judging opens no client, so it must need neither the stored command nor its secrets.
+  const idle = attached.client === undefined ? {} : { client: 'false' }
+  return { scenario, system: systemOfProject({ attached: idle, ...(roles && { roles }) }, named), plan }
 }
 
 /** Plans a stored try again. Anybody may have edited its file, so its choices pass the same checks as options do. */
@@ -83,17 +135,30 @@ export function planAgain(stored: AttemptSpec, ownSystems: readonly System[]): P
   const { plugins: plugin = [], sameImages: sameImage = [], system, version, image, settings, seed = 0 } = stored
   const set = Object.entries(settings).map((pair) => pair.join('='))
   const options = { plugin, system, ownSystems, sameImage, set, ...(version && { version }), ...(image && { image }) }
-  const [prepared] = planScripts([`${stored.scenario}:${stored.form}`], options, seed)
+  const { attached, roles, nodes } = stored
+  const cluster = {
+    ...(attached && { project: { attached, ...(roles && { roles }) } }),
+    ...(hasChosenSize(stored) && { nodes: String(nodes) }),
+  }
+  const [prepared] = planScripts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
   invariant(prepared !== undefined, 'a named form is planned or refused')
   const { limits, load, attempt } = stored
   return { ...prepared, plan: { ...prepared.plan, ...(limits && { limits }), ...(load && { load }), attempt } }
+}
+
+/** Returns true if `--nodes` is needed to plan this attempt again. */
+function hasChosenSize({ scenario, form, nodes, roles }: AttemptSpec): boolean {
+  const planned = SCENARIOS.find(({ name }) => name === scenario)?.forms.find(({ name }) => name === form)
+  return roles === undefined && planned?.by === 'outside' && planned.nodes !== nodes
 }
 
 /** Returns the command line that repeats the attempt. */
 export function replayOf(plan: AttemptSpec): string {
   const { plugins = [], scenario, form, system, version, image, settings, limits, seed } = plan
   const args = ['ordeal', 'guarantees', `${scenario}:${form}`, ...plugins.flatMap((path) => ['--plugin', path])]
-  args.push('--system', system)
+  if (plan.attached?.client === undefined) args.push('--system', system)
+  if (plan.attached !== undefined) args.push(...attachedArgs(plan.attached, plan.roles))
+  if (hasChosenSize(plan)) args.push('--nodes', String(plan.nodes))
   if (version !== undefined) args.push('--version', version)
   if (image !== undefined) args.push('--image', image)
   for (const [name, value] of Object.entries(settings)) args.push('--set', `${name}=${value}`)
@@ -121,10 +186,7 @@ function choicesOf(
   }
   checkVersion(runs, system)
   if (system.runtime === 'sim') return { seed: seed === undefined ? randomSeed : integer('seed', seed, 0, SEED_MAX) }
-  if (seed !== undefined)
-    throw new UsageError('NOT_SIMULATED', `${system.name} runs in containers: no seed fixes what it does`, {
-      hint: 'Leave out --seed.',
-    })
+  if (seed !== undefined) throw notSimulated(system.name)
   return runs
 }
 
@@ -134,7 +196,7 @@ function planAttempt(
   options: ScriptOptions,
   choices: Pick<AttemptSpec, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'>,
 ): PreparedAttempt {
-  const { system, settings } = tested
+  const { system, settings, attached } = tested
   const nodes = nodesFor(tested, form)
   const usual = form.by === 'outside' ? system.usual?.settings?.(nodes) : {}
   const { plugin = [] } = options
@@ -149,10 +211,13 @@ function planAttempt(
     ...choices,
     settings: { ...resolveSettings(table, { ...usual, ...settings, ...neededBy(system, form) }) },
     nodes,
+    ...(system.roles?.length === nodes && { roles: [...system.roles] }),
+    ...(attached && { attached }),
     ...(workload && { load: paced(workload, scenario, nodesWithClients(nodeNames(nodes), system.roles).length) }),
     ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     attempt: 1,
   }
+  checkFileSystem(plan, system)
   checkCombination(system, { ...plan, functions: functionsOf(system, scenario) })
   familiesOf(scenario, form.name) // This refuses an unknown name before a cluster starts.
   if (system.runtime === 'sim') refuseLacking(scenario, system, plan)

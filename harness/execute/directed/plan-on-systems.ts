@@ -1,4 +1,5 @@
 /** Plans directed scenarios for a list of systems. Each system gets the scenarios and the options that apply to it. */
+import type { LeftOutForm } from '../../../reports/guarantee-cases.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { UsageError } from '../../core/errors.ts'
@@ -8,9 +9,9 @@ import { type PreparedAttempt, planScripts, type ScriptOptions } from './plan-at
 export function planOnSystems(
   names: readonly string[],
   systems: readonly string[],
-  options: ScriptOptions,
+  options: ScriptOptions & { readonly compose?: string },
   randomSeed: number,
-  onLeftOut: (note: string) => void,
+  onLeftOut: (note: string, form?: LeftOutForm) => void,
 ): readonly PreparedAttempt[] {
   if (systems.length < 2)
     return planScripts(
@@ -19,7 +20,7 @@ export function planOnSystems(
       randomSeed,
       onLeftOut,
     )
-  const single = (['version', 'image'] as const).find((option) => options[option] !== undefined)
+  const single = (['version', 'image', 'compose'] as const).find((option) => options[option] !== undefined)
   if (single !== undefined)
     throw new UsageError('BAD_OPTION', `--${single} belongs to one system, but --system names ${systems.length}`, {
       hint: 'Run that system in a command of its own.',
@@ -27,7 +28,9 @@ export function planOnSystems(
   const optionsOf = (system: string) => optionsFor(system, systems, options)
   if (names.length === 0) return systems.flatMap((system) => planScripts([], optionsOf(system), randomSeed, onLeftOut))
   const plans = names.flatMap((name) => {
-    const tried = systems.map((system) => plansOrRefusal(() => planScripts([name], optionsOf(system), randomSeed)))
+    const tried = systems.map((system) =>
+      plansOrRefusal(() => planScripts([name], optionsOf(system), randomSeed, onLeftOut)),
+    )
     const refusals = tried.filter((each) => each instanceof UsageError)
     if (refusals.length === systems.length) throw refusals[0]
     for (const { message } of refusals) onLeftOut(`${message}, so it is left out`)

@@ -1,17 +1,24 @@
 /** The command line, suites, vitest and bisect all run directed scenarios through this file. */
-import { countsOf, type FormAttempts, formOf, type Tries } from '../../../reports/form-attempts.ts'
+import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
+import { formName, type LeftOutForm } from '../../../reports/guarantee-cases.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
 import type { Observer } from '../observer.ts'
 import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
 import type { PreparedAttempt } from './plan-attempts.ts'
 import { simulateAndKeep } from './simulated-attempt.ts'
-import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
+import { type SimulatedForm, type SimulatedOptions, simulatedForms } from './simulated-attempts.ts'
 
 export type FormResult = {
   readonly attempts: FormAttempts
   /** The data that `--json` prints for this form (one variant of a directed scenario). */
   readonly json: unknown
+}
+
+export type FormsOptions = SimulatedOptions & {
+  readonly stopOnViolation?: boolean | undefined
+  /** This is called for each form that does not run because of an earlier result. */
+  readonly onLeftOut?: (form: LeftOutForm) => void
 }
 
 /**
@@ -20,22 +27,73 @@ export type FormResult = {
  */
 export async function* runForms(
   plans: readonly PreparedAttempt[],
-  { repeat, out }: { readonly repeat: number; readonly out: string },
+  options: FormsOptions,
   observer: Observer,
 ): AsyncGenerator<FormResult> {
-  const simulated = plans.filter(({ system }) => system.runtime === 'sim')
-  for await (const form of simulatedForms(simulated, { repeat, out }, observer))
-    yield { attempts: form, json: [jsonOf(form)] }
-  for (const each of plans) {
-    const { system, plan, scenario } = each
+  const waiting = new Set(plans)
+  for await (const result of resultsOf(waiting, options, withoutRepeatedMessages(observer))) {
+    for (const each of waiting) if (each.plan === result.attempts.plan) waiting.delete(each)
+    yield result
+    for (const each of waiting) {
+      const reason = whyNotAfter(result.attempts, each, options)
+      if (reason === undefined) continue
+      waiting.delete(each)
+      options.onLeftOut?.({ system: each.plan.system, name: formName(each.plan), reason })
+    }
+  }
+}
+
+function whyNotAfter(
+  ended: FormAttempts,
+  { scenario, plan }: PreparedAttempt,
+  options: FormsOptions,
+): string | undefined {
+  if (options.stopOnViolation === true && foundIn([ended]).verdict === 'invalid')
+    return `did not run, because testing stopped at the violation in ${formName(ended.plan)}`
+  const isOutside = scenario.forms.some(({ name, by }) => name === plan.form && by === 'outside')
+  const hasNoLeader = 'isHopeless' in (ended.shown?.record ?? {}) && countsOf(ended.results).reached === 0
+  return isOutside && hasNoLeader && plan.system === ended.plan.system
+    ? `needs a leader, and ${formName(ended.plan)} found none`
+    : undefined
+}
+
+/** Runs the forms until none is waiting, the simulated ones first. The caller removes those that have run or need not run. */
+async function* resultsOf(
+  waiting: ReadonlySet<PreparedAttempt>,
+  options: FormsOptions,
+  observer: Observer,
+): AsyncGenerator<FormResult> {
+  const { repeat, out, stopOnViolation } = options
+  const simulated = () => [...waiting].filter(({ system }) => system.runtime === 'sim')
+  while (simulated().length > 0)
+    for await (const form of simulatedForms(simulated(), options, observer)) {
+      const later = waiting.size - 1
+      yield { attempts: form, json: [jsonOf(form)] }
+      // The threads work ahead, so they must begin anew if forms were left out.
+      if (waiting.size < later) break
+    }
+  for (const each of waiting) {
+    const { system, plan } = each
     if (system.runtime === 'sim') continue
     const attempts: Tries[] = []
     for (let i = 1; i <= repeat; i++) {
-      const label = `${scenario.name}:${plan.form}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
-      attempts.push(await labelledAttempt(label, { ...each, system }, out, observer))
+      const label = `${formName(plan)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
+      const tries = await labelledAttempt(label, { ...each, system }, out, observer)
+      attempts.push(tries)
+      if (stopOnViolation === true && tries.at(-1)?.record.verdict === 'invalid') break
     }
     yield { attempts: formOf(plan, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
   }
+}
+
+/** Every try starts the same cluster, and would print the same warnings about it. */
+function withoutRepeatedMessages(observer: Observer): Observer {
+  const said = new Set<string>()
+  const onMessage = (line: string) => {
+    if (!said.has(line)) observer.onMessage?.(line)
+    said.add(line)
+  }
+  return { ...observer, ...(observer.onMessage && { onMessage }) }
 }
 
 /** Repeats a stored try. The simulator repeats exactly that try, and a real cluster gets the usual number of tries. */

@@ -24,9 +24,10 @@ export function judgeStored(directory: string): JudgedScript {
 }
 
 /** Returns true if the plan's scenario or system comes from a plugin that is not loaded. */
-export function lacksPlugins({ plugins, scenario, system }: AttemptSpec): boolean {
+export function lacksPlugins({ plugins, scenario, system, attached }: AttemptSpec): boolean {
   const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
-  return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && SYSTEMS.some(isNamed(system)))
+  const hasSystem = attached?.client !== undefined || SYSTEMS.some(isNamed(system))
+  return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && hasSystem)
 }
 
 function storedScript(directory: string): JudgedScript {

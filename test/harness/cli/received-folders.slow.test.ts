@@ -90,6 +90,12 @@ const FIELDS = {
   containers: () => etcd({ attached: { containers: ['db1', 'db2', 'db3'] } }),
   servers: () => etcd({ attached: { servers: ['127.0.0.1:1'] } }),
   'a compose file': ({ file }) => etcd({ attached: { compose: file('compose.yaml', 'services: {}') } }),
+  'a whole compose project': ({ file, command }) => ({
+    system: 'attached',
+    settings: {},
+    roles: [{ role: 'a' }, { role: 'b' }, { role: 'c' }],
+    attached: { compose: file('compose.yaml', 'services: {}'), containers: ['a', 'b', 'c'], port: 1, client: command },
+  }),
   'the variables of a compose file': () => etcd({ attached: { variables: { IMAGE: 'theirs.test/image' } } }),
   ...Object.fromEntries(
     ['client', 'before', 'kill', 'start'].map((name) => [
@@ -175,8 +181,8 @@ describe('a folder from another machine', () => {
       ...(field in PLUGINS && { workload: undefined, scenario: 'theirs' }),
     }))
     const said = await answersTo(folder, isUntouched)
-    // An attempt has no fields for faults or for a cluster of the user's.
-    const refusal = field in PLUGINS || field === 'an image' ? REFUSAL : expect.stringContaining('unknown field')
+    // An attempt has no fields for faults.
+    const refusal = /famil|plan/.test(field) ? expect.stringContaining('unknown field') : REFUSAL
     for (const command of ['run', 'run --dry-run']) expect(said[command], command).toEqual([2, refusal])
     if (field in PLUGINS) expect(said.check).toEqual([0, NOT_JUDGED])
   })

@@ -14,10 +14,14 @@ const shown = (names: readonly string[], options: ScriptOptions = {}) =>
   planScripts(names, options, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
 describe('the attempts that `ordeal guarantees` plans', () => {
-  it('cover every form of every guarantee if no name is given, but no scenario about an upstream issue', () => {
+  it('cover every form of every guarantee if no name is given, but none from outside or about an upstream issue', () => {
     const guarantees = SCENARIOS.filter(({ upstream, systems }) => upstream === undefined && systems === undefined)
     expect(guarantees.length).toBeLessThan(SCENARIOS.length)
-    expect(shown([])).toEqual(guarantees.flatMap(({ name, forms }) => forms.map((form) => `${name}:${form.name}`)))
+    expect(shown([])).toEqual(
+      guarantees.flatMap(({ name, forms }) =>
+        forms.filter(({ by }) => by !== 'outside').map((form) => `${name}:${form.name}`),
+      ),
+    )
   })
 
   it('follow the given names: one form, all forms of a scenario, or an upstream issue', () => {
@@ -111,6 +115,12 @@ describe('ordeal guarantees refuses', () => {
     [['--system', 'zookeeper', 'power-loss-after-commit'], 'NOT_ON_SYSTEM', 'it is about raft-kv'],
     [['--version', 'v3.5.16'], 'UNKNOWN_VERSION', '3.5.16'],
     [['--system', 'etdc'], 'UNKNOWN_SYSTEM', 'etcd'],
+    [['--attach', 'a,b,c'], 'ATTACH', 'needs a fresh cluster'],
+    [['--compose', 'shop:kv'], 'ATTACH', 'needs a fresh cluster'],
+    [['--servers', '127.0.0.1:1'], 'ATTACH', 'cannot cut the links'],
+    [['--client', 'true'], 'ATTACH', '--client needs a compose file'],
+    [['leader-crash-after-commit:full', '--nodes', '3'], 'NODE_COUNT', 'needs 5 nodes, but the cluster has 3'],
+    [['--nodes', '99'], 'NODE_COUNT', 'not on 99'],
     [['--repeat', '0'], 'BAD_OPTION', 'repeat'],
     [['--repeat', 'twice'], 'BAD_OPTION', 'repeat'],
   ])('%j with %s and exit code 2, before anything is started or written', async (args, code, message) => {

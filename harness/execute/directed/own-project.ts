@@ -1,0 +1,55 @@
+/** Lets directed scenarios run on the user's compose file, which each try starts anew. */
+import type { System } from '../../contracts/system.ts'
+import { isLocal } from '../../contracts/system.ts'
+import { UsageError } from '../../core/errors.ts'
+import { attachedSystem, withoutSecrets } from '../../plugins/attached-system.ts'
+import { type AttachOptions, attachedBy, isComposeFile } from '../../scenario/attach-option.ts'
+import type { RunningCluster } from '../../scenario/scenario-options.ts'
+
+/** Reads the compose file that the options name, if any, and adds its nodes to them as `project`. Rejects with UsageError. */
+export async function withProject<Options extends AttachOptions>(
+  options: Options,
+): Promise<Options & { readonly project?: RunningCluster }> {
+  const { attach, compose, servers, kill, start, port, client, others, before } = options
+  if ((servers ?? kill ?? start) !== undefined)
+    throw needsFile('ordeal cannot cut the links between servers outside containers')
+  if (attach !== undefined || (compose !== undefined && !isComposeFile(compose))) throw needsFile(NOT_FRESH)
+  const [alone] = Object.entries({ port, client, others, before }).find(([, value]) => value !== undefined) ?? []
+  if (compose === undefined && alone !== undefined) throw needsFile(`--${alone} needs a compose file`)
+  const project = await attachedBy(options)
+  return { ...options, ...(project && { project }) }
+}
+
+const NOT_FRESH = 'each try of a directed scenario needs a fresh cluster, so it cannot use one that is already running'
+
+function needsFile(reason: string): UsageError {
+  return new UsageError('ATTACH', reason, {
+    hint:
+      "Let ordeal start the nodes: --compose ./compose.yaml --port 8080 --client 'python3 client.py'\n" +
+      '`ordeal run` can test a cluster that is already running.',
+  })
+}
+
+/** Returns the project as a plan stores it, without secrets. It may come from an edited file, so this throws UsageError. */
+export function storedProject({ attached, roles }: RunningCluster): RunningCluster {
+  const { compose, containers, servers, standIn } = attached
+  if (compose === undefined || containers === undefined || servers !== undefined) throw needsFile(NOT_FRESH)
+  if (standIn !== undefined)
+    throw new UsageError('NOT_TOGETHER', 'a directed scenario cannot use the stand-in for EventBridge', {
+      hint: 'Test this project with `ordeal run --workload eventually`.',
+    })
+  return { attached: withoutSecrets(attached), ...(roles && { roles }) }
+}
+
+/** Returns the system with the roles of the project's nodes. `named` gives the system if the project has no client command. */
+export function systemOfProject({ attached, roles }: RunningCluster, named: () => System): System {
+  const ofCommand = attachedSystem(attached, 'register')
+  const system = ofCommand ?? named()
+  if (system.runtime === 'sim' || isLocal(system))
+    throw new UsageError('NOT_TOGETHER', `${system.name} does not run in containers, so it cannot use a compose file`, {
+      hint: 'Leave out --compose, or give --port and --client in place of --system.',
+    })
+  // Ordeal knows where the logs are only in containers of its own. A command does not declare its functions.
+  const { raftLog: _, ...withoutLogs } = system
+  return { ...withoutLogs, ...(roles && { roles }), ...(ofCommand && { acceptsAnyFunction: true }) }
+}
