@@ -27,6 +27,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     may: [
       CORE,
       CONTRACTS,
+      'harness/workloads/collection-schema.ts',
       'harness/workloads/etcd-functions.ts',
       'harness/workloads/log-schema.ts',
       'harness/workloads/log-steps/answers.ts',
