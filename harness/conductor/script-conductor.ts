@@ -5,9 +5,9 @@
  */
 
 import type { ClientRequest, Completion } from '../contracts/client.ts'
-import { NotReached, type Script, type ScriptAnswer, type ScriptCommand } from '../contracts/script.ts'
+import { ANY_CLIENT, NotReached, type Script, type ScriptAnswer, type ScriptCommand } from '../contracts/script.ts'
 import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
-import { invariant, PluginError } from '../core/errors.ts'
+import { invariant, messageOf, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import type { Host } from './ask.ts'
@@ -123,6 +123,21 @@ export class ScriptConductor {
         return { operation: this.#begin(command) }
       case 'await':
         return { completion: yield* this.#await(command.operation) }
+      case 'peek': {
+        const { completion } = this.#operations.get(command.operation) ?? {}
+        return { ...(completion && { completion }) }
+      }
+      case 'leader': {
+        const leader = yield* settled(runtime.cluster.leader?.())
+        return leader === undefined ? {} : { leader, isInferred: runtime.cluster.isLeaderInferred === true }
+      }
+      case 'find':
+        return yield* this.#find(command.values)
+      case 'cut': {
+        const operations: number[] = []
+        const send = () => operations.push(...(command.calls ?? []).map((call) => this.#begin(call)))
+        return { ...(yield* this.verbs.complete(this.verbs.commands.carryOut(command, send))), operations }
+      }
       case 'wait-for': {
         const endNs = Math.min(runtime.nowNs() + command.deadlineMs * 1e6, this.#endNs)
         return yield* waitFor(command.condition, endNs, runtime, ready)
@@ -144,6 +159,14 @@ export class ScriptConductor {
     }
   }
 
+  /** A script may go on with weaker evidence if the files cannot be searched, so that is an answer and no error. */
+  *#find(values: readonly (number | string)[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
+    const search = this.#setting.runtime.cluster.findValues?.(values)
+    if (search === undefined) return { seen: 'ordeal cannot reach them on this kind of cluster' }
+    if (!(search instanceof Promise)) return { found: search }
+    return yield* settled(search.then((found) => ({ found })).catch((error) => ({ seen: messageOf(error) })))
+  }
+
   /** Starts an operation and returns the index of its invocation. */
   #begin(call: Call): number {
     const { f, value } = call.request
@@ -160,13 +183,14 @@ export class ScriptConductor {
     const index = this.#writeClient(operation, { type: 'invoke', value })
     this.#operations.set(index, operation)
     const done = (completion: Completion) => this.#complete(index, operation, completion)
-    operation.wait = this.#setting.runtime.invoke(this.#withSession(call), done)
+    const sent = call.probes === undefined ? call : { ...call, request: { ...call.request, f: call.probes } }
+    operation.wait = this.#setting.runtime.invoke(this.#withSession(sent), done)
     return index
   }
 
   /** A named client is kept like that of a workload's worker. Its number is negative, so that it is no worker's. */
   #withSession(call: Call): Call {
-    if (call.client === undefined) return call
+    if (call.client === undefined || call.client === ANY_CLIENT) return call
     const name = `${call.node} ${call.client}`
     const worker = this.#clients.get(name) ?? -1 - this.#clients.size
     this.#clients.set(name, worker)

@@ -8,6 +8,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
 import type { ScriptAnswer, ScriptCommand } from '../contracts/script.ts'
 import type { Grudge } from '../core/faults/fault.ts'
+import { GOOD } from '../core/faults/link-quality.ts'
 import type { Json } from '../core/json.ts'
 import type { Task } from './ask.ts'
 import { type FaultLabel, performAll, recordOf } from './fault-steps.ts'
@@ -20,7 +21,7 @@ export const SCRIPT_TARGET = 'script'
 
 export type FaultCommand = Extract<
   ScriptCommand,
-  { do: 'kill' | 'power' | 'start' | 'pause' | 'resume' | 'clock' | 'cut' | 'rules' | 'remove' }
+  { do: 'kill' | 'power' | 'start' | 'pause' | 'resume' | 'clock' | 'cut' | 'delay' | 'rules' | 'remove' }
 >
 
 /**
@@ -38,6 +39,7 @@ type Change = {
   readonly heal?: FaultFamily['heal']
   readonly detail?: Json
   readonly replaced?: ActiveFault | undefined
+  readonly onApplied?: (() => void) | undefined
 }
 
 export class ScriptFaults {
@@ -63,7 +65,8 @@ export class ScriptFaults {
     return [...new Set(this.#endedBy(how).flatMap(({ hit }) => hit))]
   }
 
-  *carryOut(command: FaultCommand): Task<Answer> {
+  /** `onCut` is called between a cut and its measurement. */
+  *carryOut(command: FaultCommand, onCut?: () => void): Task<Answer> {
     switch (command.do) {
       case 'kill':
       case 'power':
@@ -87,7 +90,9 @@ export class ScriptFaults {
         return yield* this.#apply({ label, nodes, step: { ...check, do: 'members', nodes: this.#members }, check })
       }
       case 'cut':
-        return yield* this.#replaceCut(command.grudge)
+        return yield* this.#replaceCut(command.grudge, onCut)
+      case 'delay':
+        return yield* this.#replaceDelay(command.links, command.ms)
       case 'rules': {
         const { rules } = command
         const replaced = this.#own('message-rules')
@@ -121,7 +126,18 @@ export class ScriptFaults {
     return {}
   }
 
-  *#replaceCut(grudge: Grudge): Task<Answer> {
+  *#replaceDelay(links: Grudge, ms: number): Task<Answer> {
+    const [previous, nodes] = [this.#own('packet'), Object.keys(links)]
+    if (previous !== undefined) yield* this.#runner.faults.heal(previous)
+    if (nodes.length === 0) return {}
+    const label = this.#label('packet')
+    const check = { port: 'quality', links, quality: { ...GOOD, delayUs: ms * 1000 } } as const
+    const step = { ...check, do: 'set', fault: label.fault } as const
+    const heal = () => [{ port: 'quality', do: 'reset', fault: label.fault } as const]
+    return yield* this.#apply({ label, nodes, step, check, heal, detail: { direction: 'inbound', ...check.quality } })
+  }
+
+  *#replaceCut(grudge: Grudge, onApplied: Change['onApplied']): Task<Answer> {
     const { faults } = this.#runner
     const replaced = this.#own('partition')
     const nodes = Object.keys(grudge)
@@ -134,14 +150,24 @@ export class ScriptFaults {
     const fault = replaced?.applied.id ?? label.fault
     const step = { port: 'links', do: 'drop', fault, grudge } as const
     const heal = () => [{ port: 'links', do: 'restore', fault } as const]
-    return yield* this.#apply({ label, nodes, step, check: { port: 'links', grudge }, heal, detail: grudge, replaced })
+    return yield* this.#apply({
+      label,
+      nodes,
+      step,
+      check: { port: 'links', grudge },
+      heal,
+      detail: grudge,
+      replaced,
+      onApplied,
+    })
   }
 
   /** Injects a fault, measures whether it took effect, and records both in the history. */
-  *#apply({ label, nodes, step, check, heal, detail = null, replaced }: Change): Task<Answer> {
+  *#apply({ label, nodes, step, check, heal, detail = null, replaced, onApplied }: Change): Task<Answer> {
     const { nowNs: beganNs = 0 } = yield { ask: 'now' }
     yield* this.#perform(step, replaced)
     yield recordOf(label, 'applied', nodes, detail)
+    onApplied?.()
     const { measurement: { holds = false, detail: measured = null } = {} } = yield { ask: 'measure', check }
     yield recordOf(label, holds ? 'verified' : 'impugned', nodes, measured)
     if (heal !== undefined) {

@@ -9,7 +9,7 @@ import type { MemberLog } from '../core/raft/evidence.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ClientRequest, Completion } from './client.ts'
 import type { AsyncCluster, SimCluster } from './cluster.ts'
-import type { ScriptCommand } from './script.ts'
+import type { ScriptCall, ScriptCommand } from './script.ts'
 
 export type Awaitable<Result> = Result | Promise<Result>
 
@@ -38,7 +38,11 @@ export function after<First, Result>(
 }
 
 export interface ScriptRuntime {
-  readonly cluster: Pick<AsyncCluster | SimCluster, 'nodes' | 'ports' | 'leader' | 'status' | 'messages'>
+  readonly cluster: Pick<
+    AsyncCluster | SimCluster,
+    'nodes' | 'ports' | 'leader' | 'status' | 'messages' | 'findValues'
+  > &
+    Pick<AsyncCluster, 'isLeaderInferred'>
   /** Returns the time in ns since the run's start, as an integer that never decreases. */
   nowNs(): number
   sleep(ms: number): Awaitable<void>
@@ -61,7 +65,7 @@ export interface ScriptRuntime {
 
 export type CopyLogs = (command: Extract<ScriptCommand, { do: 'copy-logs' }>) => Promise<readonly MemberLog[]>
 
-export type Call = Omit<Extract<ScriptCommand, { do: 'begin' }>, 'do'> & {
+export type Call = ScriptCall & {
   /** The calls of one process of a workload share a client. A call without a session has a client of its own. */
   readonly session?: { readonly worker: number; readonly process: number }
 }

@@ -8,13 +8,15 @@
 import type { Fact } from '../core/fact.ts'
 import type { Grudge } from '../core/faults/fault.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
+import type { FoundValue } from '../core/found-value.ts'
 import type { History } from '../core/history/history.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 import type { StepCommand, StepOutcome } from '../core/plan/step.ts'
 import type { MemberLog, NodeStatus, RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
-import type { ScriptNotes } from '../core/script-notes.ts'
+import type { Retrying } from '../core/results/script-record.ts'
+import type { Scene, ScriptNotes } from '../core/script-notes.ts'
 import type { GuaranteeCase, SequenceStep } from '../core/sequence.ts'
 import type { ClientRequest, Completion } from './client.ts'
 import type { FaultFamily } from './nemesis.ts'
@@ -37,6 +39,19 @@ export type Condition =
   /** These nodes are running and have all applied the same index, which is at least `indexAtLeast`. */
   | { readonly is: 'caught-up'; readonly nodes: readonly string[]; readonly indexAtLeast: number }
 
+/** An operation with this client gets any idle one of its node. That saves starting a program for each operation. */
+export const ANY_CLIENT = 'any idle client'
+
+export type ScriptCall = {
+  readonly node: string
+  readonly request: ClientRequest
+  readonly deadlineMs: number
+  /** In containers, the operations at one node that have the same name here share a client and its connection. */
+  readonly client?: string
+  /** The client is called with this function instead, which it may lack. If it throws, the outcome is unknown. */
+  readonly probes?: string
+}
+
 export type ScriptCommand =
   /** Has the interpreter of plans execute one step. The verbs in the script's context yield this. */
   | StepCommand
@@ -44,16 +59,11 @@ export type ScriptCommand =
    * Sends a client operation under a new process id, without waiting for it. The script gets back the index of the
    * invocation as `operation`.
    */
-  | {
-      readonly do: 'begin'
-      readonly node: string
-      readonly request: ClientRequest
-      readonly deadlineMs: number
-      /** In containers, the operations at one node that have the same name here share a client and its connection. */
-      readonly client?: string
-    }
+  | ({ readonly do: 'begin' } & ScriptCall)
   /** Waits for the completion of an operation that `begin` sent. */
   | { readonly do: 'await'; readonly operation: number }
+  /** Gets the completion of an operation if it has ended, and does not wait. */
+  | { readonly do: 'peek'; readonly operation: number }
   /**
    * Kills the servers as SIGKILL does, and verifies that they are dead. The script gets back the time of that
    * confirmation.
@@ -74,9 +84,15 @@ export type ScriptCommand =
   | { readonly do: 'start'; readonly nodes: readonly string[] }
   /**
    * Replaces the previous cut with this grudge, and verifies that its packets are dropped. An empty grudge heals the
-   * network.
+   * network. The `calls` begin as soon as the rules are set, before the measurement.
    */
-  | { readonly do: 'cut'; readonly grudge: Grudge }
+  | { readonly do: 'cut'; readonly grudge: Grudge; readonly calls?: readonly ScriptCall[] }
+  /** Replaces the previous delay of packets. `links` maps each receiver to its senders, and none ends the delay. */
+  | { readonly do: 'delay'; readonly links: Grudge; readonly ms: number }
+  /** Asks once for the leader, and does not wait for one. */
+  | { readonly do: 'leader' }
+  /** Searches the files of all nodes for these values. */
+  | { readonly do: 'find'; readonly values: readonly FoundValue['value'][] }
   /** Replaces the rules for messages between nodes, for all links at once. An empty list lets every message pass. */
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'wait-for'; readonly condition: Condition; readonly deadlineMs: number }
@@ -94,6 +110,13 @@ export type ScriptAnswer = {
   readonly timeNs: number
   /** The index in the history of the invocation that a `begin` command sent. */
   readonly operation?: number
+  /** After `cut`, these are the indexes of its calls. */
+  readonly operations?: readonly number[]
+  /** After `leader`, this is the leader if one is known. With `isInferred`, it is only ordeal's guess. */
+  readonly leader?: string
+  readonly isInferred?: boolean
+  /** After `find`, these are the places of the values. If the files could not be searched, `seen` says why. */
+  readonly found?: readonly FoundValue[]
   /** After `step`, this has the nodes that the step hit or chose. */
   readonly outcome?: StepOutcome
   /** After `await`, this is the outcome of the operation. */
@@ -118,7 +141,16 @@ export type ScriptAnswer = {
 
 export type Script = Generator<ScriptCommand, void, ScriptAnswer>
 
+export type ClusterAbilities = {
+  /** The nodes that clients call, without others such as a dashboard in a compose file. */
+  readonly members: readonly string[]
+  /** The functions of the client. They are absent if the system does not declare them. */
+  readonly functions?: readonly string[]
+  readonly canDelay: boolean
+}
+
 export type ScriptContext = {
+  readonly cluster?: ClusterAbilities
   /** The names of the nodes, in order: n1, n2, ... */
   readonly nodes: readonly string[]
   /** The name of the variant to run, which is one of the scenario's `forms`. */
@@ -138,9 +170,9 @@ export interface NoteRecorder {
   operation(name: string, index: number): void
   /**
    * Records a named point in time. If `sentence` is given, it appears in the numbered list of events at the top of the
-   * report.
+   * report. With a `scene`, it becomes a step with a picture.
    */
-  moment(name: string, timeNs: number, sentence?: string): void
+  moment(name: string, timeNs: number, sentence?: string, scene?: Scene): void
 }
 
 /** The evidence that a scenario's facts may use. */
@@ -202,7 +234,7 @@ export type DirectedScenario = {
   /** The issue in the system's own bug tracker that the scenario reproduces. */
   readonly upstream?: string
   /**
-   * The workload that defines the clients' operations, such as 'plain-register' for a client that returns plain values.
+   * The workload that defines the clients' operations, such as 'register', which suits a client with or without revisions.
    * If it is set, the scenario is judged from the clients' history alone, so it runs on systems whose logs cannot be
    * read.
    */
@@ -250,4 +282,11 @@ export type DirectedScenario = {
  * A script or one of its steps throws this if it could not force the situation. The attempt is then reported as not
  * reached.
  */
-export class NotReached extends Error {}
+export class NotReached extends Error {
+  readonly retrying: Retrying
+
+  constructor(message?: string, retrying: Retrying = {}) {
+    super(message)
+    this.retrying = retrying
+  }
+}

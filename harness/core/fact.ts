@@ -47,6 +47,9 @@ export type ScenarioOutcome = 'held' | 'violated' | 'not reached' | 'undecided'
 /** The name of the fact that stands for the checkers' verdict in a scenario that states no guarantee of its own. */
 export const CHECKERS_FACT = 'history-is-valid'
 
+/** The name of the fact in which parsed logs confirm what a form from outside has concluded. */
+export const LOGS_FACT = 'logs-agree'
+
 export function concludeFacts(facts: readonly Fact[]): ScenarioOutcome {
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
   const reached = of('reached')

@@ -1,3 +1,21 @@
+import type { FoundValue } from './found-value.ts'
+import type { Holding, NodeState } from './sequence.ts'
+
+/** A scene is the state of the cluster after one step of a script, for a report that has no logs to draw. */
+export type Scene = {
+  readonly nodes: readonly string[]
+  readonly states: { readonly [node: string]: NodeState }
+  /** Two nodes reach each other only if one of these groups has both. */
+  readonly links: readonly (readonly string[])[]
+  /** A node is left out if nothing shows whether it holds the script's write. */
+  readonly write: { readonly [node: string]: Holding }
+  /** The names of the noted operations that belong to the step, and of the facts that back its sentence. */
+  readonly operations: readonly string[]
+  readonly facts: readonly string[]
+  /** The result of a search of the nodes' files in this step. */
+  readonly found?: readonly FoundValue[]
+}
+
 /**
  * The notes that a script takes as it runs, stored under `story`. Facts are judged from these notes and the evidence
  * alone.
@@ -13,5 +31,10 @@ export type ScriptNotes = {
   /** The operations that the script noted by name, each as the index of its invocation in the history. */
   readonly operations: { readonly [name: string]: number }
   /** The named steps of the script, such as 'killed L', in order and with their times in ns since the run's start. */
-  readonly moments: readonly { readonly name: string; readonly timeNs: number; readonly sentence?: string }[]
+  readonly moments: readonly {
+    readonly name: string
+    readonly timeNs: number
+    readonly sentence?: string
+    readonly scene?: Scene
+  }[]
 }

@@ -1,4 +1,5 @@
 /** The registry of directed scenarios, in the order in which the command line lists them. */
+
 import type { DirectedScenario } from '../contracts/script.ts'
 import { crashAfterDefragmentation } from './etcd/crashes/after-defragmentation.ts'
 import { crashDuringApply } from './etcd/crashes/during-apply.ts'
@@ -19,6 +20,7 @@ import { lastReplicaStanding } from './kafka/last-replica.ts'
 import { lateTransactionEnd } from './kafka/late-end.ts'
 import { uncommittedRecordOverwritten } from './kafka/overwritten.ts'
 import { acknowledgedRecordSurvives } from './kafka/survives.ts'
+import { OUTSIDE_SCENARIOS } from './outside/scenarios.ts'
 import { writeSkewAfterManyCommits } from './postgres/write-skew-after-many-commits.ts'
 import { confirmedMessageSurvives } from './rabbitmq/confirmed-message-survives.ts'
 import { deposedLeaderRejoins } from './rabbitmq/deposed-leader-rejoins.ts'
@@ -66,4 +68,5 @@ export const SCENARIOS: readonly DirectedScenario[] = [
   writeAfterFailedSend,
   abortedRecordsStayHidden,
   lastReplicaStanding,
+  ...OUTSIDE_SCENARIOS,
 ]

@@ -2,9 +2,11 @@
  * The operations of directed scenarios: those of the register workload, and a few more such as a local read. Their
  * history is checked like that of the register workload.
  */
+
 import type { DirectedScenario } from '../contracts/script.ts'
+import type { System } from '../contracts/system.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
-import { workloadNamed } from './index.ts'
+import { workloadOn } from './index.ts'
 import { REGISTER_SCHEMA } from './register-schema.ts'
 
 const { read, write } = REGISTER_SCHEMA
@@ -24,13 +26,16 @@ export const DIRECTED_SCHEMA = {
 } satisfies OpSchema
 
 /** Returns the op schema of a directed scenario, and the checkers and model for its history. */
-export function directedObject({ workload: name, schema, object }: DirectedScenario): {
+export function directedObject(
+  { workload: name, schema, object }: DirectedScenario,
+  system: Pick<System, 'plainValues'>,
+): {
   readonly schema: OpSchema
   readonly checkers: readonly string[]
   readonly model: string
 } {
   const { schema: base, model } =
-    name === undefined ? { schema: DIRECTED_SCHEMA, model: 'versioned-register' } : workloadNamed(name)
+    name === undefined ? { schema: DIRECTED_SCHEMA, model: 'versioned-register' } : workloadOn(system, name)
   const checkers = object?.checkers ?? ['linearizability']
   return { schema: { ...base, ...schema }, checkers, model: model ?? 'versioned-register' }
 }

@@ -7,8 +7,9 @@
 
 import { TARGETS } from '../../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../../harness/core/faults/link-quality.ts'
+import { GOOD } from '../../harness/core/faults/link-quality.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { GOOD, QUALITY_FAULT, qualityDefaults, REORDERING } from './quality-fault.ts'
+import { QUALITY_FAULT, qualityDefaults, REORDERING } from './quality-fault.ts'
 
 const BEHAVIOURS: readonly Partial<LinkQuality>[] = [
   { delayUs: 50_000, jitterUs: 10_000 },

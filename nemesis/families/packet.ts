@@ -6,9 +6,10 @@
 
 import { type Fault, TARGETS, type Target } from '../../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../../harness/core/faults/link-quality.ts'
+import { GOOD } from '../../harness/core/faults/link-quality.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
+import { QUALITY_FAULT } from './quality-fault.ts'
 
 export const packet: BuiltInFamily = {
   ...QUALITY_FAULT,

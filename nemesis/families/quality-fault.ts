@@ -5,22 +5,13 @@
 
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
-import type { LinkQuality } from '../../harness/core/faults/link-quality.ts'
+import { GOOD, type LinkQuality } from '../../harness/core/faults/link-quality.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 import { linksOf } from './partition.ts'
 
 const MILLION = 1_000_000
 /** The longest packet delay is one minute. */
 const DELAY_US_MAX = 60_000_000
-
-export const GOOD: LinkQuality = {
-  lossPpm: 0,
-  duplicatePpm: 0,
-  reorderPpm: 0,
-  reorderUs: 0,
-  delayUs: 0,
-  clogged: false,
-}
 
 /** Jepsen reorders this share of the packets, by up to this time. */
 export const REORDERING = { reorderPpm: 200_000, reorderUs: 50_000 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { GOOD } from '../../harness/core/faults/link-quality.ts'
 import { completeParameters } from '../../harness/core/plan/parameters.ts'
 import { Random } from '../../harness/core/random.ts'
 import { cut } from '../../nemesis/families/cut.ts'
-import { GOOD } from '../../nemesis/families/quality-fault.ts'
 import { BUILT_IN_FAMILIES, faultFamily, knownFamily } from '../../nemesis/index.ts'
 
 const nodes = ['n1', 'n2', 'n3']

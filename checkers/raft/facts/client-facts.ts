@@ -7,7 +7,7 @@ import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
 import { all, type Finding, proved, refuted, unknown, witnessed } from './sentences.ts'
 
-type NotedOperation = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
+export type NotedOperation = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
 
 /** These error codes mean that the client stopped waiting, whatever the system would have answered. */
 export const CLIENT_GAVE_UP: readonly string[] = ['deadline', 'NO_ANSWER', 'DEADLINE_EXCEEDED', 'CANCELLED']
@@ -30,7 +30,7 @@ export function operationOf(notes: ScriptNotes, history: History, name: string):
  * Returns the value that an ok read saw. A versioned client answers [revision, value], and an ordinary client answers
  * the value alone.
  */
-function seenBy(completion: ClientOp | undefined): unknown {
+export function seenBy(completion: ClientOp | undefined): unknown {
   if (completion?.type !== 'ok') return undefined
   return Array.isArray(completion.value) ? completion.value[1] : completion.value
 }

@@ -23,6 +23,15 @@ export type LinkQuality = {
   readonly clogged: boolean
 }
 
+export const GOOD: LinkQuality = {
+  lossPpm: 0,
+  duplicatePpm: 0,
+  reorderPpm: 0,
+  reorderUs: 0,
+  delayUs: 0,
+  clogged: false,
+}
+
 /**
  * A fault step that degrades network links with loss, delay and the like (`set`), or ends this fault's degradation
  * (`reset`). `links` maps each receiver to its affected senders.

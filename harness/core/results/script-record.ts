@@ -72,7 +72,14 @@ export type LogMoment = {
 
 export type ScriptTimings = { readonly startMs: number; readonly scriptMs: number; readonly evidenceMs: number }
 
-export type ScriptRecord = {
+/** A script that gives up can say that further tries would only waste time. */
+export type Retrying = {
+  readonly triesMax?: number
+  /** This is set if no other form from outside can reach its situation either, as on a store without a leader. */
+  readonly isHopeless?: true
+}
+
+export type ScriptRecord = Retrying & {
   readonly format: typeof SCRIPT_RECORD_FORMAT
   readonly plan: AttemptSpec
   /** What the system and the workload declared. It is absent in the records of earlier releases. */
@@ -121,8 +128,11 @@ export type ScriptRecord = {
 const TRIES_MAX = 5
 
 /** Returns true if another try follows this one. None is needed if it reached its situation, or a checker found a violation anyway. */
-export function isRetried({ outcome, verdict }: Pick<ScriptRecord, 'outcome' | 'verdict'>, attempt: number): boolean {
-  return outcome === 'not reached' && verdict !== 'invalid' && attempt < TRIES_MAX
+export function isRetried(
+  { outcome, verdict, triesMax = TRIES_MAX }: Pick<ScriptRecord, 'outcome' | 'verdict' | 'triesMax'>,
+  attempt: number,
+): boolean {
+  return outcome === 'not reached' && verdict !== 'invalid' && attempt < Math.min(triesMax, TRIES_MAX)
 }
 
 /** Returns the reason why a try did not reach its situation, or undefined if it did. */

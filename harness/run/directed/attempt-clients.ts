@@ -24,7 +24,7 @@ export type AttemptChecks = { readonly checkers: readonly string[]; readonly fac
 
 /** Returns the checkers of an attempt. The schema in `facts` also limits the operations that its script may send. */
 export function checksOf({ scenario, system, plan }: Attempted): AttemptChecks {
-  const { schema, model, checkers } = directedObject(scenario)
+  const { schema, model, checkers } = directedObject(scenario, system)
   const background = backgroundOf(plan, system, 0)
   if (background === undefined)
     return { checkers, facts: { schema, model, requestedFaults: [], expectsFinalPhase: true } }
@@ -51,6 +51,10 @@ export function loadOf({ system, plan }: Attempted, seed: number): Load | undefi
 /** Returns true if the scenario's facts may read the members' Raft logs, which the end of an attempt must then make durable. */
 export function readsRaftLogs({ facts, object, workload }: DirectedScenario, load: string | undefined): boolean {
   return facts !== undefined && object === undefined && workload === undefined && (load ?? 'register') === 'register'
+}
+
+export function isFromOutside({ scenario, plan }: Omit<Attempted, 'system'>): boolean {
+  return scenario.forms.find(({ name }) => name === plan.form)?.by === 'outside'
 }
 
 /** Describes the workload as an ordinary run without faults. */

@@ -6,7 +6,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
-import { type AttemptSpec, SCRIPT_RECORD_FORMAT, type ScriptTimings } from '../../core/results/script-record.ts'
+import {
+  type AttemptSpec,
+  type Retrying,
+  SCRIPT_RECORD_FORMAT,
+  type ScriptTimings,
+} from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { CheckResult } from '../../core/verdict.ts'
@@ -18,7 +23,7 @@ const ATTEMPT_FILE = 'play.json'
  * The details of one execution of a directed scenario, such as its start time, versions and timings. play.json stores
  * them with the script's notes.
  */
-export type AttemptFacts = {
+export type AttemptFacts = Retrying & {
   readonly startedAt: string
   readonly versions: { readonly [name: string]: string }
   readonly replay: string

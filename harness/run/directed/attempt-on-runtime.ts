@@ -12,8 +12,10 @@ import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
+import { firstToServe } from '../../contracts/outside-steps.ts'
 import { verbsFor } from '../../contracts/plan.ts'
 import {
+  type ClusterAbilities,
   type DirectedScenario,
   type NoteRecorder,
   NotReached,
@@ -34,14 +36,25 @@ import {
   statusOf,
   succeed,
 } from '../../contracts/script-steps.ts'
+import { acceptsAnyFunction } from '../../contracts/workload.ts'
 import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
-import type { AttemptSpec } from '../../core/results/script-record.ts'
+import type { Retrying } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
+import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { ATTEMPT_DEADLINE_MS, type Attempted, checksOf, loadOf, readsRaftLogs } from './attempt-clients.ts'
+import {
+  ATTEMPT_DEADLINE_MS,
+  type Attempted,
+  checksOf,
+  isFromOutside,
+  loadOf,
+  readsRaftLogs,
+} from './attempt-clients.ts'
 
+/** A form from outside may need ten elections, and each may take 20 s. Every one of its waits has a limit of its own. */
+const OUTSIDE_DEADLINE_MS = 900_000
 const READY_MS = 60_000
 const CLOSING_MS = 10_000
 /** Nodes whose logs contradict each other may never agree again, and a long wait for them cannot change the verdict. */
@@ -60,6 +73,8 @@ export type AttemptParts = Attempted & {
   readonly runtime: HostingRuntime
   readonly record: (op: Op) => void
   readonly onStep?: (text: string) => void
+  /** This is false if the host cannot delay packets. */
+  readonly canDelay?: boolean | undefined
   /** Only the simulator has this, because it can read the members' logs while they run. */
   readonly areLogsContradictory?: () => boolean
 }
@@ -69,6 +84,7 @@ export type AttemptTrace = {
   /** Why the script, the healing or the final reads stopped early, with one line for each that did. */
   readonly reasons: readonly string[]
   readonly isScriptDone: boolean
+  readonly retrying: Retrying
   readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
 }
@@ -76,14 +92,14 @@ export type AttemptTrace = {
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const { scenario, plan, seed, runtime, record, onStep } = parts
   const { object } = scenario
-  const { nodes, messages } = runtime.cluster
+  const { nodes } = runtime.cluster
   const { schema } = checksOf(parts).facts
   const families = [...familiesOf(scenario, plan.form)]
   const conductor = new ScriptConductor({
     runtime,
     schema,
     record,
-    deadlineMs: ATTEMPT_DEADLINE_MS,
+    deadlineMs: isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
     load: loadOf(parts, seed),
     seed,
@@ -91,27 +107,55 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     family: (type) => [...families, ...FAULT_FAMILIES, cutFamily].find((family) => family.type === type),
   })
   const { verbs, load } = conductor
-  const { notes, tell } = newNotes()
-  const context = contextOf({ nodes, form: plan.form, tell }, conductor, families)
-  const reasons: string[] = []
+  const { notes, tell } = newNotes(onStep)
+  const context = contextOf({ nodes, form: plan.form, tell, cluster: abilitiesOf(parts) }, conductor, families)
+  const stops: NotReached[] = []
   conductor.phase('main')
   onStep?.('the script')
   load?.start()
   const unused: UnusedSteps = new Map()
   const script = checkedScript(() => scenario.script(context))
-  const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused)), reasons)
+  const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused)), stops)
   yield* verbs.stop()
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
+  yield* healAndRead(parts, conductor, tell, stops)
+  // An attempt that stopped early may not have come to the steps that it had prepared.
+  const warnings = stops.length === 0 ? unusedWarnings(unused) : []
+  const reasons = stops.map(({ message }) => message)
+  return { notes, reasons, retrying: stops[0]?.retrying ?? {}, isScriptDone, warnings, conductor }
+}
+
+function abilitiesOf({ system, runtime: { cluster }, canDelay = true }: AttemptParts): ClusterAbilities {
+  return {
+    members: nodesWithClients(cluster.nodes, system.roles),
+    ...(!acceptsAnyFunction(system) && { functions: system.functions }),
+    canDelay: canDelay && cluster.ports.names.includes('quality'),
+  }
+}
+
+function* healAndRead(
+  parts: AttemptParts,
+  conductor: ScriptConductor,
+  tell: NoteRecorder,
+  stops: NotReached[],
+): Steps<void> {
+  const { scenario, plan, runtime, onStep } = parts
+  const { verbs, load } = conductor
   conductor.phase('recovery')
   onStep?.('healing')
   // A workload without registers leaves it to the system to say when its nodes answer.
-  const canRead = load === undefined || hasRegisters(schema)
+  const canRead = load === undefined || hasRegisters(checksOf(parts).facts.schema)
+  const probe = canRead || scenario.object !== undefined ? 'clients' : 'system'
   const isHealed = yield* runPhase(
     'healing',
-    heal(conductor, messages !== undefined, canRead || object !== undefined),
-    reasons,
+    heal(
+      conductor,
+      runtime.cluster.messages !== undefined,
+      isFromOutside(parts) && load === undefined ? 'none' : probe,
+    ),
+    stops,
   )
   conductor.phase('final')
   // Make the final reads if the cluster was healed. They happen even if the script stopped early, because they may show
@@ -119,16 +163,14 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   if (isHealed) {
     onStep?.('the closing reads')
     if (load !== undefined) yield* load.finalReads()
-    const closing = closingOf(scenario, plan, canRead ? conductor.keys : [], {
+    const closing = closingOf(parts, canRead ? conductor.keys : [], {
       nodes: verbs.commands.members,
       form: plan.form,
       tell,
       deadlineMs: parts.areLogsContradictory?.() === true ? CLOSING_AFTER_VIOLATION_MS : CLOSING_MS,
     })
-    yield* runPhase('the closing reads', conductor.run(closing), reasons)
+    yield* runPhase('the closing reads', conductor.run(closing), stops)
   }
-  // An attempt that stopped early may not have come to the steps that it had prepared.
-  return { notes, reasons, isScriptDone, warnings: reasons.length === 0 ? unusedWarnings(unused) : [], conductor }
 }
 
 function hasRegisters(schema: OpSchema): boolean {
@@ -170,16 +212,16 @@ function tellSteps(steps: readonly StepRecord[], tell: NoteRecorder): void {
 }
 
 /**
- * Runs a phase and returns true if it finished. Otherwise it adds the reason to `reasons`. This is not a closure,
+ * Runs a phase and returns true if it finished. Otherwise it adds the reason to `stops`. This is not a closure,
  * because V8 would keep the captured simulated cluster alive until its next full garbage collection.
  */
-function* runPhase(step: string, phase: Steps<void>, reasons: string[]): Steps<boolean> {
+function* runPhase(step: string, phase: Steps<void>, stops: NotReached[]): Steps<boolean> {
   try {
     yield* phase
     return true
   } catch (error) {
     if (!(error instanceof NotReached)) throw error
-    reasons.push(`${step}: ${error.message}`)
+    stops.push(new NotReached(`${step}: ${error.message}`, error.retrying))
     return false
   }
 }
@@ -188,7 +230,7 @@ function* runPhase(step: string, phase: Steps<void>, reasons: string[]): Steps<b
  * Creates the notes in which a script records its nodes' roles, key operations and times for the later checks, and the
  * recorder that fills them. The notes survive a script that stops early.
  */
-function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder } {
+function newNotes(onStep: AttemptParts['onStep']): { readonly notes: ScriptNotes; readonly tell: NoteRecorder } {
   const roles: Record<string, string> = {}
   const numbers: Record<string, number> = {}
   const operations: Record<string, number> = {}
@@ -203,8 +245,9 @@ function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder 
     operation(name, index) {
       operations[name] = index
     },
-    moment(name, timeNs, sentence) {
-      moments.push({ name, timeNs, ...(sentence !== undefined && { sentence }) })
+    moment(name, timeNs, sentence, scene) {
+      moments.push({ name, timeNs, ...(sentence !== undefined && { sentence }), ...(scene && { scene }) })
+      if (scene !== undefined) onStep?.(`step ${moments.length + 1} of the script`)
     },
   }
   return { notes: { roles, numbers, operations, moments }, tell }
@@ -212,14 +255,15 @@ function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder 
 
 /**
  * Heals every fault, and waits until the nodes are ready. `byMessages` is true if the cluster has message rules to
- * clear, and `isProbed` if a client's request can tell that a node is ready.
+ * clear. `probe` says who can tell that a node is ready. With 'none', the final reads do the waiting.
  */
-function* heal(conductor: ScriptConductor, byMessages: boolean, isProbed: boolean): Steps<void> {
+function* heal(conductor: ScriptConductor, byMessages: boolean, probe: 'clients' | 'system' | 'none'): Steps<void> {
   const { verbs } = conductor
   const { commands } = verbs
   yield* verbs.heal()
   yield* conductor.run(undo(commands.waitingFor('resume'), commands.waitingFor('start'), byMessages))
-  if (isProbed) return yield* conductor.run(ready(commands.members, READY_MS))
+  if (probe === 'none') return
+  if (probe === 'clients') return yield* conductor.run(ready(commands.members, READY_MS))
   const failure = yield* verbs.complete(whyNotReady())
   if (failure !== undefined) throw new NotReached(failure)
 }
@@ -239,18 +283,20 @@ function* whyNotReady(): Task<string | undefined> {
 type Closing = Omit<ScriptContext, 't'> & { readonly deadlineMs: number }
 
 /** `keys` are those that the script has used. The checkers need them all read, whereas facts ask for the reads that they need. */
-function* closingOf(
-  scenario: DirectedScenario,
-  { load }: AttemptSpec,
-  keys: readonly string[],
-  closing: Closing,
-): Script {
+function* closingOf(attempted: Attempted, keys: readonly string[], closing: Closing): Script {
+  const {
+    scenario,
+    system,
+    plan: { load },
+  } = attempted
   if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
   const isFlushed = readsRaftLogs(scenario, load?.workload)
   if (isFlushed) yield* flush(closing)
   const isByCheckers = scenario.facts === undefined || load !== undefined
   for (const key of isByCheckers ? [...keys, ...(isFlushed ? [FLUSH_KEY] : [])] : [SCRIPT_KEY])
-    yield* finalReads(key, closing)
+    if (isFromOutside(attempted))
+      yield* firstToServe(nodesWithClients(closing.nodes, system.roles), { f: 'read', key, value: null }, READY_MS)
+    else yield* finalReads(key, closing)
 }
 
 /**

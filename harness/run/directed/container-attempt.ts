@@ -28,6 +28,8 @@ export type ContainerAttemptParts = Attempted & {
   readonly raftLog?: EvidenceReader | undefined
   readonly versions: { readonly [name: string]: string }
   readonly replay: string
+  /** This is false if the host cannot delay packets. */
+  readonly canDelay?: boolean
   /** The warnings that are known before the attempt. */
   readonly warnings?: readonly string[]
   /** This function reads the machine's monotonic clock, in nanoseconds. */
@@ -84,6 +86,7 @@ async function runOnCluster(
     runtime,
     record: (op) => store.append(op),
     onStep,
+    canDelay: parts.canDelay,
   })
   const { notes, reasons, isScriptDone, conductor, ...script } = await runtime.run(running).finally(() => {
     supervisor.stop()
@@ -107,6 +110,7 @@ async function runOnCluster(
     leftOut,
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...script.retrying,
     story: notes,
   }
 }

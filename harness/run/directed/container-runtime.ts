@@ -9,6 +9,7 @@ import { POLL_MS } from '../../conductor/script-conditions.ts'
 import type { RecordFault } from '../../conductor/sim-host.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call, CopyLogs, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
 import { PluginError } from '../../core/errors.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
@@ -27,6 +28,8 @@ export class ContainerRuntime implements ScriptRuntime {
   readonly #calls = new Set<Promise<void>>()
   /** The clients of a workload's processes, by worker. */
   readonly #sessions = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
+  /** The clients that wait for an operation with `ANY_CLIENT`, by node. The last one has answered most recently. */
+  readonly #idle = new Map<string, AsyncClient[]>()
   readonly #closed = new AbortController()
   /** Makes `until` look at its condition again. */
   #changed: () => void = () => {}
@@ -75,6 +78,7 @@ export class ContainerRuntime implements ScriptRuntime {
     this.#closed.abort()
     await Promise.all(this.#calls)
     for (const worker of this.#sessions.keys()) this.#endSession(worker)
+    for (const clients of this.#idle.values()) for (const client of clients.splice(0)) this.#discard(client)
     await Promise.all(this.#calls)
     if (this.#failed !== undefined) throw this.#failed.error
   }
@@ -130,7 +134,8 @@ export class ContainerRuntime implements ScriptRuntime {
     return tracked
   }
 
-  #clientOf({ node, session }: Call): AsyncClient {
+  #clientOf({ node, session, client: name }: Call): AsyncClient {
+    if (name === ANY_CLIENT) return this.#idle.get(node)?.pop() ?? this.cluster.open(node)
     if (session === undefined) return this.cluster.open(node)
     const held = this.#sessions.get(session.worker)
     if (held?.process === session.process) return held.client
@@ -140,10 +145,22 @@ export class ContainerRuntime implements ScriptRuntime {
     return client
   }
 
-  /** The client of a process whose last call was never answered may not close either, so the wait for it is limited. */
   #endSession(worker: number): void {
-    const client = this.#sessions.get(worker)?.client
+    this.#discard(this.#sessions.get(worker)?.client)
     this.#sessions.delete(worker)
+  }
+
+  /** A client whose operation has an unknown outcome is replaced. The node always keeps one, which has time to start. */
+  #putBack(node: string, client: AsyncClient, isReusable: boolean): void {
+    const idle = this.#idle.get(node) ?? []
+    this.#idle.set(node, idle)
+    if (isReusable) return void idle.push(client)
+    if (idle.length === 0 && !this.#closed.signal.aborted) idle.push(this.cluster.open(node))
+    this.#discard(client)
+  }
+
+  /** A client whose last call was never answered may not close either, so the wait for it is limited. */
+  #discard(client: AsyncClient | undefined): void {
     const closed = (async () => client?.close())().catch(() => {})
     this.#track(Promise.race([closed, setTimeout(CLOSE_DEADLINE_MS, undefined, { ref: false })]))
   }
@@ -185,24 +202,34 @@ export class ContainerRuntime implements ScriptRuntime {
     const { request, deadlineMs, session } = call
     const client = this.#clientOf(call)
     const timer = new AbortController()
-    const late = wait(deadlineMs + GRACE_MS, timer.signal).then((): Completion => {
-      const error = { code: 'deadline', message: `no answer within ${deadlineMs} ms` }
+    const isPooled = call.client === ANY_CLIENT
+    // Such an operation may be left waiting for minutes, so the end of the attempt cuts it short.
+    const ended = isPooled ? AbortSignal.any([timer.signal, this.#closed.signal, this.#signal]) : timer.signal
+    const late = wait(deadlineMs + GRACE_MS, ended).then((): Completion => {
+      const error = {
+        code: 'deadline',
+        message: `no answer within ${ended.aborted ? 'the attempt' : `${deadlineMs} ms`}`,
+      }
       return { type: 'info', value: request.value, error }
     })
+    let completion: Completion | undefined
     try {
-      done(await Promise.race([answerOf(client, call), late]))
+      completion = await Promise.race([answerOf(client, call), late])
+      done(completion)
     } finally {
       timer.abort()
-      if (session === undefined) await client.close()
+      if (isPooled) this.#putBack(call.node, client, (completion?.type ?? 'info') !== 'info')
+      else if (session === undefined) await client.close()
     }
   }
 }
 
-async function answerOf(client: AsyncClient, { node, request, deadlineMs }: Call): Promise<Completion> {
+async function answerOf(client: AsyncClient, { node, request, deadlineMs, probes }: Call): Promise<Completion> {
   try {
     return await client.invoke(request, deadlineMs)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
+    if (probes !== undefined) return { type: 'info', value: request.value, error: { code: 'threw', message: reason } }
     throw new PluginError('CLIENT_THREW', `the client threw at '${request.f}' on ${node}: ${reason}`, {
       hint: 'A client resolves with info for every error it cannot prove definite. Contract: harness/contracts/client.ts.',
       cause: error,

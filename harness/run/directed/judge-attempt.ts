@@ -10,7 +10,7 @@ import { recheckResults } from '../../../checkers/recheck.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { messageOf } from '../../core/errors.ts'
-import { concludeFacts, type Fact, type ScenarioOutcome } from '../../core/fact.ts'
+import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
@@ -18,12 +18,12 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
 import { workloadNamed } from '../../workloads/index.ts'
-import { type Attempted, checksOf } from './attempt-clients.ts'
+import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { withDefaultFacts } from './default-facts.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
-import { type SequenceParts, sequenceOf } from './sequence.ts'
+import { type SequenceParts, sequenceOf, sequenceOfScenes } from './sequence.ts'
 
 export type FinishedAttempt = Attempted & {
   /** The circumstances of the attempt, and the notes that its script recorded. */
@@ -32,7 +32,7 @@ export type FinishedAttempt = Attempted & {
 }
 
 /** The result of an attempt, without the details that only its report needs. */
-export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results'>
+export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' | 'triesMax'>
 
 /**
  * The history and the members' logs are judged however the attempt ended. The facts are judged if the script ran to its end.
@@ -40,7 +40,7 @@ export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 're
  */
 export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const { scenario, plan, details, evidence } = judged
-  const { stopped, stoppedAfterScript, monitors = [] } = details
+  const { stopped, stoppedAfterScript, triesMax, monitors = [] } = details
   const checks = checksOf(judged)
   const results = [
     ...failureRows(details.failures ?? []),
@@ -61,7 +61,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const outcome = verdict === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
   // A monitor that found nothing proves no fact, because it says nothing about what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
-  return { outcome, verdict, facts, results: [...results, ...silent] }
+  return { outcome, verdict, facts, results: [...results, ...silent], ...(triesMax && { triesMax }) }
 }
 
 function statedFacts({ scenario, plan, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
@@ -89,7 +89,7 @@ function withoutRecovery(stated: Fact): Fact {
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, plan, details, evidence } = judged
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
-  const { outcome, verdict, facts, results } = judgeAttempt(judged)
+  const { outcome, verdict, facts, results, triesMax } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   // A workload's appends would crowd out the elections, unless the script has named the entry that matters.
   const numbers = plan.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
@@ -113,6 +113,9 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     outcome,
     ...(stopped === undefined ? {} : { stopped }),
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...(triesMax && { triesMax }),
+    ...(details.isHopeless && { isHopeless: true }),
+    ...(isFromOutside(judged) && { evidence: gradeOf(notes, facts) }),
     verdict,
     facts,
     story: notes,
@@ -131,6 +134,11 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   }
 }
 
+function gradeOf({ moments }: ScriptNotes, facts: readonly Fact[]): NonNullable<ScriptRecord['evidence']> {
+  if (facts.some(({ name }) => name === LOGS_FACT)) return 'logs'
+  return moments.some(({ scene }) => scene?.found !== undefined) ? 'markers' : 'cuts'
+}
+
 /** The steps describe a script that ran to its end. They only explain a verdict, so a mistake in them must not cost it. */
 function statedSequence(
   { scenario, plan, details }: FinishedAttempt,
@@ -139,7 +147,7 @@ function statedSequence(
   if (details.stopped !== undefined && !details.stoppedAfterScript) return {}
   try {
     const steps = scenario.sequence?.(parts.notes, parts.evidence, plan.form)
-    return { sequence: steps && sequenceOf(steps, parts) }
+    return { sequence: steps === undefined ? sequenceOfScenes(parts) : sequenceOf(steps, parts) }
   } catch (error) {
     return { problem: `The report has no steps, because the scenario's \`sequence\` failed: ${messageOf(error)}.` }
   }

@@ -64,6 +64,23 @@ export function sequenceOf(stated: readonly SequenceStep[], parts: SequenceParts
   return { indexes, steps }
 }
 
+/** Returns undefined if the script noted no scene. */
+export function sequenceOfScenes({ notes, evidence, facts }: SequenceParts): Sequence | undefined {
+  const steps = notes.moments.flatMap(({ sentence = '', scene }): readonly RecordedStep[] => {
+    if (scene === undefined) return []
+    const cited = facts.filter(({ name }) => scene.facts.includes(name))
+    const logs = scene.nodes.map((node): StepLog => {
+      const [state, write] = [scene.states[node], scene.write[node]]
+      return { node, ...(state && { state }), commit: 0, overwritten: [], ...(write && { write }) }
+    })
+    const answers = answersOf(scene.operations, notes, evidence.history)
+    return [
+      { sentence, status: statusOf(cited), facts: cited.map(({ name }) => name), answers, logs, links: scene.links },
+    ]
+  })
+  return steps.length === 0 ? undefined : { indexes: [], steps }
+}
+
 function statusOf(facts: readonly Fact[]): FactStatus {
   if (facts.some(({ status }) => status === 'refuted')) return 'refuted'
   return facts.every(({ status }) => status === 'proved') ? 'proved' : 'unknown'

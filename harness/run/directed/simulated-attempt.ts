@@ -43,7 +43,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const builder = new HistoryBuilder()
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, isScriptDone, warnings, conductor } = runtime.run(
+  const { notes, reasons, retrying, isScriptDone, warnings, conductor } = runtime.run(
     runAttemptOnRuntime({
       scenario,
       system,
@@ -73,6 +73,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
         : { stopped: reasons.join('; '), ...(isScriptDone && { stoppedAfterScript: true }) }),
       ...(failures.length === 0 ? {} : { failures }),
       ...(warnings.length === 0 ? {} : { warnings }),
+      ...retrying,
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },

@@ -1,5 +1,7 @@
 /** Describes in words the answers that the clients of a script got. */
+
 import { CLIENT_GAVE_UP, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
+import { collectionOf } from '../../../checkers/raft/facts/read-facts.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ClientOp } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
@@ -29,6 +31,7 @@ export function answersOf(names: readonly string[], notes: ScriptNotes, history:
 
 function requestOf({ f, key, value }: ClientOp): string {
   if (f === 'read-local') return 'a read of the local state'
+  if (f.startsWith('read-')) return `a read of the ${f.slice('read-'.length)}`
   if (f === 'create') return `create ${key}`
   return typeof value === 'number' ? `${f} ${value}` : `a ${f}`
 }
@@ -40,6 +43,7 @@ function answerOf(completion: ClientOp | undefined): string {
   if (type !== 'ok')
     return error === undefined ? 'ended with an error' : `ended with the error “${gist(error.message)}”`
   if (f === 'read' || f === 'read-local') return `returned ${JSON.stringify(Array.isArray(value) ? value[1] : value)}`
+  if (f.startsWith('read-')) return `returned ${gist(JSON.stringify(collectionOf(value)))}`
   const { records, deliveries } = (value ?? {}) as { readonly [list: string]: readonly (readonly Json[])[] | undefined }
   const values = records?.map(([, sent]) => sent) ?? deliveries?.map(([message]) => message)
   if (values === undefined) return 'was acknowledged'

@@ -5,7 +5,7 @@
 import { isRetried, type ScriptRecord } from '../../core/results/script-record.ts'
 
 /** The fields of a record that decide whether the script must be run again. */
-type Decisive = Pick<ScriptRecord, 'outcome' | 'verdict'>
+type Decisive = Pick<ScriptRecord, 'outcome' | 'verdict' | 'triesMax'>
 
 /**
  * Runs the script until no retry is needed or allowed, numbering the executions from 1, and returns all of them. The

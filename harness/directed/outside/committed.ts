@@ -1,0 +1,155 @@
+/** These scripts let a bare majority commit a write, and then ask a later leader for it. */
+import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
+import type { Step } from '../../contracts/steps.ts'
+import * as steps from '../../contracts/steps.ts'
+import { listed } from '../../core/listed.ts'
+import type { FactName } from './facts.ts'
+import { lead, likelyLeader, opening, type Roles } from './leader.ts'
+import { NEW, search } from './markers.ts'
+import { type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+
+/** This delay stretches the time from an election to the new leader's first commit. Elections of 150 ms still tolerate it. */
+const DELAY_MS = 30
+const READ_EVERY_MS = 15
+const OPEN_READS_MAX = 3
+const PAUSES = 4
+
+export function* firstRead(store: Store): Step<void> {
+  const guess = yield* likelyLeader(store)
+  yield* store.delay(store.without(guess), DELAY_MS)
+  const roles = yield* opening(store, guess)
+  const { leader } = roles
+  const rest = store.without(leader)
+  store.note('write', yield* store.put(leader, write(NEW)))
+  yield* store.link()
+  yield* store.stop('kill', [leader])
+  yield* sayCommitted(store, roles, `${leader} acknowledges the write, and is cut off and killed at once.`)
+  yield* store.link(store.members)
+  yield* askNextLeader(store, rest, 'write-survives-leader')
+}
+
+export function* holdersCrash(store: Store, how: 'kill' | 'powerOff'): Step<void> {
+  const roles = yield* opening(store)
+  const { leader, followers, others } = roles
+  const next = [...others, ...followers].slice(0, store.majority)
+  const returning = next.filter((node) => followers.includes(node))
+  yield* store.delay(others, DELAY_MS)
+  store.note('write', yield* store.put(leader, write(NEW)))
+  yield* store.link(next)
+  yield* store.stop(how, [leader, ...followers])
+  const fate = how === 'kill' ? 'are killed' : 'lose power'
+  yield* sayCommitted(store, roles, `${leader} acknowledges the write. Then ${listed([leader, ...followers])} ${fate}.`)
+  yield* store.wake('start', returning)
+  yield* askNextLeader(store, next, how === 'kill' ? 'write-survives-restart' : 'write-survives-power-loss')
+}
+
+/** A node that forgets its term commits in a low one, and then loses an election against an older log (Raft paper, 5.4.1). */
+export function* forgottenTerm(store: Store): Step<void> {
+  let roles = yield* opening(store)
+  for (let elections = 0; elections < 3; elections++)
+    roles = yield* lead(store, roles.followers[0] as string, [roles.leader, ...roles.followers])
+  const { leader, followers, others } = roles
+  const late = [leader, ...followers].slice(0, store.members.length - store.majority)
+  const early = [...new Set([...others, ...store.without(...late)])]
+  yield* store.stop('kill', store.members)
+  yield* store.link(store.members)
+  yield* store.say('Three elections raise the term. Then all nodes are killed.')
+  yield* store.wake('start', early)
+  store.note('write', yield* store.put(yield* store.commit(early), write(NEW)))
+  store.mark(early, 'holds')
+  yield* store.say(`Only ${listed(early)} restart, and commit the write.`, ['write-acknowledged'])
+  yield* store.stop('kill', early)
+  const next = [...late, ...early].slice(0, store.majority)
+  yield* store.wake('start', next)
+  yield* store.commit(next)
+  store.mark(next, (yield* store.get('write-survives-older-log', next)) === NEW ? 'holds' : undefined)
+  const sentence = `They are killed again, and ${listed(next)} restart. Their leader has the write, not the older log of ${leader}.`
+  yield* store.say(sentence, ['write-survives-older-log'])
+}
+
+/** A paused leader wakes up to reads, and to replies that its followers sent before they elected another. */
+export function* deposedLeaderReads(store: Store): Step<void> {
+  let roles = yield* opening(store)
+  let electionMs = Number.POSITIVE_INFINITY
+  for (let round = 0; round < PAUSES; round++) {
+    // The delay must stay well below the leader's lease, which is a part of the election timeout.
+    const delayMs = round === 0 ? DELAY_MS : Math.min(150, Math.round(electionMs / 10))
+    if (round > 0) roles = yield* lead(store, roles.followers[0] as string, roles.others)
+    const { leader } = roles
+    const rest = store.without(leader)
+    yield* store.burst(leader, read)
+    yield* store.delay([leader], delayMs)
+    const before = yield* beginReads(leader, 3, Math.ceil(delayMs / 6))
+    yield* store.stop('pause', [leader])
+    const pausedNs = yield* steps.now()
+    yield* steps.sleep(delayMs + 20)
+    yield* store.link(rest)
+    store.note('write', yield* store.put(yield* store.commit(rest), write(NEW + round)))
+    electionMs = Math.min(electionMs, ((yield* steps.now()) - pausedNs) / 1e6)
+    const reads = yield* beginReads(leader, 7, 3)
+    yield* store.wake('resume', [leader])
+    let isStale = false
+    for (const operation of reads) if ((yield* seenBy(operation, NEW + round)) !== NEW + round) isStale = true
+    for (const operation of before) yield* steps.finish(operation)
+    yield* store.delay([], 0)
+    if (!isStale && round < PAUSES - 1) continue
+    store.mark(rest, rest.length === store.majority ? 'holds' : undefined)
+    yield* store.say(
+      `In round ${round + 1}, the leader ${leader} was paused and cut off, while ${listed(rest)} committed a write.`,
+      ['write-acknowledged'],
+    )
+    for (const operation of reads) store.note('deposed-leader-is-silent', operation)
+    const sentence = `${leader} resumes with reads waiting, and answers none of them with the old value.`
+    return yield* store.say(sentence, ['deposed-leader-is-silent'])
+  }
+}
+
+function* seenBy(operation: number, otherwise: number): Step<unknown> {
+  const { type, value } = yield* steps.finish(operation)
+  return type === 'ok' ? steps.plainValue(value) : otherwise
+}
+
+function* beginReads(node: string, count: number, pauseMs: number): Step<readonly number[]> {
+  const operations: number[] = []
+  for (let i = 0; i < count; i++) {
+    operations.push(yield* steps.begin(node, read(), 1_000, ANY_CLIENT))
+    yield* steps.sleep(pauseMs)
+  }
+  return operations
+}
+
+function* sayCommitted(store: Store, { leader, followers }: Roles, sentence: string): Step<void> {
+  store.mark([leader, ...followers], undefined)
+  const { found, blind } = yield* search(store, leader, followers)
+  yield* store.say(sentence, ['write-acknowledged'], blind === undefined ? found : undefined)
+}
+
+/** Reads at the new leader's first moment, and again after its first commit. That tells a missing barrier from a loss. */
+function* askNextLeader(store: Store, among: Nodes, fact: FactName): Step<void> {
+  const first = yield* earliestRead(among)
+  yield* store.commit(among)
+  const hasSurvived = (yield* store.get(fact, among)) === NEW
+  store.mark(among, hasSurvived && among.length === store.majority ? 'holds' : undefined)
+  yield* store.say(`${listed(among)} elect a leader, and it has the write.`, [fact])
+  if (!hasSurvived) return
+  store.note('first-read-has-write', first)
+  yield* store.say('Even the first read that the new leader answered shows the write.', ['first-read-has-write'])
+}
+
+/** Keeps reads open at all the nodes until one succeeds, and returns that one. */
+function* earliestRead(among: Nodes): Step<number> {
+  const open = new Map<number, string>()
+  const beganNs = yield* steps.now()
+  for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs = ((yield* steps.now()) - beganNs) / 1e6) {
+    for (const node of among)
+      if ([...open.values()].filter((each) => each === node).length < OPEN_READS_MAX)
+        open.set(yield* steps.begin(node, read(), 700 + Math.round(waitedMs / 4), ANY_CLIENT), node)
+    yield* steps.sleep(READ_EVERY_MS)
+    for (const operation of open.keys()) {
+      const { completion } = yield { do: 'peek', operation }
+      if (completion?.type === 'ok') return operation
+      if (completion !== undefined) open.delete(operation)
+    }
+  }
+  throw new NotReached(`${listed(among)} answered no read within ${PATIENCE_MS / 1000} s`, { triesMax: 2 })
+}

@@ -1,0 +1,159 @@
+/** The facts of the forms from outside. Each step of a script names the facts that back it, and notes their operations. */
+import {
+  acknowledged,
+  type NotedOperation,
+  named,
+  operationOf,
+  seenBy,
+} from '../../../checkers/raft/facts/client-facts.ts'
+import { areFresh, areWhole, shown } from '../../../checkers/raft/facts/read-facts.ts'
+import {
+  type Finding,
+  fact,
+  inLog,
+  proved,
+  refuted,
+  unknown,
+  witnessed,
+} from '../../../checkers/raft/facts/sentences.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
+import type { Fact, Guess } from '../../core/fact.ts'
+import type { FoundValue } from '../../core/found-value.ts'
+import type { History } from '../../core/history/history.ts'
+import { listed } from '../../core/listed.ts'
+import type { ScriptNotes } from '../../core/script-notes.ts'
+import { GUESSES } from './guesses.ts'
+import { logsAgree } from './logs-agree.ts'
+import { holdersOf, NEW, OLD } from './markers.ts'
+
+/** `own` are the operations that were noted for the fact. `timeNs` and `found` belong to its step. */
+type Given = {
+  readonly notes: ScriptNotes
+  readonly history: History
+  readonly own: readonly NotedOperation[]
+  readonly write: NotedOperation
+  readonly timeNs: number
+  readonly found: readonly FoundValue[]
+}
+
+/** A fact with a guess states the guarantee. One without describes the situation. */
+type Rule = readonly [judge: (given: Given) => Finding, guess?: Guess]
+
+const fresh = ({ history, own }: Given): Finding => areFresh(history, own)
+const whole = ({ history, own }: Given): Finding => areWhole(history, own)
+
+const RULES = {
+  'leader-confirmed': [
+    ({ notes, own }) =>
+      succeeded(own, `a write was committed while measured cuts let only ${notes.roles['leader']} win an election`),
+  ],
+  'write-acknowledged': [({ notes, history }) => acknowledged(notes, history, 'write')],
+  'later-write-acknowledged': [({ own }) => succeeded(own, 'the later write was acknowledged')],
+  'only-minority-holds': [onlyMinorityHolds],
+  'write-committed-later': [showsWrite],
+  'write-survives-leader': [fresh, GUESSES.earlyAnswer],
+  'write-survives-restart': [fresh, GUESSES.logInMemory],
+  'earlier-value-survives': [fresh, GUESSES.logInMemory],
+  'write-survives-power-loss': [fresh, GUESSES.noSync],
+  'write-survives-older-log': [fresh, GUESSES.termInMemory],
+  'first-read-has-write': [fresh, GUESSES.noBarrier],
+  'deposed-leader-is-silent': [fresh, GUESSES.localRead],
+  'state-is-restored': [fresh, GUESSES.partialRestore],
+  'removal-is-restored': [whole, GUESSES.mergingRestore],
+  'appends-apply-once': [whole, GUESSES.liveSnapshot],
+  'write-not-acknowledged': [notAcknowledged, GUESSES.earlyAnswer],
+  'write-is-invisible': [isInvisible, GUESSES.earlyApply],
+  'write-stays-rolled-back': [fresh, GUESSES.replayedTail],
+  'later-write-survives': [fresh, GUESSES.wrongTruncation],
+  'leaders-agree': [leadersAgree, GUESSES.earlyApply],
+  'answer-is-true': [answerIsTrue, GUESSES.answerByIndex],
+  'failure-is-final': [failureIsFinal, GUESSES.wrongErrors],
+  'write-stays-committed': [showsWrite, GUESSES.earlyApply],
+} satisfies Record<string, Rule>
+
+export type FactName = keyof typeof RULES
+
+export function outsideFacts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+  const { history } = evidence
+  const write = operationOf(notes, history, 'write')
+  if (write === undefined) return [fact('reached', 'write-sent', unknown('the history lacks the noted write'))]
+  const stated = notes.moments.flatMap(({ timeNs, scene }) =>
+    (scene?.facts ?? []).map((name) => {
+      const [judge, guess]: Rule = RULES[name as FactName] ?? [() => unknown('this release does not know the fact')]
+      const own = notedFor(name, notes, history)
+      const finding = judge({ notes, history, own, write, timeNs, found: scene?.found ?? [] })
+      return fact(guess ? 'held' : 'reached', name, {
+        ...(guess && finding.status === 'refuted' && { guess }),
+        ...finding,
+      })
+    }),
+  )
+  return [...stated, ...logsAgree(notes, evidence)]
+}
+
+function notedFor(name: string, notes: ScriptNotes, history: History): readonly NotedOperation[] {
+  return named(notes, `${name}#`).flatMap((each) => operationOf(notes, history, each) ?? [])
+}
+
+function succeeded([only]: readonly NotedOperation[], sentence: string): Finding {
+  return only?.completion?.type === 'ok' ? proved(sentence, [shown(only)]) : refuted('the write was not acknowledged')
+}
+
+function onlyMinorityHolds({ found, notes }: Given): Finding {
+  const holders = holdersOf(NEW, found)
+  const proofs = found.filter(({ value }) => value === NEW).map((at) => inLog(at.node, at, `${NEW} as ${at.encoding}`))
+  const isPlaced = holders.length > 0 && holders.every((node) => Object.values(notes.roles).includes(node))
+  return (isPlaced ? proved : refuted)(
+    `a search of all nodes' files found the write only at ${listed(holders)}`,
+    proofs,
+  )
+}
+
+function showsWrite({ own: [read] }: Given): Finding {
+  if (read?.completion?.type !== 'ok') return unknown('no read succeeded')
+  const [seen, where] = [seenBy(read.completion), `a read at ${read.invocation.node}`]
+  if (seen === NEW) return proved(`${where} returned the write`, [shown(read)])
+  return witnessed(`${where} returned ${seen} instead of ${NEW}`, [shown(read)])
+}
+
+function notAcknowledged({ write, timeNs }: Given): Finding {
+  return write.completion?.type === 'ok' && write.completion.time <= timeNs
+    ? witnessed(`${write.invocation.node} acknowledged the write while it could not reach a majority`, [shown(write)])
+    : proved('the write was not acknowledged while its leader was cut off', [shown(write)])
+}
+
+function isInvisible({ own }: Given): Finding {
+  const read = own.find(({ completion }) => seenBy(completion) === NEW)
+  return read === undefined
+    ? proved('no read returned the write while its leader was cut off', own.map(shown))
+    : witnessed(`a read at ${read.invocation.node} returned the write, which only a minority had`, [shown(read)])
+}
+
+/** The write may still be passed on between the two reads, so only its disappearance is a violation. */
+function leadersAgree({ own }: Given): Finding {
+  const [first, second] = own.map(({ completion }) => seenBy(completion))
+  if (first === undefined || second === undefined) return unknown('a read did not succeed')
+  const sentence = `a read returned ${first} under the old leader, and ${second} under the next`
+  if ([first, second].some((seen) => seen !== OLD && seen !== NEW))
+    return { ...witnessed(`${sentence}, although ${OLD} was committed`, own.map(shown)), guess: GUESSES.partialRestore }
+  return (first === NEW && second === OLD ? witnessed : proved)(sentence, own.map(shown))
+}
+
+function answerIsTrue({ notes, history, write }: Given): Finding {
+  const { completion } = write
+  const after = (read: NotedOperation) => completion?.type === 'ok' && read.invocation.index > completion.index
+  const reads = notedFor('leaders-agree', notes, history).filter(after)
+  return reads.length > 0
+    ? areFresh(history, reads)
+    : proved('the write was not acknowledged before the reads', [shown(write)])
+}
+
+function failureIsFinal({ write }: Given): Finding {
+  const { type, error } = write.completion ?? {}
+  return type === 'fail'
+    ? witnessed(
+        `the client reported the write as failed (“${error?.message ?? error?.code ?? ''}”), but it was committed later`,
+        [shown(write)],
+      )
+    : proved('the client reported the outcome of the write as unknown', [shown(write)])
+}

@@ -1,0 +1,106 @@
+/** Finds a store's leader. Whatever the store or its traffic says is only a guess, which cuts then confirm or make true. */
+import { ANY_CLIENT, NotReached, type ScriptCall } from '../../contracts/script.ts'
+import type { Step } from '../../contracts/steps.ts'
+import * as steps from '../../contracts/steps.ts'
+import { listed } from '../../core/listed.ts'
+import { DECOY, OLD } from './markers.ts'
+import { type Nodes, PATIENCE_MS, type Store, write } from './store.ts'
+
+const GUESSES = 15
+const GUESS_PAUSE_MS = 200
+const ELECTIONS_MAX = 3
+
+/** The leader reaches only `followers`, with which it has a bare majority. The `others` are isolated. */
+export type Roles = { readonly leader: string; readonly followers: Nodes; readonly others: Nodes }
+
+export function noLeader(evidence: string): NotReached {
+  return new NotReached(
+    `the store seems to have no single leader, because ${evidence}. If it has one, give its definition \`leaderSeenBy\`. ` +
+      'Otherwise test it with `ordeal run`',
+    { triesMax: 1, isHopeless: true },
+  )
+}
+
+/** Begins a form. It confirms the leader, and commits `OLD`. */
+export function* opening(store: Store, guess?: string): Step<Roles> {
+  const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)))
+  const { leader, followers, others } = roles
+  store.tell.role('leader', leader)
+  store.note('leader-confirmed', yield* store.put(leader, write(OLD)))
+  store.mark(store.members, 'lacks')
+  const sentence = `${leader} leads, and commits a first value with ${listed(followers)}. No packet reaches ${listed(others)}.`
+  yield* store.say(sentence, ['leader-confirmed'])
+  return roles
+}
+
+/** Makes the node the leader. It saves an election if the present leader is among `first`. */
+export function* lead(store: Store, leader: string, first: Nodes = []): Step<Roles> {
+  const members = [...new Set([...first, ...store.members])]
+  for (let elections = 0; elections < ELECTIONS_MAX; elections++) {
+    const { followers } = yield* steps.elect(leader, members, PATIENCE_MS)
+    // A follower that has caught up may win a further election. The store's own word shows that, but a guess does not.
+    const { leader: named = leader, isInferred } = yield { do: 'leader' }
+    if (named !== leader && isInferred !== true && followers.includes(named)) continue
+    store.links = followers.map((follower) => [leader, follower])
+    store.leader = leader
+    return { leader, followers, others: store.without(leader, ...followers) }
+  }
+  throw new NotReached(`${leader} did not stay the leader, although it had the longest log`)
+}
+
+export function* likelyLeader(store: Store): Step<string> {
+  yield* store.commit(store.members)
+  for (let guesses = 0; guesses < GUESSES; guesses++) {
+    // Every node gets a write, since any node that takes all writes is the centre of the traffic.
+    yield* writeToEach(store)
+    const { leader } = yield { do: 'leader' }
+    if (leader !== undefined && store.members.includes(leader)) return leader
+    yield* steps.sleep(GUESS_PAUSE_MS)
+  }
+  return yield* onlyWriter(store)
+}
+
+/** Returns the one node that still stores a write when all are isolated. This may cost an election, so it is the last resort. */
+function* onlyWriter(store: Store): Step<string> {
+  const served = yield* writeToEach(store)
+  if (served.length === 1) return served[0] as string
+  const values = store.members.map((_, i) => DECOY + 1 + i)
+  const calls = store.members.map((node, i) => ({
+    node,
+    request: write(DECOY + 1 + i, `probe-${i}`),
+    deadlineMs: 1_000,
+  }))
+  for (const operation of yield* cutAndSend(store, [], calls)) yield* steps.finish(operation)
+  const { found = [] } = yield { do: 'find', values }
+  const [writer, ...more] = store.members.filter((member) => found.some(({ node }) => node === member))
+  if (writer === undefined) throw noLeader('neither its traffic, its answers nor its files single out a node')
+  if (more.length > 0) throw noLeader(`each of ${listed([writer, ...more])} stored a write while it was isolated`)
+  yield* store.link(store.members)
+  return writer
+}
+
+/** Returns the nodes that acknowledged. */
+function* writeToEach(store: Store): Step<Nodes> {
+  const served: string[] = []
+  for (const node of store.members) {
+    const { type } = yield* steps.finish(yield* steps.begin(node, store.filler(), 2_000, ANY_CLIENT))
+    if (type === 'ok') served.push(node)
+  }
+  return served
+}
+
+/** Cuts the links and begins the calls in the same moment, because a leader without a majority soon steps down. */
+export function* cutAndSend(
+  store: Store,
+  groups: readonly Nodes[],
+  calls: readonly ScriptCall[],
+): Step<readonly number[]> {
+  const { operations = [], impugned } = yield {
+    do: 'cut',
+    grudge: steps.onlyLinks(store.members, groups),
+    calls: calls.map((call) => ({ ...call, client: ANY_CLIENT })),
+  }
+  if (impugned !== undefined) throw new NotReached(`the cut is not in force: ${impugned}`)
+  store.links = groups
+  return operations
+}

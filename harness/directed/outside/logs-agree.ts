@@ -1,0 +1,52 @@
+/** Where ordeal can parse a system's logs, they check what a form has concluded from cuts and markers. */
+import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
+import { isWrite } from '../../../checkers/raft/facts/is-write.ts'
+import {
+  type Finding,
+  fact,
+  fromLogs,
+  inLog,
+  proved,
+  refuted,
+  unknown,
+} from '../../../checkers/raft/facts/sentences.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
+import { type Fact, LOGS_FACT } from '../../core/fact.ts'
+import { listed } from '../../core/listed.ts'
+import type { MemberLog } from '../../core/raft/evidence.ts'
+import type { LogEntry } from '../../core/raft/log.ts'
+import type { ScriptNotes } from '../../core/script-notes.ts'
+import { NEW, OLD } from './markers.ts'
+import { write } from './store.ts'
+
+/** Returns no fact if there are no whole logs, or if they have lost the entries. The form then rests on its other evidence. */
+export function logsAgree({ roles }: ScriptNotes, { raft, logged }: ScriptEvidence): readonly Fact[] {
+  const nodes = raft.members.map(({ node }) => node)
+  const minority = Object.entries(roles).flatMap(([role, node]) => (role.startsWith('holder-') ? [node] : []))
+  const [leader, wanted] = [roles['leader'], logged(write(minority.length === 0 ? OLD : NEW))]
+  const own = raft.members.find(({ node }) => node === leader)
+  const entry = own?.events.find((event): event is LogEntry => event.type === 'entry' && isWrite(event, wanted))
+  if (own === undefined || entry === undefined) return []
+  const finding = fromLogs(raft, nodes, (logs): Finding => {
+    const proofs = [inLog(own.node, entry.place, `the entry (${entry.term}, ${entry.index})`)]
+    const winner = logs.find((log) => 2 * votesFor(log, entry.term, logs) > logs.length)?.node
+    if (winner === undefined) return unknown('the logs lack the votes')
+    if (winner !== leader) return refuted(`the logs show that ${winner} led term ${entry.term}, not ${leader}`, proofs)
+    const led = `the votes in the logs show that ${leader} led term ${entry.term}`
+    if (minority.length === 0) return proved(led, proofs)
+    const wrong = logs.find(
+      (log) => holdingInTerm(raft, log, entry).held === (minority.includes(log.node) ? 'no' : 'yes'),
+    )
+    return wrong === undefined
+      ? proved(`${led}, and no log but that of ${listed(minority, 'or')} shows the entry within that term`, proofs)
+      : refuted(`the log of ${wrong.node} contradicts that only ${listed(minority)} had the entry`, proofs)
+  })
+  return finding.status === 'unknown' ? [] : [fact('reached', LOGS_FACT, finding)]
+}
+
+function votesFor({ events }: MemberLog, term: number, logs: readonly MemberLog[]): number {
+  const id = events.find((event) => event.type === 'identity')?.member
+  const hasVoted = (log: MemberLog) =>
+    log.events.some((event) => event.type === 'hard-state' && event.term === term && event.vote === id)
+  return id === undefined ? 0 : logs.filter(hasVoted).length
+}

@@ -1,0 +1,46 @@
+/** A marker is a value that is in no file by chance. The nodes whose files have it are those that its write has reached. */
+import type { Step } from '../../contracts/steps.ts'
+import type { FoundValue } from '../../core/found-value.ts'
+import type { Nodes, Store } from './store.ts'
+
+/** The markers fit into a signed integer of 32 bits. `OLD` is committed first, and each form is about the write of `NEW`. */
+export const OLD = 1_470_258_369
+export const NEW = 1_963_852_741
+export const DECOY = 1_753_186_429
+
+/** `blind` says why the search shows nothing about the nodes. */
+export type Search = { readonly found: readonly FoundValue[]; readonly blind?: string }
+
+/**
+ * Searches for the markers, and draws the result into the next picture. The search counts only if it finds `OLD` at the followers
+ * that have acknowledged it. They got it by replication, so their files also tell the Raft log from a log of requests.
+ */
+export function* search(store: Store, leader: string, followers: Nodes): Step<Search> {
+  const { found: all, seen } = yield { do: 'find', values: [OLD, NEW, DECOY] }
+  if (all === undefined) return { found: [], blind: `the nodes' files could not be searched (${seen})` }
+  const old = all.filter(({ value }) => value === OLD)
+  if (!followers.every((follower) => old.some(({ node }) => node === follower)))
+    return { found: [], blind: "a committed value is not in the nodes' files, which may be compressed or encrypted" }
+  const replicated = new Set(old.filter(({ node }) => followers.includes(node)).map(kindOf))
+  const areNamedAlike = old.some((place) => place.node === leader && replicated.has(kindOf(place)))
+  const requestLogs = old
+    .map(kindOf)
+    .filter((kind) => areNamedAlike && !replicated.has(kind) && /log|out|txt/i.test(kind))
+  // Four bytes can match by chance, so only the encodings in which the store has written `OLD` count.
+  const isEncodedAlike = (place: FoundValue) => old.some(({ encoding }) => encoding === place.encoding)
+  const found = all.filter(
+    (place) => store.members.includes(place.node) && isEncodedAlike(place) && !requestLogs.includes(kindOf(place)),
+  )
+  store.mark(store.members, 'not found')
+  store.mark(holdersOf(NEW, found), 'found')
+  return { found }
+}
+
+export function holdersOf(marker: number, found: readonly FoundValue[]): Nodes {
+  return [...new Set(found.filter(({ value }) => value === marker).map(({ node }) => node))]
+}
+
+/** Returns the name of the file without what differs between nodes and segments. */
+function kindOf({ file, node }: FoundValue): string {
+  return (file.split('/').at(-1) ?? '').replaceAll(node, '').replace(/[\da-f]+/gi, '')
+}

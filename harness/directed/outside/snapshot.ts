@@ -1,0 +1,101 @@
+/** A follower misses so many entries that it may need a snapshot, and then leads. Only a leader shows its own state. */
+import { collectionOf } from '../../../checkers/raft/facts/read-facts.ts'
+import type { ClientRequest } from '../../contracts/client.ts'
+import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
+import type { Finished, Step } from '../../contracts/steps.ts'
+import * as steps from '../../contracts/steps.ts'
+import { listed } from '../../core/listed.ts'
+import type { FactName } from './facts.ts'
+import { lead, likelyLeader, opening } from './leader.ts'
+import { NEW } from './markers.ts'
+import { ANSWER_MS, type Nodes, type Store, write } from './store.ts'
+
+const ENTRIES = 300
+const ABSENCE_MS = 2_000
+const PROBE_MS = 3_000
+
+/** Writing a register twice changes nothing. So only a list shows an entry that was applied twice, and only a set a missed removal. */
+type Collections = { readonly list: boolean; readonly set: boolean }
+
+export function* afterSnapshot(store: Store): Step<void> {
+  const guess = yield* likelyLeader(store)
+  const has = yield* tryCollections(store)
+  const { leader, followers, others } = yield* opening(store, guess)
+  const [laggard, cutNs] = [others[0] as string, yield* steps.now()]
+  let element = 1
+  const entry = has.list ? () => ({ f: 'append', key: 'list', value: ++element }) : store.filler
+  store.note('write', yield* store.put(leader, write(NEW)))
+  if (has.set) yield* store.put(leader, { f: 'remove', key: 'set', value: 1 })
+  const missed = yield* store.fill([leader, ...followers], ENTRIES, ABSENCE_MS, entry)
+  store.mark([leader, ...followers], 'holds')
+  const changes = ['the write', ...(has.set ? ['a removal'] : []), `${missed} ${has.list ? 'appends' : 'other writes'}`]
+  const untried = [...(has.list ? [] : ['append']), ...(has.set ? [] : ['remove'])]
+  const limit = untried.length === 0 ? '' : ` The client cannot ${listed(untried, 'or')}, so that is not tested.`
+  yield* store.say(`${laggard} misses ${listed(changes)}.${limit}`, ['write-acknowledged'])
+  yield* store.link(store.members)
+  // The snapshot should be taken while entries are applied. A broken connection may take as long to return as it was away.
+  yield* store.fill([leader, ...followers], ENTRIES, ((yield* steps.now()) - cutNs) / 1e6, entry)
+  const roles = yield* lead(store, laggard, [leader])
+  const isRestored = yield* readAll(store, [laggard, ...roles.followers], has)
+  store.mark([laggard], isRestored ? 'holds' : undefined)
+  yield* store.say(
+    `${laggard} catches up, and is made the leader. It got a snapshot only if the store compacts its log that often, which ordeal cannot see.`,
+  )
+  if (isRestored) {
+    yield* store.fill([laggard, ...roles.followers], ENTRIES, ABSENCE_MS / 2, entry)
+    yield* store.stop('kill', store.members)
+    yield* store.link(store.members)
+    yield* store.wake('start', store.members)
+    yield* readAll(store, store.members, has)
+    yield* store.say('All nodes are killed after more writes, and restart from their own files.')
+  }
+  const facts: readonly FactName[] = [
+    'state-is-restored',
+    ...(has.set ? (['removal-is-restored'] as const) : []),
+    ...(has.list ? (['appends-apply-once'] as const) : []),
+  ]
+  yield* store.say('Each of these reads shows every committed change, and none twice.', facts)
+}
+
+/** Returns true if the register has the write. */
+function* readAll(store: Store, among: Nodes, has: Collections): Step<boolean> {
+  const node = yield* store.commit(among)
+  for (const [key, fact] of [
+    ['list', 'appends-apply-once'],
+    ['set', 'removal-is-restored'],
+  ] as const) {
+    if (!has[key]) continue
+    const { operation, completion } = yield* call(store, node, { f: `read-${key}`, key, value: null }, ANSWER_MS)
+    if (completion.type !== 'ok') throw new NotReached(`${node} did not answer a read of the ${key}`)
+    store.note(fact, operation)
+  }
+  return (yield* store.get('state-is-restored', among)) === NEW
+}
+
+/** A client may take an unknown function for a write, so only a read shows whether it has the function. */
+function* tryCollections(store: Store): Step<Collections> {
+  const node = yield* store.commit(store.members)
+  function* leavesOne(key: keyof Collections, changes: readonly (readonly [string, number])[]): Step<boolean> {
+    if (changes.some(([f]) => store.abilities?.functions?.includes(f) === false)) return false
+    for (const [f, value] of changes)
+      if ((yield* call(store, node, { f, key, value }, PROBE_MS)).completion.type !== 'ok') return false
+    const { completion } = yield* call(store, node, { f: `read-${key}`, key, value: null }, PROBE_MS)
+    return completion.type === 'ok' && JSON.stringify(collectionOf(completion.value)) === '[1]'
+  }
+  return {
+    list: yield* leavesOne('list', [['append', 1]]),
+    set: yield* leavesOne('set', [
+      ['add', 1],
+      ['add', 2],
+      ['remove', 2],
+    ]),
+  }
+}
+
+/** An ordinary client has one `read` for every kind of object, but the history must tell them apart. */
+function* call(store: Store, node: string, request: ClientRequest, deadlineMs: number): Step<Finished> {
+  const isPlainRead = request.value === null && store.abilities?.functions?.includes(request.f) !== true
+  const probes = isPlainRead ? 'read' : request.f
+  const { operation = 0 } = yield { do: 'begin', node, request, deadlineMs, client: ANY_CLIENT, probes }
+  return { operation, completion: yield* steps.finish(operation) }
+}

@@ -1,0 +1,159 @@
+/** The store under test, as a form from outside sees it. It remembers what the script did to the nodes, for the pictures of the report. */
+import type { ClientRequest } from '../../contracts/client.ts'
+import { ANY_CLIENT, type ClusterAbilities, NotReached, type ScriptContext } from '../../contracts/script.ts'
+import type { Served, Step } from '../../contracts/steps.ts'
+import * as steps from '../../contracts/steps.ts'
+import type { FoundValue } from '../../core/found-value.ts'
+import type { Json } from '../../core/json.ts'
+import type { Holding, NodeState } from '../../core/sequence.ts'
+import type { FactName } from './facts.ts'
+
+/** Elections with a timeout of 10 s fit into this time, even after several split votes. */
+export const PATIENCE_MS = 90_000
+export const ANSWER_MS = 10_000
+/** A client program handles one request at a time, so each of these requests costs a process. */
+const AT_ONCE = 10
+const ACTIONS = {
+  kill: steps.kill,
+  powerOff: steps.powerOff,
+  pause: steps.pause,
+  start: steps.start,
+  resume: steps.resume,
+}
+
+export type Nodes = readonly string[]
+
+export function read(key: string = steps.SCRIPT_KEY): ClientRequest {
+  return { f: 'read', key, value: null }
+}
+
+export function write(value: number, key: string = steps.SCRIPT_KEY): ClientRequest {
+  return { f: 'write', key, value }
+}
+
+export class Store {
+  readonly members: Nodes
+  readonly abilities: ClusterAbilities | undefined
+  readonly tell: ScriptContext['tell']
+  /** The leader, for as long as the script can be sure of it. */
+  leader: string | undefined
+  links: readonly Nodes[]
+  readonly #stopped = new Map<string, NodeState>()
+  readonly #write: Record<string, Holding> = {}
+  /** The names of the operations that were noted since the last step of the report. */
+  readonly #noted: string[] = []
+  #count = 0
+  /** Returns a write that only makes the log longer. */
+  readonly filler = (): ClientRequest => write(++this.#count, `filler-${this.#count}`)
+
+  constructor({ nodes, cluster, tell }: ScriptContext) {
+    this.members = cluster?.members ?? nodes
+    this.abilities = cluster
+    this.tell = tell
+    this.links = [this.members]
+  }
+
+  get majority(): number {
+    return Math.floor(this.members.length / 2) + 1
+  }
+
+  without(...nodes: Nodes): Nodes {
+    return this.members.filter((member) => !nodes.includes(member))
+  }
+
+  /** Ends a step of the report. It shows the operations that were noted since the last one. */
+  *say(sentence: string, facts: readonly FactName[] = [], found?: readonly FoundValue[]): Step<void> {
+    const leads = this.leader === undefined ? [] : [[this.leader, 'leads'] as const]
+    this.tell.moment(`step-${++this.#count}`, yield* steps.now(), sentence, {
+      nodes: this.members,
+      states: Object.fromEntries([...leads, ...this.#stopped]),
+      links: this.links,
+      write: { ...this.#write },
+      operations: this.#noted.splice(0),
+      facts,
+      ...(found && { found }),
+    })
+  }
+
+  /** Notes the write that the form is about, or an operation that a fact judges. */
+  note(name: FactName | 'write', operation: number): void {
+    const unique = name === 'write' ? name : `${name}#${++this.#count}`
+    this.tell.operation(unique, operation)
+    this.#noted.push(unique)
+  }
+
+  mark(nodes: Nodes, state: Holding | undefined): void {
+    for (const node of nodes)
+      if (state === undefined) delete this.#write[node]
+      else this.#write[node] = state
+  }
+
+  /** Leaves only the links inside each group. A compose service has no links to measure while it is dead, so cut before a kill. */
+  *link(...groups: readonly Nodes[]): Step<void> {
+    yield* steps.cut(steps.onlyLinks(this.members, groups))
+    this.links = groups
+    this.leader = undefined
+  }
+
+  /** Delays the packets that reach the nodes, if this host can. That only widens a race, so no fact depends on it. */
+  *delay(nodes: Nodes, ms: number): Step<void> {
+    if (this.abilities?.canDelay !== true) return
+    yield { do: 'delay', links: Object.fromEntries(nodes.map((node) => [node, this.without(node)])), ms }
+  }
+
+  *stop(how: 'kill' | 'powerOff' | 'pause', nodes: Nodes): Step<void> {
+    yield* ACTIONS[how](...nodes)
+    for (const node of nodes) this.#stopped.set(node, how === 'pause' ? 'paused' : 'crashed')
+    this.leader = undefined
+  }
+
+  *wake(how: 'start' | 'resume', nodes: Nodes): Step<void> {
+    yield* ACTIONS[how](...nodes)
+    for (const node of nodes) this.#stopped.delete(node)
+  }
+
+  /** Returns a node that has just acknowledged a write. */
+  *commit(among: Nodes): Step<string> {
+    return (yield* steps.commit(among, PATIENCE_MS)).node
+  }
+
+  /** Sends the request only once, since a second copy could take effect at any later time. Throws NotReached unless it succeeds. */
+  *put(node: string, request: ClientRequest): Step<number> {
+    const operation = yield* steps.begin(node, request, ANSWER_MS, ANY_CLIENT)
+    const { type, error } = yield* steps.finish(operation)
+    if (type !== 'ok') throw new NotReached(`${node} did not acknowledge a ${request.f}: ${error?.message ?? type}`)
+    return operation
+  }
+
+  /** Reads a register for a fact, and returns its value. */
+  *get(fact: FactName, among: Nodes, key?: string): Step<Json> {
+    const { operation, completion }: Served = yield* steps.firstToServe(among, read(key), PATIENCE_MS)
+    this.note(fact, operation)
+    return steps.plainValue(completion.value)
+  }
+
+  /** Sends several requests at once, and returns how many succeeded. */
+  *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<number> {
+    const begun: number[] = []
+    for (let i = 0; i < AT_ONCE; i++) begun.push(yield* steps.begin(node, request(), deadlineMs, ANY_CLIENT))
+    let served = 0
+    for (const operation of begun) if ((yield* steps.finish(operation)).type === 'ok') served += 1
+    return served
+  }
+
+  /** Commits at least this many entries, over at least this time, since some stores take snapshots by a timer. Returns their number. */
+  *fill(among: Nodes, entries: number, ms = 0, request: () => ClientRequest = this.filler): Step<number> {
+    let [node, done] = [yield* this.commit(among), 0]
+    const beganNs = yield* steps.now()
+    for (let tookMs = 0; done < entries || tookMs < ms; tookMs = ((yield* steps.now()) - beganNs) / 1e6) {
+      if (tookMs > ms + PATIENCE_MS)
+        throw new NotReached(`only ${done} of ${entries} writes succeeded`, { triesMax: 2 })
+      const served = yield* this.burst(node, request)
+      done += served
+      if (served === 0) node = yield* this.commit(among)
+      // A fast store would otherwise get tens of thousands of entries.
+      if (done >= entries) yield* steps.sleep(Math.ceil(done / entries) * 5)
+    }
+    return done
+  }
+}

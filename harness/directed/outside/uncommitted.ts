@@ -1,0 +1,170 @@
+/** These scripts let a write reach only a minority, and then decide its fate by who may take part in the next election. */
+import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
+import type { Step } from '../../contracts/steps.ts'
+import * as steps from '../../contracts/steps.ts'
+import { listed } from '../../core/listed.ts'
+import { cutAndSend, lead, likelyLeader, noLeader, opening, type Roles } from './leader.ts'
+import { DECOY, holdersOf, NEW, OLD, search } from './markers.ts'
+import { type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+
+/** Most leaders give up within this time. Their own error is worth the wait, since a client may mistake it for a failure. */
+const GIVE_UP_MS = 3_000
+const PROBE_MS = 500
+const TAIL_BURSTS = 15
+
+type Stranding = {
+  /** The number of nodes that the write reaches. */
+  readonly holders?: number
+  /** If set, the client goes on waiting for its answer. */
+  readonly isAwaited?: boolean
+  /** If set, many more uncommitted entries follow the write. */
+  readonly hasTail?: boolean
+  /** If set, a later read proves that the leader took the write, so no marker is needed. */
+  readonly isReadLater?: boolean
+}
+
+/** Lets the write reach only a minority, and isolates all other nodes. Returns that minority, or nothing after a violation. */
+function* strand(store: Store, { leader, followers }: Roles, how: Stranding): Step<Nodes | undefined> {
+  const minority = [leader, ...followers].slice(0, how.holders ?? 1)
+  const follower = followers.at(-1) as string
+  const [written = 0, decoy = 0] = yield* cutAndSend(
+    store,
+    [minority],
+    [
+      { node: leader, request: write(NEW), deadlineMs: how.isAwaited ? PATIENCE_MS : GIVE_UP_MS },
+      // Only a store without a leader takes this write, and such a store promises no rollback.
+      { node: follower, request: write(DECOY, 'decoy'), deadlineMs: PROBE_MS },
+    ],
+  )
+  for (let i = 0; how.hasTail && i < TAIL_BURSTS; i++) yield* store.burst(leader, store.filler, 20)
+  yield* steps.sleep(50)
+  const asked = yield* steps.begin(leader, read(), PROBE_MS, ANY_CLIENT)
+  yield* steps.sleep(PROBE_MS)
+  const [answer, decoyAnswer] = [yield* steps.finish(asked), yield* steps.finish(decoy)]
+  const { completion } = yield { do: how.isAwaited ? 'peek' : 'await', operation: written }
+  store.mark(minority, undefined)
+  const { found, blind } = yield* search(store, leader, followers)
+  const holders = holdersOf(NEW, found)
+  const isDecoyTaken = blind === undefined ? holdersOf(DECOY, found).includes(follower) : decoyAnswer.type === 'ok'
+  if (isDecoyTaken) {
+    const evidence = `${follower} took a write while it was isolated`
+    throw holders.includes(leader) || completion?.type === 'ok' ? noLeader(evidence) : new NotReached(evidence)
+  }
+  const isViolated = completion?.type === 'ok' || (answer.type === 'ok' && steps.plainValue(answer.value) === NEW)
+  if (!isViolated && blind !== undefined && !how.isReadLater)
+    throw new NotReached(`nothing shows that the leader took the write, because ${blind}`, { triesMax: 1 })
+  const isPlaced = blind === undefined && String(holders.toSorted()) === String(minority.toSorted())
+  if (!isViolated && !isPlaced && !(how.isReadLater && holders.length === 0))
+    throw new NotReached(`the write is in the files of ${listed(holders) || 'no node'}, instead of ${listed(minority)}`)
+  for (const [i, node] of minority.entries()) store.tell.role(`holder-${i + 1}`, node)
+  store.note('write', written)
+  store.note('write-is-invisible', asked)
+  store.leader = undefined
+  yield* store.say(
+    `${leader} is cut off from the majority, and gets a write that can reach only ${listed(minority)}. It is not acknowledged, and no read shows it.`,
+    [...(isPlaced ? (['only-minority-holds'] as const) : []), 'write-not-acknowledged', 'write-is-invisible'],
+    isPlaced ? found : undefined,
+  )
+  return isViolated ? undefined : minority
+}
+
+/** After this, no client, queue or socket can send the write again. Only the logs have it. */
+function* restartOnly(store: Store, nodes: Nodes): Step<void> {
+  yield* store.stop('kill', store.members)
+  yield* store.say('The client has given up, and all nodes are killed. So nothing can send the write again.')
+  yield* store.link(store.members)
+  yield* store.wake('start', nodes)
+  yield* store.commit(nodes)
+}
+
+export function* rolledBack(store: Store, holders: number): Step<void> {
+  const minority = yield* strand(store, yield* opening(store), { holders })
+  if (minority === undefined) return
+  const rest = store.without(...minority)
+  yield* restartOnly(store, rest)
+  const seen = yield* store.get('earlier-value-survives', rest)
+  const sentence = `${listed(rest)} restart, elect a leader and commit. A read shows the first value.`
+  yield* store.say(sentence, ['earlier-value-survives'])
+  if (seen !== OLD) return
+  yield* store.wake('start', minority)
+  // A follower passes a read on, so a node shows its own state only while it leads.
+  for (const node of minority) {
+    const { followers } = yield* lead(store, node, rest)
+    const isDropped = (yield* store.get('write-stays-rolled-back', [node, ...followers])) === OLD
+    store.mark(followers, isDropped ? 'lacks' : undefined)
+    if (isDropped) store.mark([node], 'dropped')
+  }
+  const who = minority.length === 1 ? `${minority[0]} restarts, and is` : `${listed(minority)} restart, and each is`
+  yield* store.say(`${who} made the leader. It has dropped the write.`, ['write-stays-rolled-back'])
+}
+
+export function* committedLater(store: Store, holders: number): Step<void> {
+  const minority = yield* strand(store, yield* opening(store), { holders, isReadLater: true })
+  if (minority === undefined) return
+  const [heir, rest] = [minority.at(-1) as string, store.without(...minority)]
+  const voters = [heir, ...rest].slice(0, store.majority)
+  yield* restartOnly(store, voters)
+  if ((yield* store.get('write-committed-later', voters)) !== NEW)
+    throw new NotReached('the next leader did not commit the write, which no client was promised', { triesMax: 2 })
+  store.mark(voters, 'holds')
+  const sentence = `${listed(voters)} restart. ${heir} has the longest log, so it wins the election, and commits the write.`
+  yield* store.say(sentence, ['write-committed-later'])
+  yield* store.say('The client was never told that the write had failed.', ['failure-is-final'])
+  yield* store.stop('kill', [heir])
+  yield* store.wake('start', store.without(...minority, ...voters))
+  yield* store.commit(rest)
+  yield* store.get('write-stays-committed', rest)
+  store.mark(store.without(...minority, ...voters), undefined)
+  yield* store.say(`${heir} is killed. The leader among ${listed(rest)} still has the write.`, [
+    'write-stays-committed',
+  ])
+}
+
+/** The old leader stays alive, and its client waits. It may pass the write on, so the write may appear, but then for everybody. */
+export function* leaderReturns(store: Store, entries: number): Step<void> {
+  const roles = yield* opening(store)
+  const { leader, followers } = roles
+  if ((yield* strand(store, roles, { isAwaited: true })) === undefined) return
+  const rest = store.without(leader)
+  yield* store.link(rest)
+  const filled = yield* store.fill(rest, entries, entries === 0 ? 0 : 2_000)
+  const more = filled === 0 ? '' : ` ${filled} more writes`
+  yield* store.say(`${listed(rest)} elect a leader that lacks the write, and commit${more}.`)
+  const { followers: next } = yield* lead(store, leader, followers)
+  store.mark(rest, undefined)
+  if ((yield* store.get('leaders-agree', [leader, ...next])) === OLD) store.mark([leader], 'dropped')
+  yield* store.say(`${leader} returns without a restart, catches up, and is made the leader again.`)
+  yield* store.link(rest)
+  yield* store.commit(rest)
+  yield* store.get('leaders-agree', rest)
+  const sentence = `${leader} is cut off again. The next leader agrees with it, and with what the waiting client was told.`
+  yield* store.say(sentence, ['answer-is-true', 'leaders-agree'])
+}
+
+/** The log is long, so that a store may compact it while its tail is uncommitted. */
+export function* rollbackThenRestart(store: Store): Step<void> {
+  yield* store.fill(store.members, 300)
+  const roles = yield* opening(store, yield* likelyLeader(store))
+  const { leader: old, followers, others } = roles
+  yield* store.burst(old, read)
+  if ((yield* strand(store, roles, { hasTail: true })) === undefined) return
+  yield* store.link(store.without(old))
+  yield* store.commit(store.without(old))
+  const holders = [...followers, old]
+  yield* store.link(holders)
+  store.note('later-write-acknowledged', yield* store.put(yield* store.commit(holders), write(1, 'later')))
+  store.mark(store.members, undefined)
+  const sentence = `The others elect a leader. ${old} returns, drops its uncommitted entries, and commits a later write with ${listed(followers)}.`
+  yield* store.say(sentence, ['later-write-acknowledged'])
+  const next = [old, ...others, ...followers].slice(0, store.majority)
+  yield* store.link(next)
+  yield* store.stop('kill', holders)
+  const returning = next.filter((node) => holders.includes(node))
+  yield* store.wake('start', returning)
+  yield* store.commit(next)
+  yield* store.get('later-write-survives', next, 'later')
+  yield* store.say(
+    `${listed(holders)} are killed, and ${old} restarts. The leader among ${listed(next)} has the later write.`,
+    ['later-write-survives'],
+  )
+}
