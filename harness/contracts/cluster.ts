@@ -44,6 +44,8 @@ export interface AsyncCluster {
    * it.
    */
   leader?(): Promise<string | undefined>
+  /** Says why the user's function names no leader now, or returns undefined if it names one. */
+  leaderProblem?(): Promise<string | undefined>
   /** This is set if the system cannot be asked for its leader, so that `leader` returns ordeal's own guess. */
   readonly isLeaderInferred?: true
   /** Searches the files of all nodes, whether their servers run or not. Rejects if a node's files cannot be read. */

@@ -224,6 +224,8 @@ export type ContainerSystem = SystemFacts & {
     settings: Settings,
     cluster?: LiveCluster,
   ): Promise<string | undefined>
+  /** Says why a user's function names no leader now, which `leader` does not. It returns undefined if the function works. */
+  leaderProblem?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined>
   /**
    * Returns the features that the running cluster has enabled, with their levels. The record stores them with the
    * versions.

@@ -8,7 +8,13 @@ export type Traffic = {
   readonly port: number
   readonly sent: number
   readonly answered: number
+  /** The payload of these packets. */
+  readonly bytes?: Counts
 }
+
+type Counts = { readonly sent: number; readonly answered: number }
+
+const NOTHING: Counts = { sent: 0, answered: 0 }
 
 /** This is three requests with their replies. The counts are those of the whole run, so heartbeats get there too in the end. */
 const PACKETS_MIN = 6
@@ -32,4 +38,14 @@ export function packetsBetween(traffic: readonly Traffic[], from: string, to: st
     if (caller === from && callee === to) return sum + sent
     return caller === to && callee === from ? sum + answered : sum
   }, 0)
+}
+
+/** Returns what was counted between two readings, without the links that were silent. */
+export function trafficSince(before: readonly Traffic[], now: readonly Traffic[]): readonly Traffic[] {
+  const minus = (a: Counts = NOTHING, b: Counts = NOTHING) => ({ sent: a.sent - b.sent, answered: a.answered - b.answered })
+  return now.flatMap((link) => {
+    const old = before.find(({ caller, callee, port }) => caller === link.caller && callee === link.callee && port === link.port)
+    const packets = minus(link, old)
+    return packets.sent + packets.answered === 0 ? [] : { ...link, ...packets, bytes: minus(link.bytes, old?.bytes) }
+  })
 }

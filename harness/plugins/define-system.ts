@@ -1,9 +1,7 @@
 /** Expands the short definition of a user's system into a complete ContainerSystem. The defaults suit most servers. */
 
 import { resolve } from 'node:path'
-import { setTimeout as later } from 'node:timers/promises'
 import * as v from 'valibot'
-import { leaderOfMajority } from '../../systems/leader/majority.ts'
 import type { ClientRequest } from '../contracts/client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
@@ -12,6 +10,8 @@ import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
 import { type ServerAddress, serverAt } from '../core/server-address.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
+import { leaderQuestions } from './leader-function.ts'
+import { ReadRefused } from '../core/read-refused.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 import type { LocalSystemDefinition, SystemDefinition } from './system-definition.ts'
 
@@ -183,7 +183,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     hint: 'See docs/guide/test-your-own-system.md.',
   })
   const home = folder ?? process.cwd()
-  const { name, client, followsLeader, functions, leader, leaderSeenBy, roles = {} } = definition
+  const { name, client, followsLeader, functions, roles = {} } = definition
   const place = definition.local === true ? asProcesses(definition, home) : inContainers(definition, home)
   const serverOf = ({ address, port = place.clientPort }: NodeAddress) => serverAt(address, port)
   const open: ContainerSystem['open'] = (node, settings, _cluster, nodes = [node]) => {
@@ -220,8 +220,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
       await takesConnections(server, deadlineMs)
       if (canRead) await answersRead(() => open(node, {}), deadlineMs)
     },
-    ...(leader && { leader: (nodes, deadlineMs) => leaderInTime(leader, nodes, deadlineMs) }),
-    ...(leaderSeenBy && { leader: leaderOfMajority(leaderSeenBy) }),
+    ...leaderQuestions(definition, serverOf),
     open,
   }
 }
@@ -312,30 +311,14 @@ function inHome(home: string, image: ImageSource): ImageSource {
   return typeof image === 'string' ? image : { dockerfile: resolve(home, image.dockerfile) }
 }
 
-/**
- * Asks the user's function for the leader. It may fail or hang while a node is dead, which counts as no leader so that
- * the run continues.
- */
-async function leaderInTime(
-  ask: NonNullable<SystemDefinition['leader']>,
-  nodes: readonly NodeAddress[],
-  deadlineMs: number,
-): Promise<string | undefined> {
-  try {
-    return await Promise.race([ask(nodes, deadlineMs), later(deadlineMs, undefined, { ref: false })])
-  } catch {
-    return undefined
-  }
-}
-
 async function answersRead(open: () => ReturnType<ContainerSystem['open']>, deadlineMs: number): Promise<void> {
   const client = open()
   try {
     const { type, error } = await client.invoke(READ, deadlineMs)
-    const why = error?.message ?? error?.code ?? ''
+    const why = error?.message || (error?.code ?? '')
     if (NO_COMMAND.test(why))
       throw new PluginError('CLIENT_NOT_STARTED', `the client's command cannot be started: ${why}`)
-    if (type !== 'ok') throw new Error(`a read was answered with ${type}: ${why}`)
+    if (type !== 'ok') throw new ReadRefused(type, why)
   } finally {
     await client.close()
   }

@@ -63,7 +63,7 @@ export type SystemDefinition = {
   }) => Promise<unknown>
   /**
    * Resolves when the node serves clients. By default the node's port must accept connections, and a read must succeed
-   * if the client can read.
+   * if the client can read. If only the leader serves reads, a follower's refusal counts too.
    */
   readonly ready?: (server: ServerAddress, deadlineMs: number) => Promise<void>
   /** The smallest and the largest number of nodes. The default is 1 to 9, or the total of the `roles`. */
@@ -75,14 +75,14 @@ export type SystemDefinition = {
   readonly roles?: { readonly [role: string]: RoleDefinition }
   /**
    * Returns the name of the current leader, if any, for the fault targets `leader` and `follower`. A rejection counts
-   * as no leader.
+   * as no leader. Without it and `leaderSeenBy`, ordeal infers the leader from the traffic between the containers.
    */
-  readonly leader?: (nodes: readonly NodeAddress[], deadlineMs: number) => Promise<string | undefined>
+  readonly leader?: (nodes: readonly (NodeAddress & ServerAddress)[], deadlineMs: number) => Promise<string | undefined>
   /**
    * Asks one node for the name of the leader that it follows, which is its own name if it leads. Give it instead of
    * `leader`: ordeal then asks all nodes, takes the word of a majority, and does not wait for a node that is paused.
    */
-  readonly leaderSeenBy?: (node: NodeAddress, deadlineMs: number) => Promise<string | undefined>
+  readonly leaderSeenBy?: (node: NodeAddress & ServerAddress, deadlineMs: number) => Promise<string | undefined>
   /** Says whether another node takes over from a leader that is out. By default that is so in a cluster of three or more. */
   readonly failsOver?: boolean
   /** The length of each random fault, unless `--fault-time` gives one. By default a fault on the leader lasts until another node leads. */

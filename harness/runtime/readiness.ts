@@ -36,6 +36,7 @@ const QUESTION_MS = { first: 2_000, longest: 10_000 }
 const REPORT_EVERY_MS = 5_000
 /** Every server refuses connections while it starts, so progress does not present this answer as an error. */
 const REFUSED = /ECONNREFUSED|connection (refused|to \S+ failed)/i
+const TIMED_OUT = /no answer|time.?out|timed out|deadline|aborted|within \d+ ms/i
 const DEFAULT_LIMIT_MS = 600_000
 
 /** Returns the longest wait for nodes that show progress. `--ready-limit` sets the variable. */
@@ -95,7 +96,8 @@ export async function awaitReady(
         return
       } catch (error) {
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
-        answer = messageOf(error)
+        // The last probes get only what is left of the time, so their timeouts say nothing about the node.
+        if (questionMs >= QUESTION_MS.first || !answers.has(node.name) || !TIMED_OUT.test(messageOf(error))) answer = messageOf(error)
         answers.set(node.name, answer)
       }
       if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {

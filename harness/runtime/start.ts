@@ -15,6 +15,12 @@ import type { ClusterOptions } from './docker/cluster.ts'
 import type { ClusterImages, ImageChoices } from './docker/images/cluster-images.ts'
 import type { ImageObserver } from './docker/images/image-progress.ts'
 import { withHint } from './docker/images/with-hint.ts'
+import { infersLeader } from '../contracts/infers-leader.ts'
+import { nodeNames } from '../core/node-names.ts'
+import { nodesWithClients } from '../core/roles.ts'
+import { withInferredLeader } from './leader/inferred-leader.ts'
+import { acceptingFollowers } from './leader/refusing-followers.ts'
+import { tryLeader } from './leader/try-leader.ts'
 import { readyLimitMs } from './readiness.ts'
 import { requireLibraries } from './required-libraries.ts'
 import { attachServers } from './servers/attach-servers.ts'
@@ -116,11 +122,28 @@ export async function getHelperImage(observer: ImageObserver): Promise<void> {
   await (await import('./docker/images/cluster-images.ts')).getLinksImage(observer)
 }
 
+/** Resolves when the cluster serves. A user's system gets its leader function tried, or else an inferred leader where that is possible. */
 export async function startContainers(
   system: ContainerSystem,
   scenario: Wanted,
-  { directory, signal, onProgress, onMessage = onProgress, images }: RuntimeOptions,
+  options: RuntimeOptions,
   ports: readonly PortName[] = [],
+): Promise<AsyncCluster> {
+  const { onProgress, onMessage = onProgress } = options
+  const called = (nodes: readonly string[]) => nodesWithClients(nodes, scenario.roles ?? system.roles)
+  const ready = acceptingFollowers(system.ready.bind(system), called(nodeNames(scenario.nodes)).length, onMessage)
+  // A plugin's system may be an instance of a class, whose methods a copy would lose. `defineSystem` makes plain objects.
+  const isDefined = system.ownImage !== undefined || isLocal(system)
+  const cluster = await startServers(isDefined ? { ...system, ready } : system, scenario, options, ports)
+  await tryLeader(cluster, onMessage)
+  return infersLeader(system, scenario) ? withInferredLeader(cluster, called(cluster.nodes), system) : cluster
+}
+
+async function startServers(
+  system: ContainerSystem,
+  scenario: Wanted,
+  { directory, signal, onProgress, onMessage = onProgress, images }: RuntimeOptions,
+  ports: readonly PortName[],
 ): Promise<AsyncCluster> {
   // Add a random suffix to the name, because CI jobs in separate containers may share one engine and have the same
   // process id.

@@ -16,6 +16,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/docker/',
       'harness/runtime/holders/',
       'harness/runtime/host/',
+      'harness/runtime/leader/',
       'harness/runtime/local/',
       'harness/runtime/servers/',
       'harness/client-check/',

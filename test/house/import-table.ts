@@ -87,6 +87,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'harness/runtime/start.ts', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
   { of: 'harness/runtime/local/', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
   { of: 'harness/runtime/holders/', may: [CORE, CONTRACTS, 'node:timers/promises'] },
+  { of: 'harness/runtime/leader/', may: [CORE, CONTRACTS, 'node:timers/promises'] },
   { of: 'harness/runtime/own-keys.ts', may: [CORE, CONTRACTS, 'node:crypto'] },
   { of: 'harness/runtime/takes-connections.ts', may: [CORE, 'node:'] },
   { of: 'harness/runtime/watchable.ts', may: [CORE, CONTRACTS] },

@@ -9,7 +9,7 @@ import type { Settings } from '../../contracts/options.ts'
 const LEADER_DEADLINE_MS = 1_000
 const HASH_DEADLINE_MS = 5_000
 
-export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'status' | 'stateHashes' | 'recover'>>
+export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recover'>>
 
 /** `nodes` is called for each query, so that it uses the nodes' current addresses. */
 export function systemQuestions(
@@ -17,11 +17,11 @@ export function systemQuestions(
   nodes: () => readonly NodeAddress[],
   settings: Settings,
   cluster: LiveCluster,
-): Pick<AsyncCluster, 'leader' | 'status' | 'stateHashes' | 'recovery'> {
+): Pick<AsyncCluster, 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recovery'> {
   const askLeader = system.leader?.bind(system)
   const askStatus = system.status?.bind(system)
   const askHashes = system.stateHashes?.bind(system)
-  const { recover } = system
+  const { recover, leaderProblem } = system
   return {
     ...(recover && {
       recovery: {
@@ -30,6 +30,7 @@ export function systemQuestions(
       },
     }),
     ...(askLeader && { leader: () => askLeader(nodes(), LEADER_DEADLINE_MS, settings, cluster) }),
+    ...(leaderProblem && { leaderProblem: () => leaderProblem(nodes(), LEADER_DEADLINE_MS) }),
     ...(askStatus && { status: () => askStatus(nodes(), LEADER_DEADLINE_MS) }),
     ...(askHashes && { stateHashes: () => askHashes(nodes(), HASH_DEADLINE_MS) }),
   }

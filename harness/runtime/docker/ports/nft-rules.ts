@@ -61,7 +61,7 @@ export type Counters = {
   readonly arrived: ReadonlyMap<string, number>
 }
 
-type ListedRule = { readonly comment?: string; readonly expr?: readonly { readonly counter?: { packets: number } }[] }
+type ListedRule = { readonly comment?: string; readonly expr?: readonly { readonly counter?: { packets: number; bytes?: number } }[] }
 
 export const LIST_COUNTERS = 'list table ip ordeal'
 
@@ -78,12 +78,12 @@ export function parseCounters(text: string): Counters {
   return { dropped, arrived }
 }
 
-/** Returns the packets that the rules of a listed table have counted. Rules with the same comment are added up. */
-export function countersByComment(text: string): ReadonlyMap<string, number> {
+/** Returns the packets or bytes that the rules of a listed table have counted. Rules with the same comment are added up. */
+export function countersByComment(text: string, unit: 'packets' | 'bytes' = 'packets'): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   for (const { comment, expr } of listedRules(text)) {
-    const packets = expr?.find(({ counter }) => counter !== undefined)?.counter?.packets
-    if (comment !== undefined && packets !== undefined) counts.set(comment, (counts.get(comment) ?? 0) + packets)
+    const count = expr?.find(({ counter }) => counter !== undefined)?.counter?.[unit]
+    if (comment !== undefined && count !== undefined) counts.set(comment, (counts.get(comment) ?? 0) + count)
   }
   return counts
 }

@@ -13,17 +13,22 @@ type Node = Omit<LinkNode, 'helper'>
 type Channel = Pick<HelperChannel, 'nft' | 'run'>
 
 const TABLE = 'ip ordeal_traffic'
+/** nft counts whole packets. This is the size of an IP header and of a TCP header with timestamps. */
+const HEADER_BYTES = 52
+/** Listing the ports starts a program in each node, so frequent readings skip it once a port is known. */
+const LIST_EVERY_MS = 1_000
 
 type Counted = {
   readonly node: Node
   readonly turns: InTurn
   /** A port stays here while its server restarts. */
   readonly ports: Set<number>
-  /** The packets of the whole run, by the comments of the rules. */
+  /** The packets and bytes of the whole run, by the comments of the rules. */
   readonly totals: Map<string, number>
   /** The rules in the node, and what their counters showed last. */
   rules: string | undefined
   last: ReadonlyMap<string, number>
+  listedAtMs: number
 }
 
 export class TrafficCounter {
@@ -33,7 +38,7 @@ export class TrafficCounter {
 
   constructor(nodes: readonly Node[], channelOf: (node: Parameters<ChannelOf>[0]) => Channel) {
     const fresh = () => ({ turns: new InTurn(), ports: new Set<number>(), totals: new Map(), last: new Map() })
-    this.#counted = nodes.map((node) => ({ node, rules: undefined, ...fresh() }))
+    this.#counted = nodes.map((node) => ({ node, rules: undefined, listedAtMs: 0, ...fresh() }))
     this.#channelOf = channelOf
   }
 
@@ -45,7 +50,9 @@ export class TrafficCounter {
       this.#peersOf(node).flatMap(({ name }) =>
         [...ports].flatMap((port) => {
           const [sent = 0, answered = 0] = ['sent', 'answered'].map((way) => totals.get(`${way} ${name} ${port}`))
-          return sent + answered === 0 ? [] : { caller: name, callee: node.name, port, sent, answered }
+          const payload = (way: string, packets: number) => Math.max(0, (totals.get(`bytes ${way} ${name} ${port}`) ?? 0) - HEADER_BYTES * packets)
+          const bytes = { sent: payload('sent', sent), answered: payload('answered', answered) }
+          return sent + answered === 0 ? [] : { caller: name, callee: node.name, port, sent, answered, bytes }
         }),
       ),
     )
@@ -84,11 +91,14 @@ export class TrafficCounter {
     const { node, ports, totals, last } = counted
     if (node.isOffline === true) return
     const channel = this.#channelOf(node)
-    const [listed, sockets] = await Promise.all([channel.nft(`list table ${TABLE}`), channel.run(LIST_LISTENERS)])
+    const lists = ports.size === 0 || performance.now() - counted.listedAtMs >= LIST_EVERY_MS
+    if (lists) counted.listedAtMs = performance.now()
+    const [listed, sockets] = await Promise.all([channel.nft(`list table ${TABLE}`), lists ? channel.run(LIST_LISTENERS) : { output: '' }])
     if (listed.isOk && counted.rules !== undefined) {
-      counted.last = countersByComment(listed.output)
-      for (const [comment, packets] of counted.last)
-        totals.set(comment, (totals.get(comment) ?? 0) + Math.max(0, packets - (last.get(comment) ?? 0)))
+      const bytes = [...countersByComment(listed.output, 'bytes')].map(([comment, count]) => [`bytes ${comment}`, count] as const)
+      counted.last = new Map([...countersByComment(listed.output), ...bytes])
+      for (const [comment, count] of counted.last)
+        totals.set(comment, (totals.get(comment) ?? 0) + Math.max(0, count - (last.get(comment) ?? 0)))
     }
     for (const port of listeningPorts(sockets.output)) ports.add(port)
     const rules = trafficRules(this.#peersOf(node), [...ports])

@@ -19,7 +19,7 @@ function cluster() {
           rules.map(([, address, port, comment]) => ({
             match: `${address} ${port}`,
             comment,
-            expr: [{ counter: { packets: 0 } }],
+            expr: [{ counter: { packets: 0, bytes: 0 } }],
           })),
         )
       return {
@@ -33,7 +33,10 @@ function cluster() {
     },
   })
   const pass = (match, packets) => {
-    for (const rule of tables.get('db')) if (rule.match === match) rule.expr[0].counter.packets += packets
+    for (const { expr } of tables.get('db').filter((rule) => rule.match === match)) {
+expr[0].counter.packets += packets
+expr[0].counter.bytes += packets * 62
+}
   }
   return { nodes, tables, commands, pass, counter: new TrafficCounter(nodes, channelOf) }
 }
@@ -53,7 +56,7 @@ describe('the traffic between containers', () => {
     nodes[0].address = '198.18.0.9'
     await counter.read()
     pass('198.18.0.9 dport 5432', 10)
-    expect(await counter.read()).toEqual([{ caller: 'app', callee: 'db', port: 5432, sent: 14, answered: 2 }])
+    expect(await counter.read()).toEqual([{ caller: 'app', callee: 'db', port: 5432, sent: 14, answered: 2, bytes: { sent: 140, answered: 20 } }])
   })
 
   it('leaves out packets without payload, before it counts', async () => {

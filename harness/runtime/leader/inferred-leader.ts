@@ -1,0 +1,62 @@
+/** Gives a cluster whose system cannot be asked for its leader a `leader` that only watches, and sends nothing to the servers. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { AsyncClient } from '../../contracts/client.ts'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { LeaderGuess } from './leader-guess.ts'
+
+/** Plans ask every 25 ms, but a reading of the counters costs a few ms in each node. */
+const READ_EVERY_MS = 200
+/** The counters are read from a question for the leader until this long after it, so a cluster that nobody asks pays nothing. */
+const WATCH_MS = 10_000
+
+/** `members` are the nodes that may lead. The first answers after a long time without questions are undefined. */
+export function withInferredLeader(
+  cluster: AsyncCluster,
+  members: readonly string[],
+  { clientPort, followsLeader }: Pick<ContainerSystem, 'clientPort' | 'followsLeader'>,
+): AsyncCluster {
+  const guess = new LeaderGuess(members, clientPort)
+  let untilMs = 0
+  let isWatching = false
+  let isStopped = false
+  const watch = async (): Promise<void> => {
+    isWatching = true
+    while (!isStopped && performance.now() < untilMs) {
+      guess.noteTraffic((await cluster.traffic?.()) ?? [], performance.now())
+      await sleep(READ_EVERY_MS)
+    }
+    guess.forget()
+    isWatching = false
+  }
+  const watched = (node: string, client: AsyncClient): AsyncClient => ({
+    async invoke(request, deadlineMs) {
+      const ended = isWatching ? guess.noteCall(node) : undefined
+      const completion = await client.invoke(request, deadlineMs)
+      ended?.(completion?.type) // A user's client may resolve with anything, and the caller reports that.
+      return completion
+    },
+    close: () => client.close(),
+  })
+  return {
+    ...cluster,
+    isLeaderInferred: true,
+    async leader() {
+      untilMs = performance.now() + WATCH_MS
+      if (!isWatching) void watch()
+      return guess.leader
+    },
+    open: (node) => (followsLeader ? cluster.open(node) : watched(node, cluster.open(node))),
+    ports: {
+      ...cluster.ports,
+      async perform(step) {
+        await cluster.ports.perform(step)
+        guess.noteStep(step)
+      },
+    },
+    stop() {
+      isStopped = true
+      return cluster.stop()
+    },
+  }
+}

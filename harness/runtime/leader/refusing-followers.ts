@@ -1,0 +1,113 @@
+/**
+ * Lets the default test of readiness accept a store in which only the leader serves. Such a follower looks much like a node that is
+ * starting or stuck. So a cluster must show this pattern for a while at its start, and one whose nodes have all served never gets the excuse.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
+import { ReadRefused } from '../../core/read-refused.ts'
+
+/** These are the usual words of a follower, and the HTTP codes of a redirect and of a misdirected request. */
+const FOLLOWS = /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|moved|(?<![\d.:])(30[1278]|421)(?!\d)/i
+/** These answers come from a node that is not up, or from a client that got no answer. */
+const NOT_UP =
+  /time.?out|timed out|deadline|no answer|connect|ECONN|EPIPE|EOF|hang up|unreach|exit code|loading|starting|initiali[sz]ing|recovering|syncing|not.?ready|no.?leader/i
+/** The pattern must last this long. A follower that forwards requests may refuse them until it has heard of the leader. */
+const STEADY_MS = { ifSaid: 1_500, otherwise: 10_000 }
+
+type Ready = ContainerSystem['ready']
+
+/** The result serves one cluster, in which clients call `size` nodes. `onMessage` is told once if its followers refuse. */
+export function acceptingFollowers(
+  ready: Ready,
+  size: number,
+  onMessage: (line: string) => void,
+  nowMs = () => performance.now(),
+): Ready {
+  const probes = new Probes(ready)
+  /** The kinds of refusal that the followers gave at the start. */
+  let usual: readonly string[] | undefined
+  let steady: { readonly leader: string; readonly sinceMs: number } | undefined
+  let haveAllServed = false
+
+  function learn(): void {
+    const { serving, refusals } = probes
+    const [leader] = serving
+    const isSaid = refusals.every((why) => FOLLOWS.test(why))
+    if (leader === undefined || refusals.length !== size - 1 || (!isSaid && size < 3)) {
+      steady = undefined
+      return
+    }
+    if (steady?.leader !== leader) steady = { leader, sinceMs: nowMs() }
+    if (nowMs() - steady.sinceMs < (isSaid ? STEADY_MS.ifSaid : STEADY_MS.otherwise)) return
+    usual = refusals.map(kindOf)
+    onMessage(`note: only one node serves reads, so ordeal takes the others for followers. They answer: ${refusals[0]}`)
+  }
+
+  return async (node, deadlineMs) => {
+    if (node.clients === false || haveAllServed) return ready(node, deadlineMs)
+    const endMs = nowMs() + deadlineMs
+    try {
+      await probes.ask(node, deadlineMs)
+      haveAllServed = usual === undefined && probes.serving.length === size
+    } catch (error) {
+      const why = refusalIn(error)
+      // Half of the time is kept back, so that a silent peer does not make this node look silent.
+      const isLed = why !== undefined && (await probes.servesBeside(node, (endMs - nowMs()) / 2))
+      if (usual === undefined) learn()
+      if (!isLed || usual === undefined || !(FOLLOWS.test(why) || usual.includes(kindOf(why)))) throw error
+    }
+  }
+}
+
+/** Keeps each node's latest answer. Callers share a probe that is under way, since each may start a client program. */
+class Probes {
+  readonly #ready: Ready
+  readonly #nodes = new Map<string, { readonly node: NodeAddress; readonly deadlineMs: number }>()
+  readonly #open = new Map<string, Promise<void>>()
+  readonly #answers = new Map<string, { readonly serves: boolean; readonly refusal?: string | undefined }>()
+
+  constructor(ready: Ready) {
+    this.#ready = ready
+  }
+
+  get serving(): readonly string[] {
+    return [...this.#answers].flatMap(([name, { serves }]) => (serves ? name : []))
+  }
+
+  get refusals(): readonly string[] {
+    return [...this.#answers.values()].flatMap(({ refusal }) => refusal ?? [])
+  }
+
+  async ask(node: NodeAddress, deadlineMs: number): Promise<void> {
+    const probe = this.#ready(node, deadlineMs)
+    this.#nodes.set(node.name, { node, deadlineMs })
+    this.#open.set(node.name, probe)
+    try {
+      await probe
+      this.#answers.set(node.name, { serves: true })
+    } catch (error) {
+      this.#answers.set(node.name, { serves: false, refusal: refusalIn(error) })
+      throw error
+    } finally {
+      this.#open.delete(node.name)
+    }
+  }
+
+  /** Asks the other nodes anew, because the leader may have changed since they were found ready. */
+  servesBeside({ name }: NodeAddress, withinMs: number): Promise<boolean> {
+    const others = [...this.#nodes.values()].filter(({ node }) => node.name !== name)
+    const serves = Promise.any(others.map(({ node, deadlineMs }) => this.#open.get(node.name) ?? this.ask(node, deadlineMs)))
+    return Promise.race([serves.then(() => true).catch(() => false), sleep(Math.max(1, withinMs), false, { ref: false })])
+  }
+}
+
+/** Returns the node's words if they may be those of a follower. */
+function refusalIn(error: unknown): string | undefined {
+  if (!(error instanceof ReadRefused)) return undefined
+  return FOLLOWS.test(error.why) || !NOT_UP.test(error.why) ? error.why : undefined
+}
+
+/** Drops the names and addresses in a refusal, which change with the leader. A status code stays. */
+function kindOf(why: string): string {
+  return why.replace(/[\w.:-]*\d[\w.:-]*/g, (word) => /^\D*([3-5]\d\d)\D*$/.exec(word)?.[1] ?? '')
+}

@@ -1,0 +1,55 @@
+/**
+ * Finds a leader in the traffic of a short time. A leader exchanges heartbeats and entries with every follower, and followers
+ * hardly talk to each other, so the busy links form a star with the leader at its centre.
+ */
+import { packetsBetween, type Traffic } from '../../core/traffic.ts'
+
+/** A link with fewer round trips may have carried only a handshake or a vote. */
+const ROUND_TRIPS_MIN = 4
+/** A leader's link to a follower is more than this many times as busy as any link between two followers. */
+const CONTRAST = 3
+/** A link that has less than this share of a node's busiest one leads to a candidate, or to a node that has fallen silent. */
+const SHARE_MIN = 0.2
+/** Entries and heartbeats are larger than their acknowledgements, so a leader sends at least this many times what it gets. */
+const BYTES_RATIO = 1.15
+
+export type Star = { readonly centre: string; readonly followers: readonly string[] }
+
+export type Network = {
+  readonly members: readonly string[]
+  /** Returns false if a fault keeps these two nodes from talking. */
+  areLinked(a: string, b: string): boolean
+}
+
+/** Returns whether the traffic is enough to tell a star from noise. */
+export function isEnough(traffic: readonly Traffic[]): boolean {
+  return traffic.some(({ caller, callee }) => roundTrips(traffic, caller, callee) >= 2 * ROUND_TRIPS_MIN)
+}
+
+/** Returns the largest stars, if they span a majority. A single busy link gives two, since either end may be its centre. */
+export function largestStars(traffic: readonly Traffic[], network: Network): readonly Star[] {
+  const stars = network.members.map((centre) => starAround(centre, traffic, network))
+  const most = Math.max(Math.floor(network.members.length / 2), ...stars.map(({ followers }) => followers.length))
+  return stars.filter(({ followers }) => followers.length === most)
+}
+
+function starAround(centre: string, traffic: readonly Traffic[], { members, areLinked }: Network): Star {
+  const peers = members.filter((node) => node !== centre && areLinked(centre, node))
+  const spoke = (peer: string) => roundTrips(traffic, centre, peer)
+  const rim = Math.max(0, ...peers.flatMap((a) => peers.map((b) => roundTrips(traffic, a, b))))
+  const least = Math.max(ROUND_TRIPS_MIN, CONTRAST * rim + 1, ...peers.map((peer) => SHARE_MIN * spoke(peer)))
+  return { centre, followers: peers.filter((peer) => spoke(peer) >= least) }
+}
+
+function roundTrips(traffic: readonly Traffic[], a: string, b: string): number {
+  return Math.min(packetsBetween(traffic, a, b), packetsBetween(traffic, b, a))
+}
+
+/** Returns whether the centre sent clearly more bytes than it got. Requests that are forwarded to the port of the clients blur that. */
+export function sendsMore(traffic: readonly Traffic[], { centre, followers }: Star, clientPort: number): boolean {
+  const ofPeers = traffic.filter(({ port }) => port !== clientPort)
+  const bytes = (ofPeers.length > 0 ? ofPeers : traffic).map((each) => ({ ...each, ...each.bytes }))
+  return followers.every(
+    (follower) => packetsBetween(bytes, centre, follower) > BYTES_RATIO * packetsBetween(bytes, follower, centre),
+  )
+}
