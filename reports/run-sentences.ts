@@ -71,13 +71,19 @@ export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string
   return `${listed(broken)} (${anomalies})${inside}${held === 0 ? '' : `; ${held} held`}`
 }
 
+/** Returns a text such as '3 changes', or undefined if the run knew of no leader. */
+export function leaderChangesText({ leaderChanges, isLeaderInferred }: RunRecord): string | undefined {
+  if (leaderChanges === undefined) return undefined
+  return `${counted(leaderChanges, 'change')}${isLeaderInferred ? ', inferred from the traffic between the nodes' : ''}`
+}
+
 /** Says in one line how hard the run tried, such as '8 120 operations succeeded under faults, 3 failovers, 2 restarts'. */
-export function effortText({ effort }: RunRecord): string | undefined {
+export function effortText({ effort, isLeaderInferred }: RunRecord): string | undefined {
   if (effort === undefined) return undefined
   const { okUnderFaults, failovers, restarts } = effort
   return [
     `${counted(okUnderFaults, 'operation')} succeeded under faults`,
-    ...(failovers === undefined ? [] : [counted(failovers, 'failover')]),
+    ...(failovers === undefined ? [] : [counted(failovers, isLeaderInferred ? 'inferred failover' : 'failover')]),
     counted(restarts, 'restart'),
   ].join(', ')
 }

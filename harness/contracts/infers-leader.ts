@@ -7,7 +7,10 @@ import type { System } from './system.ts'
  * Returns whether ordeal can try to infer the leader of a user's system that does not name it. Only containers have counters of
  * their traffic, and it takes three nodes to tell the centre of a star from its ends.
  */
-export function infersLeader(system: System, { nodes, roles, attached }: Pick<Scenario, 'nodes' | 'roles' | 'attached'>): boolean {
+export function infersLeader(
+  system: System,
+  { nodes, roles, attached }: Pick<Scenario, 'nodes' | 'roles' | 'attached'>,
+): boolean {
   if (system.runtime !== 'containers' || system.ownImage === undefined || system.leader !== undefined) return false
   return attached?.servers === undefined && nodesWithClients(nodeNames(nodes), roles ?? system.roles).length >= 3
 }

@@ -42,9 +42,14 @@ export function packetsBetween(traffic: readonly Traffic[], from: string, to: st
 
 /** Returns what was counted between two readings, without the links that were silent. */
 export function trafficSince(before: readonly Traffic[], now: readonly Traffic[]): readonly Traffic[] {
-  const minus = (a: Counts = NOTHING, b: Counts = NOTHING) => ({ sent: a.sent - b.sent, answered: a.answered - b.answered })
+  const minus = (a: Counts = NOTHING, b: Counts = NOTHING) => ({
+    sent: a.sent - b.sent,
+    answered: a.answered - b.answered,
+  })
   return now.flatMap((link) => {
-    const old = before.find(({ caller, callee, port }) => caller === link.caller && callee === link.callee && port === link.port)
+    const old = before.find(
+      ({ caller, callee, port }) => caller === link.caller && callee === link.callee && port === link.port,
+    )
     const packets = minus(link, old)
     return packets.sent + packets.answered === 0 ? [] : { ...link, ...packets, bytes: minus(link.bytes, old?.bytes) }
   })

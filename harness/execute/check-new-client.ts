@@ -11,6 +11,7 @@
 import { type Answer, ask } from '../client-check/ask.ts'
 import { LossyProxy } from '../client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest } from '../contracts/client.ts'
+import type { AsyncCluster } from '../contracts/cluster.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { PluginError } from '../core/errors.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
@@ -77,12 +78,11 @@ export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRu
       const answers = await askWithoutServer(system.open({ name: 'none', address }, settings), trial, address)
       const cluster = await runtime.start(ports)
       try {
-        const [first = ''] = nodesWithClients(cluster.nodes, roles)
         const requests = client.hasLateEffects === true ? [trial.read] : [trial.write, trial.read]
-        const doubt = await askCluster(cluster.open(first), requests, schema)
+        const { doubt, aside = '' } = await askInTurn(cluster, nodesWithClients(cluster.nodes, roles), requests, schema)
         onChecked(
           doubt === undefined
-            ? `client     checked: ${answers + requests.length} answers are as documented (ordeal client-check finds more)`
+            ? `client     checked: ${answers + requests.length} answers are as documented${aside} (ordeal client-check finds more)`
             : `client     doubtful: without any fault, ${doubt} (ordeal client-check tests the client alone)`,
         )
       } catch (error) {
@@ -136,30 +136,46 @@ async function askWithoutServer(client: AsyncClient, { read, write }: Trial, add
   return answers
 }
 
+type Finding = { readonly doubt?: string; readonly isRefused?: true; readonly aside?: string }
+
+/** Goes on to the next node if one does not serve, since it may be a follower. Each gets its own key, as its write may have happened. */
+async function askInTurn(
+  cluster: Pick<AsyncCluster, 'open'>,
+  [first = '', ...others]: readonly string[],
+  requests: readonly ClientRequest[],
+  schema: OpSchema,
+): Promise<Finding> {
+  const found = await askCluster(cluster.open(first), requests, schema)
+  for (const [i, node] of found.isRefused ? others.entries() : []) {
+    const own = requests.map((request) =>
+      request.key === undefined ? request : { ...request, key: `${request.key}-${i}` },
+    )
+    const next = await askCluster(cluster.open(node), own, schema)
+    if (!next.isRefused) return { ...next, aside: ` with ${node}, but on ${first} ${found.doubt}` }
+  }
+  return found
+}
+
 /**
  * Sends a write and a read, or only a read. Returns a description of the problem if a request is not ok or the read misses the
  * value. That does not end the run, because the system may be at fault.
  */
-async function askCluster(
-  client: AsyncClient,
-  requests: readonly ClientRequest[],
-  schema: OpSchema,
-): Promise<string | undefined> {
+async function askCluster(client: AsyncClient, requests: readonly ClientRequest[], schema: OpSchema): Promise<Finding> {
   try {
     let seen: Json = null
     for (const { f, ...request } of requests) {
       const { said, value = null, error = '' } = await answerOf(client, { f, ...request })
-      if (said !== 'ok') return `a ${f} ended with ${said} ${error}`.trimEnd()
+      if (said !== 'ok') return { doubt: `a ${f} ended with ${said} ${error}`.trimEnd(), isRefused: true }
       const problem = schemaProblem(schema, f, 'ok', value)
       if (problem !== undefined)
         throw new PluginError('CLIENT_BREACH', `the client broke its contract: ${problem}`, { hint: HINT })
       seen = f === TRANSACTION ? ((value as readonly Statement[])[0]?.[2] ?? null) : value
     }
     const [write, read] = requests
-    if (write === undefined || read === undefined) return undefined
+    if (write === undefined || read === undefined) return {}
     // Accept the written value by itself or inside an array, as a read of a set or a list returns it.
-    if ([seen].flat().includes(VALUE)) return undefined
-    return missedText(write, read, seen)
+    if ([seen].flat().includes(VALUE)) return {}
+    return { doubt: missedText(write, read, seen) }
   } finally {
     await client.close()
   }

@@ -33,6 +33,7 @@ import { declareAhead } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
 import { warnOfKnownBugs } from './known-bugs.ts'
+import { lookForLeader } from './look-for-leader.ts'
 import type { Observer } from './observer.ts'
 import { retryingMissed } from './retry-missed.ts'
 import { runTraced } from './trace-run.ts'
@@ -189,8 +190,9 @@ function runtimeOf(
       kind: 'containers',
       hasLeader,
       async start(ports) {
-        const cluster = await startContainers(system, scenario, options, ports)
+        let cluster = await startContainers(system, scenario, options, ports)
         try {
+          cluster = await lookForLeader(cluster, run, options)
           await declareAhead(cluster, system, workload, { ...options, onWait })
           onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
           await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.

@@ -53,7 +53,10 @@ async function replyOf(
   const answered = async (): Promise<Reply> => {
     const leader = await ask()
     if (names.some((name) => name === leader)) return { leader }
-    return { leader, problem: `returned ${inspect(leader, { breakLength: Infinity })}, which is none of ${names.join(', ')}` }
+    return {
+      leader,
+      problem: `returned ${inspect(leader, { breakLength: Infinity })}, which is none of ${names.join(', ')}`,
+    }
   }
   const late = later(deadlineMs, { problem: `gave no answer within ${deadlineMs} ms` }, { ref: false })
   return Promise.race([answered(), late]).catch((error: unknown) => {

@@ -11,10 +11,8 @@
  * Features that only some real clusters have join steps 3 and 6 as observers (harness/observers/).
  */
 
-import { familyOn } from '../../nemesis/families/real-files.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { ownFamiliesOf } from '../../nemesis/own-families.ts'
-import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
 import { knownSystem } from '../../systems/index.ts'
 import type { PlanRunner } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
@@ -47,6 +45,7 @@ import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { factsOfRun } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
+import { type PlanParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
 import { readHistoryFile } from './store/reader.ts'
@@ -126,16 +125,22 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
  */
 export async function runScenario(given: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', given, PARTS)
-  const parts = { ...given, system: given.system ?? knownSystem(given.scenario.system) }
+  let parts = { ...given, system: given.system ?? knownSystem(given.scenario.system) }
   const { store, runtime } = parts
   const beganNs = parts.monotonicNs()
-  const schedule = scheduleOf(parts)
+  let schedule = scheduleOf(parts)
   store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
   let driven: DrivenRun
   try {
-    driven = await (runtime.kind === 'sim'
-      ? runInSimulator(parts, runtime.create(), schedule)
-      : runInContainers(parts, await runtime.start(portsNeeded(parts)), schedule))
+    if (runtime.kind === 'sim') driven = await runInSimulator(parts, runtime.create(), schedule)
+    else {
+      const cluster = await runtime.start(portsNeeded(parts))
+      if (cluster.isLeaderInferred && !runtime.hasLeader) {
+        parts = { ...parts, runtime: { ...runtime, hasLeader: true } }
+        schedule = await redrawn(parts, cluster)
+      }
+      driven = await runInContainers(parts, cluster, schedule)
+    }
   } finally {
     store.close()
   }
@@ -146,6 +151,18 @@ export async function runScenario(given: RunParts): Promise<RunResult> {
   const facts = factsOf(parts, driven, history)
   const checked = await parts.check(history, facts)
   return { record: recordOf(parts, driven, { history, facts, checked, steps, beganNs }), history }
+}
+
+/** Replaces the stored schedule with one that aims at the leader. The cluster already runs, so it is removed if that fails. */
+async function redrawn(parts: RunParts, cluster: AsyncCluster): Promise<Schedule> {
+  try {
+    const schedule = scheduleForFoundLeader(parts)
+    parts.store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
+    return schedule
+  } catch (error) {
+    await cluster.stop()
+    throw error
+  }
 }
 
 function factsOf(parts: RunParts, driven: DrivenRun, history: History): RunFacts {
@@ -175,10 +192,10 @@ function recordOf(
   { history, facts: { ownFamilies }, checked, steps, beganNs }: CheckedHistory,
 ): RunRecord {
   const { scenario, runtime, startedAt } = parts
-  const { failures = [], plans, zeroNs } = driven
+  const { failures = [], plans, zeroNs, isLeaderInferred } = driven
   const leaders = driven.leaders.with(plans?.leaders ?? [])
   const { hasLeader, failsOver } = leaderFactsOf(parts, parts.runtime.hasLeader)
-  const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts }
+  const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts, isLeaderInferred }
   const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ownFamilies, ...seen })
   const isStopped = driven.early.sighting !== undefined
   const observed = driven.observations.map((each) =>
@@ -204,6 +221,7 @@ function recordOf(
     replay: parts.replay,
     declared: declaredBy({ ...parts, own: parts.families.filter(isUsersFamily) }, scenario),
     ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),
+    ...(isLeaderInferred && { isLeaderInferred }),
     ...(zeroNs !== undefined && { zeroAt: wallClock(startedAt, zeroNs - beganNs) }),
   }
   return judge(scenario, history, results, Object.assign(circumstances, ...observed.map(({ fields }) => fields)))
@@ -255,22 +273,10 @@ export function portsNeeded({
   return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps])]
 }
 
-type PlanParts = ActorParts & Pick<RunParts, 'schedule'>
-
-function scheduleOf(parts: PlanParts): Schedule {
-  const { scenario, families, runtime, schedule } = parts
-  if (schedule !== undefined) return schedule
-  const drawing = families.map((family) => familyOn(runtime.kind, family))
-  const requests = scenario.nemeses.flatMap(({ family: type, target, role }) => {
-    const family = drawing.find((candidate) => candidate.type === type)
-    return family === undefined ? [] : [{ family, target, role }]
-  })
-  return planFaults(scenario, requests, leaderFactsOf(parts, runtime.hasLeader))
-}
-
 type DrivenRun = Actors & {
   /** The reading of the monotonic clock at time 0 of the history. It is absent in the simulator. */
   readonly zeroNs?: number
+  readonly isLeaderInferred?: true | undefined
   readonly versions: { readonly [name: string]: string }
   readonly limitsReached?: readonly string[]
   readonly observations: readonly Observation[]
@@ -323,7 +329,7 @@ async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule:
     const driven = await driveContainers(parts, cluster, observed, schedule, startNs)
     parts.onStage?.('evidence')
     leftOut.push(...(await collectEvidence(cluster, parts.store, true, parts.machineNs(startNs))))
-    return { ...driven, zeroNs: startNs, leftOut }
+    return { ...driven, zeroNs: startNs, isLeaderInferred: cluster.isLeaderInferred, leftOut }
   } finally {
     try {
       await cluster.saveLogs(parts.store.path('nodes'))

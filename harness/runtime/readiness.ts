@@ -97,7 +97,8 @@ export async function awaitReady(
       } catch (error) {
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         // The last probes get only what is left of the time, so their timeouts say nothing about the node.
-        if (questionMs >= QUESTION_MS.first || !answers.has(node.name) || !TIMED_OUT.test(messageOf(error))) answer = messageOf(error)
+        if (questionMs >= QUESTION_MS.first || !answers.has(node.name) || !TIMED_OUT.test(messageOf(error)))
+          answer = messageOf(error)
         answers.set(node.name, answer)
       }
       if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {

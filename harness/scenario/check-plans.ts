@@ -5,12 +5,14 @@ import { familyOn, whyNotSimulated } from '../../nemesis/families/real-files.ts'
 import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
 import { Mistake } from '../conductor/plan/mistake.ts'
 import { rehearse } from '../conductor/plan/rehearse.ts'
+import { infersLeader } from '../contracts/infers-leader.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { isPlan } from '../contracts/plan.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
+import { dependsOnLeader } from '../core/faults/fault.ts'
 import { unknownName } from '../core/nearest.ts'
 import { nodesOfScenario } from '../core/node-names.ts'
 import { planMistake } from '../core/plan/mistake.ts'
@@ -37,15 +39,33 @@ export type Rehearsed = Omit<Rehearsal, 'families'> & {
 const IMPOSSIBLE_HINT = 'Take another fault for this step. `ordeal list nemeses` shows them all.'
 const NO_PLANS: Rehearsed = { plans: [], steps: [], families: [], triggers: [], lengthNs: 0, isEndless: false }
 
+/** A leader that must be inferred counts only if a random fault names it, since the store may turn out to have none. */
 export function leaderFactsIn(run: ResolvedScenario): ReturnType<typeof leaderFactsOf> {
-  return leaderFactsOf(run, run.system.leader !== undefined)
+  const { system, scenario } = run
+  const isInferred = infersLeader(system, scenario) && scenario.nemeses.some(dependsOnLeader)
+  return leaderFactsOf(run, system.leader !== undefined || isInferred)
+}
+
+/** Returns whether plans that have passed their rehearsal would fail it without an inferred leader. */
+export function plansNeedLeader(run: ResolvedScenario, plans: readonly FaultPlan[]): boolean {
+  try {
+    rehearsePlans(run, plans, false)
+    return false
+  } catch (error) {
+    if (error instanceof UsageError) return true
+    throw error
+  }
 }
 
 /**
  * Returns what the plans would do. Throws UsageError PLAN_MISTAKE for a step that
  * cannot work, and so also for a fault or a trigger that the system or its runtime lacks.
  */
-export function rehearsePlans(run: ResolvedScenario, given: readonly FaultPlan[]): Rehearsed {
+export function rehearsePlans(
+  run: ResolvedScenario,
+  given: readonly FaultPlan[],
+  mayInfer = infersLeader(run.system, run.scenario),
+): Rehearsed {
   if (given.length === 0) return NO_PLANS
   const { scenario, system, families, refusals } = run
   const { hasLeader } = leaderFactsIn(run)
@@ -63,7 +83,13 @@ export function rehearsePlans(run: ResolvedScenario, given: readonly FaultPlan[]
   for (const plan of plans) checkUses(plan, family)
   const tried = (type: string) =>
     system.runtime === 'sim' ? refusing(family(type)) : familyOn('containers', family(type))
-  const setting = { nodes: nodesOfScenario(scenario), roles, hasLeader, followsLeader: system.followsLeader, seed }
+  const setting = {
+    nodes: nodesOfScenario(scenario),
+    roles,
+    hasLeader: hasLeader || mayInfer,
+    followsLeader: system.followsLeader,
+    seed,
+  }
   const rehearsal = rehearse(plans, { ...setting, family: tried })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, run)
   return { ...rehearsal, plans, families: rehearsal.families.map(family) }

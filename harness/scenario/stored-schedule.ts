@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { familyOn } from '../../nemesis/families/real-files.ts'
 import { faultFamily, targetOf } from '../../nemesis/index.ts'
 import { isPossibleTarget, resolveTarget } from '../../nemesis/targets.ts'
+import { infersLeader } from '../contracts/infers-leader.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { HarnessError, messageOf, UsageError } from '../core/errors.ts'
@@ -88,7 +89,10 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
   // A rotation may draw a target that nobody can ask for by name.
   if (role !== undefined || family.inTurns?.includes(target) !== true)
     targetOf(family, role ?? target, namesIn(scenario))
-  const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(run).hasLeader }
+  const cluster = {
+    nodes: scenario.nodes,
+    hasLeader: leaderFactsIn(run).hasLeader || infersLeader(run.system, scenario),
+  }
   if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
     throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)
   const names = nodesOfScenario(scenario)

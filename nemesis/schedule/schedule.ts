@@ -129,7 +129,7 @@ export function possibleTargets(
   const what =
     impossible.length > 0 && !tooSmall ? `${family.type}:${impossible.join(`, ${family.type}:`)}` : family.type
   throw new UsageError('IMPOSSIBLE_FAULT', `${what} cannot hit anything in a cluster of ${cluster.nodes}`, {
-    hint: 'A partition needs two nodes, a minority three, and a leader a system that can be asked for it.',
+    hint: 'A partition needs two nodes, a minority three, and a leader a system that names it, or three containers whose traffic shows it.',
     facts: { family: family.type, impossible, nodes: cluster.nodes, hasLeader: cluster.hasLeader },
   })
 }

@@ -7,7 +7,7 @@ import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { partitionOf, partitionText } from './partition.ts'
 
-type Run = Pick<RunRecord, 'scenario' | 'declared'>
+type Run = Pick<RunRecord, 'scenario' | 'declared' | 'isLeaderInferred'>
 
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
 export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
@@ -25,7 +25,7 @@ export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, ru
       : undefined) ??
     linkSentence(summary) ??
     family?.sentence?.replaceAll('{was}', nodes.length > 1 ? 'were' : 'was').replaceAll('{nodes}', () => named) ??
-    `The fault '${clipped(type, 40)}' hit ${isLeader ? 'the leader ' : ''}${named}`
+    `The fault '${clipped(type, 40)}' hit ${isLeader ? `the ${run.isLeaderInferred ? 'inferred ' : ''}leader ` : ''}${named}`
   if (family?.isInstant === true && (beganNs ?? flapNs) === undefined)
     return `${text} at ${seconds(summary.phases.applied ?? startNs)}.`
   return `${text}${flapNs === undefined ? '' : ', on and off,'} from ${seconds(startNs)} to ${seconds(endNs)}.`

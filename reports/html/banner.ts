@@ -173,7 +173,10 @@ function stopped(record: RunRecord): Content {
   return stoppedLines(record).map((text) => html`<p class="lead"><b>Stopped</b> ${clipped(text, 600)}</p>`)
 }
 
-function figures({ counts, durationNs, leaderChanges, scenario }: RunRecord, faults: readonly FaultView[]): Markup {
+function figures(
+  { counts, durationNs, leaderChanges, isLeaderInferred, scenario }: RunRecord,
+  faults: readonly FaultView[],
+): Markup {
   const none = scenario.plans === undefined ? 'none planned' : 'none injected'
   const { ok, fail, info } = counts.all
   const inForce = faults.filter(({ state }) => state === 'in force').length
@@ -184,7 +187,8 @@ function figures({ counts, durationNs, leaderChanges, scenario }: RunRecord, fau
     keyFigure('Failed', count(fail), 'definitely did not happen'),
     keyFigure('Unknown', count(info), 'may have happened'),
     keyFigure('Faults in force', count(inForce), faults.length === 0 ? none : planned),
-    leaderChanges !== undefined && keyFigure('Leader changes', count(leaderChanges)),
+    leaderChanges !== undefined &&
+      keyFigure(isLeaderInferred ? 'Inferred leader changes' : 'Leader changes', count(leaderChanges)),
   )
   return html`<dl class="figures">${all}</dl>`
 }

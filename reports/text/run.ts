@@ -36,6 +36,7 @@ import {
   checksOf,
   effortText,
   expectationText,
+  leaderChangesText,
   outcomeOf,
   outcomeText,
   reasonsOf,
@@ -261,7 +262,7 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
   const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeText(counts)})`)
   const applied = withMonitorsCounted(checksOf(record)).filter(({ verdict }) => verdict !== 'not-applicable')
   const faults = faultTotals(record)
-  const changes = record.leaderChanges
+  const changes = leaderChangesText(record)
   const effort = effortText(record)
   return [
     row('checked', line(applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing'), paint),
@@ -270,7 +271,7 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
     ...(faults.length === 0 ? [row('faults', whyNoFaults(record), paint)] : faultLines(record, paint)),
     ...(effort === undefined ? [] : [row('tried', effort, paint)]),
     ...servedLines(record, paint),
-    ...(changes === undefined ? [] : [row('leader', counted(changes, 'change'), paint)]),
+    ...(changes === undefined ? [] : [row('leader', changes, paint)]),
     ...(record.leftOut.length === 0 ? [] : rows('left out', inPlainWords(record.leftOut.join('; ')), paint, 200)),
   ]
 }

@@ -12,7 +12,7 @@ import { diskRows } from '../disk-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
 import { faultsText, whyNoFaults } from '../fault-view.ts'
-import { count, counted, seconds } from '../format.ts'
+import { count, seconds } from '../format.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
@@ -22,6 +22,7 @@ import {
   brokenText,
   checksOf,
   effortText,
+  leaderChangesText,
   outcomeText,
   reasonsOf,
   stoppedLines,
@@ -82,7 +83,6 @@ function figureRows(record: RunRecord): readonly Row[] {
     results,
     counts: { all },
     durationNs,
-    leaderChanges,
     leftOut,
   } = record
   const leadership = leadershipRows(record)
@@ -100,7 +100,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
     {
       label: 'leader',
-      text: leaderChanges === undefined || leadership.length > 0 ? '' : counted(leaderChanges, 'change'),
+      text: leadership.length > 0 ? '' : (leaderChangesText(record) ?? ''),
       isOptional: true,
     },
     { label: 'left out', text: inPlainWords(leftOut.join('; ')) },

@@ -49,8 +49,8 @@ export function hitsFollowers({ target, role }: Aim): boolean {
 }
 
 /** Returns true if the fault's nodes can be chosen only while a leader is known. */
-export function dependsOnLeader(fault: Fault): boolean {
-  return isRole(fault.target) || hitsFollowers(fault)
+export function dependsOnLeader(fault: Aim): boolean {
+  return (fault.target !== undefined && isRole(fault.target)) || hitsFollowers(fault)
 }
 
 /** A fault as planned. Only the fault family named in `type` interprets the `parameters`. */

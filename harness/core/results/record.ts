@@ -98,6 +98,8 @@ export type RunRecord = {
   readonly leaderChanges?: number
   /** The observed leaders in order of time, up to LEADERS_KEPT of them. Times are in ns since the run's start. */
   readonly leaders?: readonly LeaderSeen[]
+  /** This is set if the leaders, and so the failovers and the targets of faults, are ordeal's guess from the traffic between the nodes. */
+  readonly isLeaderInferred?: true
   /** It is absent if no fault was in force, and in the records of earlier releases. */
   readonly effort?: Effort
   /** The steps that the user's own fault families took. */
@@ -155,6 +157,7 @@ export const CIRCUMSTANCES = [
   'replay',
   'leaderChanges',
   'leaders',
+  'isLeaderInferred',
   'effort',
   'ownFamilies',
   'liveness',

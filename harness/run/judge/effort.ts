@@ -60,6 +60,7 @@ export type Tried = {
   readonly ownFamilies?: OwnFamilies | undefined
   /** It is absent if the system cannot name its leader. */
   readonly leaders: readonly LeaderSeen[] | undefined
+  readonly isLeaderInferred?: true | undefined
   readonly failsOver: boolean
   readonly restarts: Restarts
   readonly plans?: { readonly plans: readonly FaultPlan[] } | undefined
@@ -217,6 +218,11 @@ function failoverDoubts(tried: Tried, spans: readonly Span[]): string[] {
     scenario.nemeses.length === 0
       ? 'with a longer `for`. If the plan need not force a failover, delete its line `drawn`'
       : `for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s`
+  if (tried.isLeaderInferred)
+    return [
+      `no failover was seen: ${leader}, the inferred leader, was taken out for up to ${longest.toFixed(1)} s, and the traffic showed no successor. ` +
+        `Define the system with leaderSeenBy, or let faults outlast the election, ${advice}`,
+    ]
   return [
     `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over. ` +
       `Let faults outlast the election, ${advice}` +

@@ -9,7 +9,9 @@ import type { Settings } from '../../contracts/options.ts'
 const LEADER_DEADLINE_MS = 1_000
 const HASH_DEADLINE_MS = 5_000
 
-export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recover'>>
+export type AskedSystem = Partial<
+  Pick<ContainerSystem, 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recover'>
+>
 
 /** `nodes` is called for each query, so that it uses the nodes' current addresses. */
 export function systemQuestions(

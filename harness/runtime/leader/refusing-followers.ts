@@ -7,7 +7,8 @@ import type { ContainerSystem, NodeAddress } from '../../contracts/container-sys
 import { ReadRefused } from '../../core/read-refused.ts'
 
 /** These are the usual words of a follower, and the HTTP codes of a redirect and of a misdirected request. */
-const FOLLOWS = /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|moved|(?<![\d.:])(30[1278]|421)(?!\d)/i
+const FOLLOWS =
+  /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|moved|(?<![\d.:])(30[1278]|421)(?!\d)/i
 /** These answers come from a node that is not up, or from a client that got no answer. */
 const NOT_UP =
   /time.?out|timed out|deadline|no answer|connect|ECONN|EPIPE|EOF|hang up|unreach|exit code|loading|starting|initiali[sz]ing|recovering|syncing|not.?ready|no.?leader/i
@@ -96,8 +97,13 @@ class Probes {
   /** Asks the other nodes anew, because the leader may have changed since they were found ready. */
   servesBeside({ name }: NodeAddress, withinMs: number): Promise<boolean> {
     const others = [...this.#nodes.values()].filter(({ node }) => node.name !== name)
-    const serves = Promise.any(others.map(({ node, deadlineMs }) => this.#open.get(node.name) ?? this.ask(node, deadlineMs)))
-    return Promise.race([serves.then(() => true).catch(() => false), sleep(Math.max(1, withinMs), false, { ref: false })])
+    const serves = Promise.any(
+      others.map(({ node, deadlineMs }) => this.#open.get(node.name) ?? this.ask(node, deadlineMs)),
+    )
+    return Promise.race([
+      serves.then(() => true).catch(() => false),
+      sleep(Math.max(1, withinMs), false, { ref: false }),
+    ])
   }
 }
 

@@ -19,5 +19,7 @@ export async function tryLeader(
     problem = await cluster.leaderProblem?.()
   }
   if (problem !== undefined)
-    onMessage(`warning: without any fault, ${problem}. Nothing can be aimed at the leader until this function returns its name.`)
+    onMessage(
+      `warning: without any fault, ${problem}. Nothing can be aimed at the leader until this function returns its name.`,
+    )
 }

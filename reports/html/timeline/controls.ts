@@ -129,7 +129,7 @@ function lanesKey({ leaders, witnesses }: ChartData, { hasOrder }: PackedTimelin
     boxEntry('info', 'unknown: may take effect later'),
     witnesses.length > 0 && [operationEntry('strong', 'in the witness'), WITNESS_END_ENTRY],
     hasOrder && legendEntry(point, 'the order that the checker found; choose a key or an operation'),
-    isAsked && html`<span>the leader was asked for twice a second; a new colour is a new leader</span>`,
+    isAsked && html`<span>the leader was sampled twice a second; a new colour is a new leader</span>`,
   ])
 }
 

@@ -61,7 +61,10 @@ export type Counters = {
   readonly arrived: ReadonlyMap<string, number>
 }
 
-type ListedRule = { readonly comment?: string; readonly expr?: readonly { readonly counter?: { packets: number; bytes?: number } }[] }
+type ListedRule = {
+  readonly comment?: string
+  readonly expr?: readonly { readonly counter?: { packets: number; bytes?: number } }[]
+}
 
 export const LIST_COUNTERS = 'list table ip ordeal'
 

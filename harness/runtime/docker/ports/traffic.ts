@@ -50,7 +50,8 @@ export class TrafficCounter {
       this.#peersOf(node).flatMap(({ name }) =>
         [...ports].flatMap((port) => {
           const [sent = 0, answered = 0] = ['sent', 'answered'].map((way) => totals.get(`${way} ${name} ${port}`))
-          const payload = (way: string, packets: number) => Math.max(0, (totals.get(`bytes ${way} ${name} ${port}`) ?? 0) - HEADER_BYTES * packets)
+          const payload = (way: string, packets: number) =>
+            Math.max(0, (totals.get(`bytes ${way} ${name} ${port}`) ?? 0) - HEADER_BYTES * packets)
           const bytes = { sent: payload('sent', sent), answered: payload('answered', answered) }
           return sent + answered === 0 ? [] : { caller: name, callee: node.name, port, sent, answered, bytes }
         }),
@@ -93,9 +94,14 @@ export class TrafficCounter {
     const channel = this.#channelOf(node)
     const lists = ports.size === 0 || performance.now() - counted.listedAtMs >= LIST_EVERY_MS
     if (lists) counted.listedAtMs = performance.now()
-    const [listed, sockets] = await Promise.all([channel.nft(`list table ${TABLE}`), lists ? channel.run(LIST_LISTENERS) : { output: '' }])
+    const [listed, sockets] = await Promise.all([
+      channel.nft(`list table ${TABLE}`),
+      lists ? channel.run(LIST_LISTENERS) : { output: '' },
+    ])
     if (listed.isOk && counted.rules !== undefined) {
-      const bytes = [...countersByComment(listed.output, 'bytes')].map(([comment, count]) => [`bytes ${comment}`, count] as const)
+      const bytes = [...countersByComment(listed.output, 'bytes')].map(
+        ([comment, count]) => [`bytes ${comment}`, count] as const,
+      )
       counted.last = new Map([...countersByComment(listed.output), ...bytes])
       for (const [comment, count] of counted.last)
         totals.set(comment, (totals.get(comment) ?? 0) + Math.max(0, count - (last.get(comment) ?? 0)))

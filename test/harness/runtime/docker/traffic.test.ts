@@ -34,9 +34,9 @@ function cluster() {
   })
   const pass = (match, packets) => {
     for (const { expr } of tables.get('db').filter((rule) => rule.match === match)) {
-expr[0].counter.packets += packets
-expr[0].counter.bytes += packets * 62
-}
+      expr[0].counter.packets += packets
+      expr[0].counter.bytes += packets * 62
+    }
   }
   return { nodes, tables, commands, pass, counter: new TrafficCounter(nodes, channelOf) }
 }
@@ -56,7 +56,9 @@ describe('the traffic between containers', () => {
     nodes[0].address = '198.18.0.9'
     await counter.read()
     pass('198.18.0.9 dport 5432', 10)
-    expect(await counter.read()).toEqual([{ caller: 'app', callee: 'db', port: 5432, sent: 14, answered: 2, bytes: { sent: 140, answered: 20 } }])
+    expect(await counter.read()).toEqual([
+      { caller: 'app', callee: 'db', port: 5432, sent: 14, answered: 2, bytes: { sent: 140, answered: 20 } },
+    ])
   })
 
   it('leaves out packets without payload, before it counts', async () => {

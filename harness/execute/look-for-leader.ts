@@ -1,0 +1,80 @@
+/** Decides before a run whether it uses an inferred leader. A store that shows none runs as if ordeal could not infer one. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { faultFamily } from '../../nemesis/index.ts'
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import { UsageError } from '../core/errors.ts'
+import { dependsOnLeader } from '../core/faults/fault.ts'
+import { nodesWithClients } from '../core/roles.ts'
+import { electionOf } from '../run/judge/election-of.ts'
+import { leaderFactsIn, plansNeedLeader } from '../scenario/check-plans.ts'
+import type { PreparedRun } from '../scenario/run-plan.ts'
+
+/** Members that exchange no packet in the first of these times have no heartbeats. The second suffices for one heartbeat a second. */
+const LOOK_MS = { ifSilent: 1_300, ifTalking: 6_000, ifNeeded: 10_000 }
+const POLL_MS = 50
+
+type Listener = { readonly signal: AbortSignal; readonly onMessage: (line: string) => void }
+
+/** Returns the cluster that the run drives. Throws UsageError IMPOSSIBLE_FAULT if its faults need a leader, and none shows. */
+export async function lookForLeader(
+  cluster: AsyncCluster,
+  run: PreparedRun,
+  { signal, onMessage }: Listener,
+  lookMs = LOOK_MS,
+): Promise<AsyncCluster> {
+  const { leader: _, isLeaderInferred, ...leaderless } = cluster
+  if (isLeaderInferred !== true) return cluster
+  const isNeeded = needsLeader(run)
+  if (leaderFactsIn(run).hasHolders || !(isNeeded || gainsByLeader(run))) return leaderless
+  const members = nodesWithClients(cluster.nodes, run.scenario.roles)
+  const talks = async () =>
+    (await cluster.traffic?.())?.some(({ caller, callee }) => members.includes(caller) && members.includes(callee))
+  const leader =
+    (await leaderWithin(cluster, isNeeded ? lookMs.ifNeeded : lookMs.ifSilent, signal)) ??
+    (!isNeeded && (await talks()) ? await leaderWithin(cluster, lookMs.ifTalking - lookMs.ifSilent, signal) : undefined)
+  if (leader !== undefined) {
+    onMessage(`leader     ${leader}, inferred from the traffic between the nodes`)
+    return cluster
+  }
+  if (!isNeeded) return leaderless
+  throw new UsageError(
+    'IMPOSSIBLE_FAULT',
+    `the faults need a leader, but the TCP traffic between ${members.join(', ')} showed none within ${lookMs.ifNeeded / 1000} s`,
+    {
+      hint: 'Aim at `one` or at a node by its name. If the store has a leader, define the system with `leaderSeenBy`.',
+    },
+  )
+}
+
+function needsLeader(run: PreparedRun): boolean {
+  const { schedule = [], faultPlans = [] } = run
+  return (
+    leaderFactsIn(run).hasLeader ||
+    schedule.some(({ fault }) => dependsOnLeader(fault)) ||
+    plansNeedLeader(run, faultPlans)
+  )
+}
+
+/**
+ * Returns whether random faults should aim at a leader although the user did not ask for it. Faults other than kills, pauses and cuts
+ * blur the traffic, so a fault could be skipped for want of a leader. Containers that the user started get no harder faults unasked.
+ */
+function gainsByLeader(run: PreparedRun): boolean {
+  const { scenario, system, families, schedule } = run
+  const { nemeses, pace, attached } = scenario
+  if (pace !== 'adaptive' || schedule !== undefined || (attached !== undefined && attached.compose === undefined))
+    return false
+  if (electionOf(run) !== undefined || system.failsOver?.(scenario) === false) return false
+  const ports = nemeses.flatMap(({ family }) => faultFamily(family, families).needs)
+  return (
+    nemeses.some(({ target }) => target === undefined) && ports.every((port) => port === 'process' || port === 'links')
+  )
+}
+
+async function leaderWithin(cluster: AsyncCluster, timeMs: number, signal: AbortSignal): Promise<string | undefined> {
+  for (const endMs = performance.now() + timeMs; ; await sleep(POLL_MS)) {
+    signal.throwIfAborted()
+    const leader = await cluster.leader?.()
+    if (leader !== undefined || performance.now() >= endMs) return leader
+  }
+}

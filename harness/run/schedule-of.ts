@@ -1,0 +1,33 @@
+/** Draws the random faults of a run. */
+import { familyOn } from '../../nemesis/families/real-files.ts'
+import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
+import type { Schedule } from '../core/results/record.ts'
+import type { ActorParts } from './drive/actors.ts'
+import { leaderFactsOf } from './judge/election-of.ts'
+
+export type PlanParts = ActorParts & { readonly schedule?: Schedule }
+
+export function scheduleOf(parts: PlanParts): Schedule {
+  const { scenario, families, runtime, schedule } = parts
+  if (schedule !== undefined) return schedule
+  const drawing = families.map((family) => familyOn(runtime.kind, family))
+  const requests = scenario.nemeses.flatMap(({ family: type, target, role }) => {
+    const family = drawing.find((candidate) => candidate.type === type)
+    return family === undefined ? [] : [{ family, target, role }]
+  })
+  return planFaults(scenario, requests, leaderFactsOf(parts, runtime.hasLeader))
+}
+
+/**
+ * Draws the faults anew for a leader that was inferred although no fault named it. The centre of the traffic may be a primary that
+ * nobody replaces, so a fault waits for a failover for at most a third of the run.
+ */
+export function scheduleForFoundLeader(parts: PlanParts): Schedule {
+  const mostNs = Math.round(parts.scenario.timeMs / 3) * 1e6
+  return (
+    parts.schedule ??
+    scheduleOf(parts).map((planned) =>
+      (planned.awaitsFailoverNs ?? 0) > mostNs ? { ...planned, awaitsFailoverNs: mostNs } : planned,
+    )
+  )
+}
