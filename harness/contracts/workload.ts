@@ -33,6 +33,8 @@ export type WorkloadContext = {
   readonly settings?: Settings
   /** Returns whether this worker's node refuses writes. By default no node does. */
   readonly onlyReads?: (worker: number) => boolean
+  /** Returns how often a fault has begun or ended so far. It is absent in the simulator, whose seeds must keep their histories. */
+  readonly faultChanges?: () => number
 }
 
 export type Workload = {

@@ -8,6 +8,7 @@ import type { GeneratorEvent } from '../contracts/generator.ts'
 import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
 import type { Request } from '../generator/source.ts'
+import { freshSlot } from './across-faults.ts'
 import { keyName } from './numbered-keys.ts'
 
 /** A key is replaced by a fresh one after this many operations, which keeps its history short enough to check. */
@@ -86,10 +87,6 @@ function count(state: RegisterState, place: number, slot: Slot): RegisterState {
   const operations = slot.operations + 1
   if (operations < OPERATIONS_PER_KEY) return { ...state, slots: state.slots.with(place, { ...slot, operations }) }
   return { ...state, slots: state.slots.with(place, freshSlot(state.nextKey)), nextKey: state.nextKey + 1 }
-}
-
-function freshSlot(number: number): Slot {
-  return { number, operations: 0, given: [] }
 }
 
 /**

@@ -7,7 +7,7 @@
 import type { Workload } from '../contracts/workload.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { clients } from '../generator/route.ts'
-import { source } from '../generator/source.ts'
+import { sourceAcrossFaults } from './across-faults.ts'
 import { finalReads } from './final-reads.ts'
 import { REGISTER_SCHEMA } from './register-schema.ts'
 import { drawOperation, observeCompletion, registerState } from './register-state.ts'
@@ -17,13 +17,10 @@ export const register: Workload = {
   summary: 'reads, writes and compare-and-sets of versioned registers, two clients to a key',
   schema: REGISTER_SCHEMA,
   plainValues: false,
-  generator({ random, concurrency }) {
-    return source({
-      random,
-      state: registerState(keysInUse(concurrency)),
-      draw: drawOperation,
-      observe: observeCompletion,
-    })
+  generator(context) {
+    const { random, concurrency } = context
+    const state = registerState(keysInUse(concurrency))
+    return sourceAcrossFaults({ random, state, draw: drawOperation, observe: observeCompletion }, context)
   },
   finalGenerator: () => clients(eachWorker(finalReads('read'))),
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],

@@ -36,6 +36,8 @@ export type LiveParts = {
   readonly leaders: Pick<LeaderLog, 'leaderSince'>
   /** If true, the faults of the schedule wait for the system. Otherwise they keep their times. */
   readonly waits: boolean
+  /** Returns how often a fault has begun or ended. Only real clusters have it. */
+  readonly faultChanges?: (() => number) | undefined
 }
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
@@ -51,6 +53,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     onlyReads,
     nodes: nodes.length,
     ...(election && { election }),
+    ...(live?.faultChanges && { faultChanges: live.faultChanges }),
   })
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)

@@ -6,7 +6,8 @@ import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
 import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
-import { source } from '../../generator/source.ts'
+import type { SourceDefinition } from '../../generator/source.ts'
+import { freshSlot, sourceAcrossFaults } from '../across-faults.ts'
 import { keyName } from '../numbered-keys.ts'
 
 /** The number of recently submitted elements that are remembered for each object. */
@@ -38,12 +39,18 @@ type State = { readonly slots: readonly Slot[]; readonly nextKey: number; readon
 
 export function keyedObjects(
   { operationsPerKey, draw }: ObjectRules,
-  { random, concurrency, functions }: WorkloadContext,
+  context: WorkloadContext,
+  canRead: boolean,
 ): Generator {
+  const { random, concurrency, functions } = context
   const keys = Math.max(1, Math.ceil(concurrency / 2))
   const has = (f: string) => functions?.includes(f) ?? true
-  const state: State = { slots: Array.from({ length: keys }, (_, number) => unused(number)), nextKey: keys, fresh: 1 }
-  return source({
+  const state: State = {
+    slots: Array.from({ length: keys }, (_, number) => freshSlot(number)),
+    nextKey: keys,
+    fresh: 1,
+  }
+  const definition: Required<SourceDefinition<State>> = {
     random,
     state,
     draw({ slots, nextKey, fresh }, stream) {
@@ -53,7 +60,7 @@ export function keyedObjects(
       const isGiven = value === fresh || (Array.isArray(value) && value.includes(fresh))
       const isLast = slot.operations + 1 === operationsPerKey
       const given = isGiven ? [...slot.given, fresh].slice(-REMEMBERED) : slot.given
-      const after = isLast ? unused(nextKey) : { ...slot, operations: slot.operations + 1, given }
+      const after = isLast ? freshSlot(nextKey) : { ...slot, operations: slot.operations + 1, given }
       return {
         request: { f, value, key: keyName(slot.number) },
         state: {
@@ -64,11 +71,8 @@ export function keyedObjects(
       }
     },
     observe: learn,
-  })
-}
-
-function unused(number: number): Slot {
-  return { number, operations: 0, given: [] }
+  }
+  return sourceAcrossFaults(definition, context, canRead)
 }
 
 function learn(state: State, { type, key, value }: GeneratorEvent): State {

@@ -158,7 +158,7 @@ function plainWorkload({ operationsPerKey, draw, takes, ...object }: PlainObject
   return {
     ...object,
     plainValues: true,
-    generator: (context) => keyedObjects({ operationsPerKey, draw }, context),
+    generator: (context) => keyedObjects({ operationsPerKey, draw }, context, takes === undefined),
     finalGenerator: () => clients(eachWorker(takes === undefined ? finalReads('read') : finalTakes(takes))),
     checkers: ['linearizability', 'stats'],
   }

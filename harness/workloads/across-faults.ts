@@ -1,0 +1,105 @@
+/**
+ * Makes a workload on short-lived keys read after a fault what it wrote before. Otherwise it would use up its keys during an outage, or
+ * overwrite them, and a loss would show only in the final reads or never. Whenever a fault has begun or ended:
+ *
+ * - Every second key in use is retired, so that no write can ever hide what became of its last one.
+ * - The other keys stay, because some bugs need changes on both sides of a fault. Each is only read until a read has succeeded.
+ * - All retired keys are read once more, the newest first. A bad snapshot shows only on old keys, and only once its node leads.
+ */
+import type { Generator, GeneratorEvent, Worker } from '../contracts/generator.ts'
+import type { WorkloadContext } from '../contracts/workload.ts'
+import { type Request, type SourceDefinition, source } from '../generator/source.ts'
+import { keyName } from './numbered-keys.ts'
+
+/** One in this many operations reads a retired key, until all have been read. */
+const OPERATIONS_PER_REREAD = 4
+
+type Slot = { readonly number: number; readonly operations: number; readonly given: readonly number[] }
+
+/** The keys in use. All others below `nextKey` are retired. */
+type Keys = { readonly slots: readonly Slot[]; readonly nextKey: number }
+
+type State<Inner> = {
+  readonly inner: Inner
+  /** The number of starts and ends of faults so far. The other fields describe the time since the last one. */
+  readonly changes: number
+  /** The keys that stayed in use and have not been read. */
+  readonly unread: readonly string[]
+  /** The number of the next retired key to read. It counts down to -1. */
+  readonly next: number
+  /** The retired keys whose read did not succeed. */
+  readonly again: readonly string[]
+  /** The workers that are busy with one of these reads. */
+  readonly readers: readonly Worker[]
+}
+
+export function freshSlot(number: number): Slot {
+  return { number, operations: 0, given: [] }
+}
+
+/** An object without `read`, such as a queue, shows a loss when it is emptied, so it only has to outlive the outage. */
+export function sourceAcrossFaults<Inner extends Keys>(
+  definition: Required<SourceDefinition<Inner>>,
+  { faultChanges }: WorkloadContext,
+  canRead = true,
+): Generator {
+  if (faultChanges === undefined) return source(definition)
+  const observe = (inner: Inner, event: GeneratorEvent): Inner => refunded(definition.observe(inner, event), event)
+  if (!canRead) return source({ ...definition, observe })
+  return source<State<Inner>>({
+    random: definition.random,
+    state: { inner: definition.state, changes: 0, unread: [], next: -1, again: [], readers: [] },
+    draw(before, random, worker) {
+      const changes = faultChanges()
+      const state = changes === before.changes ? before : afterChange(before.inner, changes)
+      const { inner, unread, next, again } = state
+      const reading = (key: string, change?: Partial<State<Inner>>): { request: Request; state: State<Inner> } => ({
+        request: { f: 'read', value: null, key },
+        state: { ...state, ...change, readers: [...state.readers, worker] },
+      })
+      if ((next >= 0 || again.length > 0) && random.integer(1, OPERATIONS_PER_REREAD) === 1)
+        return again[0] === undefined
+          ? reading(keyName(next), { next: retiredBelow(next, inner) })
+          : reading(again[0], { again: again.slice(1) })
+      const { request, state: after } = definition.draw(inner, random, worker)
+      const { key = '' } = request
+      return unread.includes(key) ? reading(key) : { request, state: { ...state, inner: after } }
+    },
+    observe(state, event) {
+      const { type, worker, key = '' } = event
+      if (type === 'invoke' || !state.readers.includes(worker)) return { ...state, inner: observe(state.inner, event) }
+      const isInUse = state.inner.slots.some(({ number }) => keyName(number) === key)
+      return {
+        ...state,
+        inner: definition.observe(state.inner, event),
+        unread: type === 'ok' ? state.unread.filter((other) => other !== key) : state.unread,
+        again: type === 'ok' || isInUse ? state.again : [...state.again, key],
+        readers: state.readers.filter((other) => other !== worker),
+      }
+    },
+  })
+}
+
+/** A failed operation costs the checker nothing, so it does not count towards its key's life. */
+function refunded<Inner extends Keys>(inner: Inner, { type, key }: GeneratorEvent): Inner {
+  if (type !== 'fail') return inner
+  const refund = (slot: Slot): Slot =>
+    keyName(slot.number) === key ? { ...slot, operations: slot.operations - 1 } : slot
+  return { ...inner, slots: inner.slots.map(refund) }
+}
+
+function afterChange<Inner extends Keys>(before: Inner, changes: number): State<Inner> {
+  let { nextKey } = before
+  const slots = before.slots.map((slot, place) =>
+    place % 2 === 0 && slot.operations > 0 ? freshSlot(nextKey++) : slot,
+  )
+  const inner = { ...before, slots, nextKey }
+  const unread = slots.flatMap(({ number, operations }) => (operations > 0 ? keyName(number) : []))
+  return { inner, changes, unread, next: retiredBelow(nextKey, inner), again: [], readers: [] }
+}
+
+function retiredBelow(limit: number, { slots }: Keys): number {
+  let retired = limit - 1
+  while (slots.some(({ number }) => number === retired)) retired--
+  return retired
+}
