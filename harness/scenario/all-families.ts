@@ -62,7 +62,7 @@ export function promisedFaults({ promises }: System, settings: Scenario['setting
 }
 
 /** Returns whether the settings contain an assignment such as 'reads=linearizable'. */
-function isSetTo(assignment: string, settings: Scenario['settings']): boolean {
+export function isSetTo(assignment: string, settings: Scenario['settings']): boolean {
   const [name = '', value] = assignment.split('=')
   return settings[name] === value
 }

@@ -60,10 +60,14 @@ export async function attachedBy(options: ClusterChoices): Promise<RunningCluste
   if (kill !== undefined || start !== undefined)
     throw refused('ordeal kills and starts containers itself: leave out --kill and --start')
   const services = port?.includes(':') ? servicesIn(port) : undefined
-  const { roles, ...nodes } = await (file === undefined
+  const { roles, keepsData, ...nodes } = await (file === undefined
     ? containersOf(options, services)
     : projectOf(file, options, services))
-  const withRoles = (attached: AttachedCluster) => ({ attached, ...(roles && { roles }) })
+  const withRoles = (attached: AttachedCluster) => ({
+    attached,
+    ...(roles && { roles }),
+    ...(keepsData && { keepsData }),
+  })
   if (system !== undefined && system !== ATTACHED) {
     if (port === undefined && client === undefined) return withRoles({ ...nodes, ...commands })
     throw refused(`${system} has its own port and client: leave out --port and --client`)
@@ -127,6 +131,7 @@ function isPort(text: string): boolean {
 type Containers = Pick<AttachedCluster, 'compose' | 'variables' | 'standIn'> & {
   readonly containers: string[]
   readonly roles?: NodeRole[]
+  readonly keepsData?: true
 }
 
 /**
@@ -172,7 +177,7 @@ async function projectOf(
   { env = [], others }: AttachOptions,
   services: readonly ServicePort[] = [],
 ): Promise<Containers> {
-  const [{ readComposeFile, variablesInUse }, { membersOf }, { requireIsolable }, { regionOf, standInOf }] =
+  const [{ readComposeFile, variablesInUse }, { hasVolume, membersOf }, { requireIsolable }, { regionOf, standInOf }] =
     await Promise.all([
       import('../runtime/docker/compose/compose-file.ts'),
       import('../runtime/docker/compose/project-config.ts'),
@@ -196,6 +201,7 @@ async function projectOf(
   const region = regionOf(config.services[nodes[0]?.service ?? ''])
   return {
     compose: file,
+    ...(nodes.every(({ service }) => hasVolume(config.services[service])) && { keepsData: true as const }),
     ...(standIn !== undefined && { standIn: { service: standIn, region } }),
     ...(Object.keys(variables).length > 0 && { variables }),
     containers: nodes.map(({ name }) => name),

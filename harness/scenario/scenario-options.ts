@@ -4,7 +4,7 @@
  */
 
 import { defaultsOfLength, resolveSettings } from '../contracts/options.ts'
-import { isLocal, type System } from '../contracts/system.ts'
+import type { System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
 import { UsageError } from '../core/errors.ts'
 import { TRANSACTION } from '../core/isolation.ts'
@@ -18,6 +18,7 @@ import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.t
 import { workloadOn } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
+import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
 import { DEFAULTS } from './defaults.ts'
 import type { LoadedPlans } from './load-faults.ts'
@@ -66,19 +67,8 @@ export type LimitOptions = {
 const CONCURRENCY_MAX = 1_000
 const RATE_MAX = 1_000_000
 
-/** A cluster that was already running, with the roles of its nodes if they differ. */
-export type RunningCluster = { readonly attached: AttachedCluster; readonly roles?: Roles }
-
-/**
- * Returns the default faults. Partitions need containers, and a server that ordeal did not start can be killed only
- * with `--kill`.
- */
-function usualFaults(system: System, attached: AttachedCluster | undefined): string {
-  if (system.usual?.nemesis !== undefined) return system.usual.nemesis
-  if (isLocal(system)) return 'kill'
-  if (attached?.servers === undefined) return DEFAULTS.nemesis
-  return attached.kill === undefined ? 'none' : 'kill'
-}
+/** A cluster that was already running, with the roles of its nodes if they differ. `keepsData` says that a compose file gives each node a volume. */
+export type RunningCluster = { readonly attached: AttachedCluster; readonly roles?: Roles; readonly keepsData?: true }
 
 /** Looks up the system and the workload that the options name. `own` holds the families of the files that `--nemesis` names. */
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
@@ -126,13 +116,14 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
   const settings = resolveSettings(table, { ...usual, ...parseSettings(options.set ?? []) })
   const place = { system, refusals, settings: { ...settings }, nodes, roles }
-  const nemesis = options.nemesis ?? usualFaults(system, running?.attached)
+  const version = versionOf(system, options)
+  const election = 'leads' in workload.schema ? system.election?.(settings) : undefined
+  const run = { ...place, ...length, version, election, workload: workload.name }
+  const nemesis = options.nemesis ?? defaultFaults(system, run, running)
   const faults = {
     ...nemesesOf(nemesis, options, { ...place, attached: running?.attached }, own, plans),
     ...plansOf(options, plans),
   }
-  const version = versionOf(system, options)
-  const election = 'leads' in workload.schema ? system.election?.(settings) : undefined
   return {
     format: SCENARIO_FORMAT,
     name: options.name ?? scenarioName({ system: system.name, workload: workload.name, ...faults }),

@@ -16,6 +16,7 @@ import { planLongFaults } from './long-faults.ts'
 import type { Span } from './pace.ts'
 import { planRotation } from './rotation.ts'
 import { type FaultRequest, planSchedule } from './schedule.ts'
+import { withTurnsOfAll } from './whole-cluster.ts'
 
 export type LeaderFacts = {
   /** True if the system can report its leader. */
@@ -51,7 +52,8 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
   const begun = isShort ? withFollowerFirst(drawn, requests, plan.random.stream('follower')) : drawn
   const familyOf = failoverFamilies(requests, nodes, isReal)
   const schedule = withRoles(awaitsFailovers ? withFirstCutBothWays(begun, familyOf) : begun, requests)
-  return withWaits(schedule, {
+  // In the simulator, further turns would change the histories of pinned seeds.
+  return withWaits(isReal ? withTurnsOfAll(schedule, plan) : schedule, {
     forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined ? familyOf : undefined,
     forRecovery: pace === 'adaptive' && quietTime === undefined,
   })

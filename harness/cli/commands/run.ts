@@ -127,7 +127,8 @@ async function planFromOptions(
     () => 'removing what was started',
   )
   const { scenario, system, refusals } = plan
-  printMessage(`fault rotation (${scenario.intensity}): ${scenario.nemeses.map(({ family }) => family).join(', ')}`)
+  const names = scenario.nemeses.map(({ family, target }) => (target === 'all' ? `${family}:all` : family))
+  printMessage(`fault rotation (${scenario.intensity}): ${names.join(', ')}`)
   const isNamed = (reason: string) => scenario.nemeses.some(({ family }) => reason.startsWith(`${family}: `))
   const leftOut = allFamilies(system, { ...scenario, refusals }).leftOut.filter((reason) => !isNamed(reason))
   if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)

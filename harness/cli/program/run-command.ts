@@ -70,7 +70,8 @@ export function addFaults(command: Command): void {
     .optionsGroup('Faults:')
     .option(
       '--nemesis <faults>',
-      `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
+      `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis}, ` +
+        'and kill:all for real nodes that keep their data)',
       lastNemesis,
     )
     .option(

@@ -37,6 +37,18 @@ describe('a compose file', needs(COMPOSE), () => {
   })
   afterEach(() => void vi.unstubAllEnvs())
 
+  it.each([
+    ['/data', true],
+    ['kept:/data', true],
+    ['kept:/data:ro', false],
+    ['./code:/app', false],
+  ])('restarts all nodes by default if each can write to a volume: %s', async (mount, restarts) => {
+    const services = { a: { image: 'app', volumes: ['/data'] }, b: { image: 'app', volumes: [mount] } }
+    writeFileSync(compose, JSON.stringify({ services, volumes: { kept: {} } }))
+    const { nemeses } = await planned({ port: '80', nemesis: undefined })
+    expect(nemeses.some(({ target }) => target === 'all')).toBe(restarts)
+  })
+
   it('has a node for each container that stays, and clients only on the first service of --port', async () => {
     const { attached, roles } = await planned({ env: ['REPLICAS=2'] })
     expect(attached?.containers).toEqual(['orders', 'my-billing-1', 'my-billing-2'])

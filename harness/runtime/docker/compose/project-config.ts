@@ -65,6 +65,11 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
   })
 }
 
+/** Returns true if the service can write to a volume. A bind mount does not count, since it often holds only code or settings. */
+export function hasVolume({ volumes = [] }: ComposeService = {}): boolean {
+  return volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true)
+}
+
 /** Returns the project's containers, in the order of their services. Throws UsageError COMPOSE_FILE. */
 export function membersOf({ services }: ComposeConfig): readonly Member[] {
   const awaited = Object.values(services)

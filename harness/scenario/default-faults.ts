@@ -1,0 +1,53 @@
+/** Chooses the faults of a run whose options name none. */
+import type { ContainerSystem } from '../contracts/container-system.ts'
+import { isLocal, type System } from '../contracts/system.ts'
+import { nodeNames } from '../core/node-names.ts'
+import type { Roles } from '../core/roles.ts'
+import type { AttachedCluster, Scenario } from '../core/scenario.ts'
+import { isSetTo, promisedFaults } from './all-families.ts'
+import { DEFAULTS } from './defaults.ts'
+
+/** A shorter run needs all its time for the failovers. */
+const SHORTEST_WITH_RESTART_MS = 30_000
+
+type Run = Pick<Scenario, 'settings' | 'nodes' | 'timeMs' | 'election' | 'version' | 'workload'> & {
+  readonly roles: Roles | undefined
+}
+type Running = { readonly attached: AttachedCluster; readonly keepsData?: true }
+
+/** Partitions need containers, and a server that ordeal did not start can be killed only with `--kill`. */
+export function defaultFaults(system: System, run: Run, running: Running | undefined): string {
+  if (system.usual?.nemesis !== undefined) return system.usual.nemesis
+  if (isLocal(system)) return 'kill'
+  if (running?.attached.servers !== undefined) return running.attached.kill === undefined ? 'none' : 'kill'
+  // Simulated seeds keep their histories, and a test of elections stores nothing that a restart could lose.
+  if (system.runtime === 'sim' || run.election !== undefined || run.timeMs < SHORTEST_WITH_RESTART_MS)
+    return DEFAULTS.nemesis
+  const keepsData = running === undefined ? declaresData(system, run) : running.keepsData === true
+  return keepsData && !disclaimsKills(system, run) ? `${DEFAULTS.nemesis},kill:all` : DEFAULTS.nemesis
+}
+
+/** Returns true if every node has a folder that outlives a kill. The nodes have no addresses yet, so they get placeholders. */
+function declaresData(system: ContainerSystem, { nodes: count, roles, settings, version }: Run): boolean {
+  const nodes = nodeNames(count).map((name, i) => ({ ...roles?.[i], name, address: `127.0.0.${i + 1}` }))
+  const layout = { run: 'planned', nodes, settings, ...(version !== undefined && { version }) }
+  try {
+    return nodes.every((node) => system.container(layout, node).dataPaths.length > 0)
+  } catch {
+    // If the definition also fails with real addresses, the start of the cluster reports that.
+    return false
+  }
+}
+
+/** Returns true if the system lists the faults that it tolerates without `kill`, or withholds a promise under kills. */
+function disclaimsKills(system: System, run: Run): boolean {
+  const tolerated = promisedFaults(system, run.settings)
+  if (tolerated.length > 0 && !tolerated.includes('kill')) return true
+  return system.promises.some(
+    ({ promised, faults, settings, workload = run.workload }) =>
+      promised === 'not promised' &&
+      faults.includes('kill') &&
+      workload === run.workload &&
+      settings.every((assignment) => isSetTo(assignment, run.settings)),
+  )
+}
