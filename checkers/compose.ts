@@ -30,14 +30,20 @@ export function compose(
 }
 
 /**
+ * Each unknown outcome can double the work for an op, and the check shares its thread with the clients, the faults and the signals.
+ * Simulated time does not pass meanwhile, and a simulated seed must keep the op at which it stops, so only real runs have this limit.
+ */
+const REAL_STEPS_PER_OP = 3_000
+
+/**
  * Returns the online monitor (`Watch`) of the first named checker that can check the run while it is in progress, or
  * undefined if none can.
  */
-export function watchOf(names: readonly string[], run: RunFacts): Watch | undefined {
+export function watchOf(names: readonly string[], run: RunFacts, isReal = false): Watch | undefined {
   const watcher = names
     .map(checkerNamed)
     .find((checker) => checker.watch !== undefined && checker.applies(run) === true)
-  return watcher?.watch?.(run, WATCH_BUDGET)
+  return watcher?.watch?.(run, WATCH_BUDGET, isReal ? REAL_STEPS_PER_OP : undefined)
 }
 
 const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {

@@ -15,10 +15,14 @@ import { findModel } from './models/index.ts'
  * Creates the monitor that checks a run in progress. It reports nothing if the model does not exist, and stops once the
  * model cannot read an op. The checker reports both cases after the run.
  */
-export function watchLinearizability({ model, schema }: RunFacts, budget: Budget): Watch {
+export function watchLinearizability(
+  { model, schema }: RunFacts,
+  budget: Budget,
+  stepsPerEvent: number = budget.steps,
+): Watch {
   const historyModel = findModel(model)
   if (historyModel === undefined) return { note: () => undefined }
-  return new LinearizabilityWatch(historyModel, (f) => schema[f]?.outsideModel === true, budget)
+  return new LinearizabilityWatch(historyModel, (f) => schema[f]?.outsideModel === true, { ...budget, stepsPerEvent })
 }
 
 class LinearizabilityWatch implements Watch {
@@ -28,7 +32,11 @@ class LinearizabilityWatch implements Watch {
   readonly #asked = new Map<number, Json>()
   #isOver = false
 
-  constructor(historyModel: HistoryModel, isOutside: (f: string) => boolean, budget: Budget) {
+  constructor(
+    historyModel: HistoryModel,
+    isOutside: (f: string) => boolean,
+    budget: Budget & { readonly stepsPerEvent: number },
+  ) {
     const split = ({ key }: Asked) => key ?? ''
     this.#model = historyModel
     this.#isOutside = isOutside

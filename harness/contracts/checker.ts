@@ -116,9 +116,10 @@ export type Checker = {
   twin?(history: History, run: RunFacts): readonly RecheckFinding[]
   /**
    * Starts checking during the run, for `--stop-on-violation`. It is called only if `applies` returned true. A checker
-   * without it checks only after the run.
+   * without it checks only after the run. On a real cluster, faults and signals wait while it works, so it must give up on
+   * an op that needs more than `stepsPerOp` steps.
    */
-  watch?(run: RunFacts, budget: Budget): Watch
+  watch?(run: RunFacts, budget: Budget, stepsPerOp?: number): Watch
 }
 
 /**

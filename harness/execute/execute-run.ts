@@ -102,7 +102,10 @@ async function runOn(
   follower.onStage?.('start')
   const run = { ...plan, scenario, workload }
   const faults = await faultsOf(run, { ...observer, onMessage })
-  const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, factsOfRun(run)) : undefined
+  const watch =
+    scenario.stopOnViolation === true
+      ? watchOf(workload.checkers, factsOfRun(run), system.runtime !== 'sim')
+      : undefined
   const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
   const warnings = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
   const store = RunStore.create(out, scenario, new Date())

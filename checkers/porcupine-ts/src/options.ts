@@ -13,9 +13,12 @@ export const CHECK_OPTIONS = [
 ] as const satisfies readonly (keyof CheckOptions)[]
 
 /** Validates the options of a check. Throws TypeError for an unknown option, or a budget that is not a number. */
-export function refuseWrongOptions(options: CheckOptions, valid: readonly string[] = CHECK_OPTIONS): void {
+export function refuseWrongOptions(
+  options: CheckOptions & { readonly stepsPerEvent?: number },
+  valid: readonly string[] = CHECK_OPTIONS,
+): void {
   refuseUnknownOptions(options, valid)
-  for (const name of BUDGETS) {
+  for (const name of [...BUDGETS, 'stepsPerEvent'] as const) {
     const value: unknown = options[name]
     if (value === undefined || (typeof value === 'number' && !Number.isNaN(value))) continue
     if (name === 'deadline' && typeof value === 'number') continue // A NaN deadline gets a RangeError later.

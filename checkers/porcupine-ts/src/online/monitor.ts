@@ -55,15 +55,15 @@ export type Monitor<Input, Output> = {
 
 /**
  * Creates a monitor. `steps` limits the total work for all events, and `bytes` the memory held at once. The defaults
- * are those of a check.
+ * are those of a check. `stepsPerEvent` limits the work for one event, for a caller that must not be held up.
  */
 export function createMonitor<State, Input, Output>(
   model: Model<State, Input, Output>,
-  options: Pick<CheckOptions, 'steps' | 'bytes'> = {},
+  options: Pick<CheckOptions, 'steps' | 'bytes'> & { readonly stepsPerEvent?: number } = {},
 ): Monitor<Input, Output> {
-  refuseWrongOptions(options, ['steps', 'bytes'])
-  const { steps = DEFAULT_STEPS, bytes = DEFAULT_BYTES } = options
-  return new AllParts(model, steps, bytes)
+  refuseWrongOptions(options, ['steps', 'bytes', 'stepsPerEvent'])
+  const { steps = DEFAULT_STEPS, bytes = DEFAULT_BYTES, stepsPerEvent = steps } = options
+  return new AllParts(model, steps, bytes, stepsPerEvent)
 }
 
 type Part<State, Input, Output> = {
@@ -81,14 +81,16 @@ class AllParts<State, Input, Output> implements Monitor<Input, Output> {
   readonly #open = new Map<string | number, Open<State, Input, Output>>()
   readonly #bytesMax: number
   readonly #stepsMax: number
+  readonly #stepsPerEvent: number
   #stepsLeft: number
   #events = 0
   bytes = 0
   verdict: MonitorVerdict = { type: 'linearizable' }
 
-  constructor(model: Model<State, Input, Output>, stepsMax: number, bytesMax: number) {
+  constructor(model: Model<State, Input, Output>, stepsMax: number, bytesMax: number, stepsPerEvent: number) {
     this.#model = model
     this.#stepsMax = stepsMax
+    this.#stepsPerEvent = stepsPerEvent
     this.#stepsLeft = stepsMax
     this.#bytesMax = bytesMax
   }
@@ -123,9 +125,13 @@ class AllParts<State, Input, Output> implements Monitor<Input, Output> {
     const { part, operation } = open
     if (part.follow === undefined || operation === undefined) return
     this.bytes -= part.follow.bytes
-    const allowance = { steps: this.#stepsLeft, bytes: this.#bytesMax - this.bytes }
+    const steps = Math.min(this.#stepsLeft, this.#stepsPerEvent)
+    const allowance = { steps, bytes: this.#bytesMax - this.bytes }
     const problem = endedIn(part.follow, operation, event, allowance)
-    this.#stepsLeft = Math.max(0, allowance.steps)
+    this.#stepsLeft = Math.max(
+      0,
+      steps === this.#stepsLeft ? allowance.steps : this.#stepsLeft - steps + allowance.steps,
+    )
     const inPart = part.key === undefined ? {} : { part: part.key }
     if (typeof problem === 'object')
       this.verdict = { type: 'violation', event: at, id, ...inPart, states: problem.dead }
