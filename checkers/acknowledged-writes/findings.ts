@@ -6,7 +6,7 @@
 
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { opsOf, whoWhen } from '../operation-text.ts'
+import { failureText, opsOf, whoWhen } from '../operation-text.ts'
 import { type Miss, type Observation, observationsOf, type Sweep, sawValueOf, type UnwrittenRead } from './sweep.ts'
 
 /** At most this many anomalies of each kind are reported. All of them are counted. */
@@ -101,7 +101,9 @@ function unwrittenAnomaly(
   name: 'aborted-read' | 'garbage-read',
 ): KnownAnomaly {
   const why =
-    failed.length > 0 ? 'but all that would have written it definitely failed' : 'but nobody had tried to write it'
+    failed[0] === undefined
+      ? 'but nobody had tried to write it'
+      : `but all that would have written it definitely failed${failureText(history, failed[0])}`
   const sentence = `${subject(history, invocation)}: ${whoWhen(history, invocation)} saw ${JSON.stringify(value)}, ${why}`
   return { name, sentence, ops: opsOf(history, [...failed, invocation]), ...keyOf(history, invocation) }
 }

@@ -7,6 +7,7 @@ const write = (value: number): SampleOperation => ({ f: 'write', value })
 const failedWrite = (value: number): SampleOperation => ({ f: 'write', value, type: 'fail' })
 const read = (returns: number): SampleOperation => ({ f: 'read', returns })
 const add = (value: number): SampleOperation => ({ f: 'add', value })
+const append = (value: number): SampleOperation => ({ f: 'append', value })
 const cas = (from: number, to: number): SampleOperation => ({ f: 'cas', value: [from, to] })
 
 export const LINEARIZABILITY_ANOMALIES: DeclaredAnomalies = {
@@ -17,6 +18,22 @@ export const LINEARIZABILITY_ANOMALIES: DeclaredAnomalies = {
         facts: { model: 'set' },
         invalid: [add(1), add(2), 'final', { f: 'read', returns: [2] }],
         valid: [add(1), add(2), 'final', { f: 'read', returns: [2, 1] }],
+      },
+      {
+        facts: { model: 'list-append' },
+        invalid: [append(1), append(2), 'final', { f: 'read', returns: [2] }],
+        valid: [append(1), append(2), 'final', { f: 'read', returns: [1, 2] }],
+      },
+      { facts, invalid: [write(1), write(2), 'final', read(1)], valid: [write(1), write(2), 'final', read(2)] },
+    ],
+  },
+  'duplicate-element': {
+    meaning: 'a read of a list shows an element more often than it was appended',
+    samples: [
+      {
+        facts: { model: 'list-append' },
+        invalid: [append(1), { f: 'read', returns: [1, 1] }],
+        valid: [append(1), append(1), { f: 'read', returns: [1, 1] }],
       },
     ],
   },

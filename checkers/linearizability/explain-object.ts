@@ -2,15 +2,17 @@
  * Turns a violation into an anomaly for objects other than registers. The anomaly lists a few operations that already
  * contradict each other, with the function names and values of the history.
  */
-import { explainViolation, type Violation } from 'porcupine-ts'
+import { explainViolation, type ListStep, type Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
+import { duplicateElement } from './anomalies/duplicate-element.ts'
 import { lostElement } from './anomalies/lost-element.ts'
 import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
+import { confirmsLoss } from './recheck-loss.ts'
 
 /** The sentence names at most this many operations, the last ones. The witness lists all of them. */
 const NAMED_MAX = 6
@@ -19,13 +21,17 @@ const VALUE_MAX = 200
 
 export function explainObject(
   history: History,
-  { model, explanationSteps = Number.POSITIVE_INFINITY }: HistoryModel,
+  historyModel: HistoryModel,
   keyHistory: KeyHistory,
   violation: Violation,
   budget: Budget,
 ): KnownAnomaly {
-  const lost = model.name === 'set' ? lostElement(history, keyHistory) : undefined
-  if (lost !== undefined) return lost
+  const { model, explanationSteps = Number.POSITIVE_INFINITY } = historyModel
+  const list = model.name === 'list-append' ? asPlainList(keyHistory) : undefined
+  const collection = model.name === 'set' ? keyHistory : list
+  const isLoss = collection !== undefined && confirmsLoss(history, historyModel, collection)
+  const found = (isLoss ? lostElement(history, collection) : undefined) ?? (list && duplicateElement(history, list))
+  if (found !== undefined) return found
   const { key, operations } = keyHistory
   const { core, answers } = explainViolation(model, operations, violation, {
     ...budget,
@@ -44,6 +50,19 @@ export function explainObject(
     ops: opsOf(history, calls),
     ...(key === undefined ? {} : { key }),
   }
+}
+
+/** The model reads each operation on a list as a transaction. This undoes that, unless some transaction has several steps. */
+function asPlainList(keyHistory: KeyHistory): KeyHistory | undefined {
+  const operations: KeyOperation[] = []
+  for (const operation of keyHistory.operations) {
+    const [step, another] = operation.input.value as readonly ListStep[]
+    if (step === undefined || another !== undefined) return undefined
+    const [answer] = (operation.output ?? []) as readonly ListStep[]
+    const input = { f: step[0] === 'r' ? 'read' : 'append', value: step[2] }
+    operations.push({ ...operation, input, output: answer && (answer[2] ?? []) })
+  }
+  return { ...keyHistory, operations }
 }
 
 /**

@@ -3,11 +3,14 @@ import type { Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { failureText } from '../operation-text.ts'
 import type { Finding, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
+import { lostValue } from './anomalies/lost-value.ts'
 import { describerOf, operationText, subject } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
+import { confirmsLoss } from './recheck-loss.ts'
 import { cutAfter, minimize } from './witness.ts'
 
 /** The detectors of anomalies that have their own name, the most informative first. */
@@ -21,11 +24,18 @@ export function explain(
   budget: Budget,
 ): KnownAnomaly {
   const failed = keyHistory.operations[violation.failed] as KeyOperation
-  const suspect = suspectOf(describerOf(history), historyModel, keyHistory, failed)
+  const suspect: Suspect = {
+    ...suspectOf(describerOf(history), historyModel, keyHistory, failed),
+    describeFailure: (invocation) => failureText(history, invocation),
+  }
   const prefix = suspect.deeds.map(({ operation }) => operation)
-  const finding = firstNamed(suspect) ?? unnamed(suspect, violation, minimize(historyModel, prefix, budget))
+  const named = firstNamed(suspect)
+  const mayBeLoss = named === undefined || named.name === 'stale-read'
+  const lost = mayBeLoss && confirmsLoss(history, historyModel, keyHistory) ? lostValue(history, suspect) : undefined
+  const finding = lost ?? named ?? unnamed(suspect, violation, minimize(historyModel, prefix, budget))
   return {
     name: finding.name,
+    ...(lost && { formerName: named?.name ?? 'nonlinearizable' }),
     sentence: finding.sentence,
     ops: opsOf(history, finding.operations),
     ...(keyHistory.key === undefined ? {} : { key: keyHistory.key }),

@@ -14,6 +14,8 @@ export type Deed = { readonly operation: KeyOperation; readonly effect: Register
 export type Suspect = {
   /** Says who made an operation and when. `did` is empty, or says after a space what it did. */
   readonly describe: (operation: KeyOperation, did: string) => string
+  /** Returns a clause that quotes the error of the failed operation with this invocation, or '' if it has none. */
+  readonly describeFailure?: (invocation: number) => string
   readonly historyModel: RegisterModel
   readonly keyHistory: KeyHistory
   /** The first operation whose return no linearization can explain. */

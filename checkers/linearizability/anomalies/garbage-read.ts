@@ -19,7 +19,7 @@ export function garbageRead(suspect: Suspect): Finding | undefined {
   return firstFailed !== undefined && firstFailed <= (failed.operation.return ?? Number.POSITIVE_INFINITY)
     ? {
         name: 'aborted-read',
-        sentence: `${opening}, but the operations that would have written ${value} all failed`,
+        sentence: `${opening}, but the operations that would have written ${value} all failed${suspect.describeFailure?.(firstFailed) ?? ''}`,
         operations: [failed.operation],
       }
     : {

@@ -1,4 +1,4 @@
-/** Finds an acknowledged add to a set that is gone for good, which says more than that no order explains the reads. */
+/** Finds an acknowledged add to a set, or append to a list, that is gone for good, which says more than that no order explains the reads. */
 import type { History } from '../../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../../operation-text.ts'
@@ -20,7 +20,7 @@ export function lostElement(history: History, { key, operations }: KeyHistory): 
     for (const element of output as readonly unknown[])
       lastShown.set(element, Math.max(end, lastShown.get(element) ?? 0))
   for (const { input, call, return: end } of operations) {
-    if (input.f !== 'add' || end === undefined || removed.has(input.value)) continue
+    if (!['add', 'append'].includes(input.f) || end === undefined || removed.has(input.value)) continue
     const knownAt = Math.max(end, lastShown.get(input.value) ?? 0)
     const read = knownAt < final ? reads.find((each) => each.call > knownAt) : undefined
     if (read === undefined) continue
@@ -29,7 +29,7 @@ export function lostElement(history: History, { key, operations }: KeyHistory): 
       name: 'lost-write',
       formerName: 'nonlinearizable',
       sentence:
-        `${subject(key, 'set')}: the add of ${element} was acknowledged to ${whoWhen(history, call)}, but a read by ` +
+        `${subject(key, input.f === 'add' ? 'set' : 'list')}: the ${input.f} of ${element} was acknowledged to ${whoWhen(history, call)}, but a read by ` +
         `${whoWhen(history, read.call)} lacks ${element}, and no later read shows it`,
       ops: opsOf(history, [call, read.call]),
       ...(key !== undefined && { key }),

@@ -124,7 +124,7 @@ export const CASES = {
   'power-nats-always': natsPlan('2.12.1', 'power-loss.yaml', 'always', KEEPS),
   'power-nats-2.15': natsPlan('2.15.3', 'power-loss.yaml', '2m', LOSES, ONE),
   'power-nats-one-node': natsPlan('2.12.1', 'split-brain.yaml', '2m', shows('inconsistent-offsets'), ONE),
-  'power-tutorial-no-fsync': tutorial('no', shows('stale-read')),
+  'power-tutorial-no-fsync': tutorial('no', shows('lost-write')),
   'power-tutorial': tutorial('yes', ({ verdict }) => verdict === 'valid'),
   'etcd-14370': heldWrite('3.5.2', LOSES),
   'etcd-14370-fixed': heldWrite('3.7.3', KEEPS),

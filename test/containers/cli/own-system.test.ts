@@ -157,9 +157,9 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
         )
       }
     }
-    // Either anomaly may be reported. A partition that starts during a write leaves the nodes with different values,
-    // and then no single stale value explains a read.
-    const wrongRead = expect.stringMatching(/^(stale-read|nonlinearizable)$/)
+    // Any of these may be reported. A partition that starts during a write leaves the nodes with different values,
+    // and then no single stale value explains a read. A write on a node that lags may lose to an older one for good.
+    const wrongRead = expect.stringMatching(/^(stale-read|lost-write|nonlinearizable)$/)
     expect(anomalies).toEqual([wrongRead, wrongRead, wrongRead])
     expect(docker('inspect', '--format', '{{.Id}} {{.State.Status}}', ...NODES)).toBe(before)
   })
