@@ -37,6 +37,8 @@ export type Verbs = {
 
   /** Chooses nodes without hitting them. */
   choose(nodes: Nodes, options?: StepOptions): Verb
+  /** Makes this node the leader by cuts alone, while a workload writes. With `for`, the last cut stays that much longer. */
+  elect(node: Nodes, options?: StepOptions & { readonly for?: Time }): Verb
   /** Stands for the leader, as in `t.kill(t.leader({ not: old }))`. It is no step, and takes no `yield*`. */
   leader(narrowing?: Pick<Narrowing, 'not'>): Nodes
   /** Stands for a follower, or for `count` of them. It is no step, and takes no `yield*`. */

@@ -110,7 +110,10 @@ export function verbsFor(families: FaultFamily[]): Verbs {
   const camelCase = (type: string) => type.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
   return {
     ...Object.fromEntries(
-      [...BUILT_IN_VERBS, 'at', 'wait', 'choose', 'heal', 'isolate', 'cut'].map((key) => [camelCase(key), simple(key)]),
+      [...BUILT_IN_VERBS, 'at', 'wait', 'choose', 'elect', 'heal', 'isolate', 'cut'].map((key) => [
+        camelCase(key),
+        simple(key),
+      ]),
     ),
     until: simple('when'),
     healAll: verb(([options]) => [{ heal: 'all' }, options]),

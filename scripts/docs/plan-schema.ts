@@ -137,6 +137,7 @@ function verbRules(): readonly Schema[] {
     onlyBeside('isolate', [...lasting, 'was']),
     onlyBeside('skew', [...lasting, 'was', 'by']),
     onlyBeside('cut', lasting),
+    onlyBeside('elect', ['for']),
     ...['heal', 'wait', 'choose', 'steps', 'parallel'].map((verb) => onlyBeside(verb, [])),
   ]
 }
@@ -160,6 +161,7 @@ function stepSchema(): Schema {
       heal: NODES,
       wait: TIME,
       choose: NODES,
+      elect: NODES,
       steps: ref('steps'),
       parallel: ref('parallel'),
       fault: { type: 'string' },

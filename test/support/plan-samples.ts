@@ -42,6 +42,7 @@ export const VALID_STEPS = [
     '{ wait: .5s, background: true, tolerance: 1 s }',
     { action: { do: 'wait', ns: S / 2 }, isBackground: true, toleranceNs: S },
   ],
+  ['{ elect: follower, for: 2s }', { action: { do: 'elect', nodes: 'follower', forNs: 2 * S } }],
   ['{ choose: one, every: 2s }', { action: { do: 'choose', nodes: 'one' }, everyNs: 2 * S, times: 'forever' }],
   [
     '{ choose: one, every: 2s, during: 1m }',

@@ -24,6 +24,7 @@ import {
 import { ACTIVE_MAX, type Scope } from './scope.ts'
 import { seconds } from './step-log.ts'
 import { type Bell, Group } from './waiting.ts'
+import type { WriteWatch } from './write-watch.ts'
 
 const FLAP_MIN_NS = 1_000_000
 
@@ -36,6 +37,7 @@ export type Stage = {
   readonly random: Random
   readonly faults: PlanFaults
   readonly bell: Bell
+  readonly writes: WriteWatch
   /** Returns the family, or undefined if this run does not have it. With `isNeeded`, it may throw a better Mistake instead. */
   family(type: string, isNeeded?: boolean): FaultFamily | undefined
   isOver(): boolean
@@ -110,7 +112,7 @@ export function* choose(
 }
 
 /** Returns when the fault is in force. It returns undefined for a fault that the run which wrote the plan had skipped. */
-export function* inject(stage: Stage, action: FaultAction, due: Due): Task<ActiveFault | undefined> {
+export function* inject(stage: Stage, action: FaultAction, due: Due, text?: string): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type = action.do === 'cut' ? 'cut' : action.family
   if (faults.active.length >= ACTIVE_MAX)
@@ -152,7 +154,7 @@ export function* inject(stage: Stage, action: FaultAction, due: Due): Task<Activ
   const origin = due.scope.originOf(due.step)
   return yield* faults.inject({
     origin,
-    text: action.do === 'cut' ? cutText(action, sides) : actionText(action),
+    text: text ?? (action.do === 'cut' ? cutText(action, sides) : actionText(action)),
     family,
     label,
     applied,

@@ -19,6 +19,7 @@ import {
 import { actionText, triggerText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
 import { choose, contextOf, type Due, heal, inject, last, type Stage } from './actions.ts'
+import { elect } from './elect.ts'
 import { FileTrap } from './file-traps.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
@@ -266,6 +267,8 @@ export class Interpreter {
         return this.#named(due, step.when === undefined ? [] : (scope.get(IT) ?? []))
       case 'choose':
         return this.#named(due, (yield* choose(stage, [action.nodes], due)).sides.flat())
+      case 'elect':
+        return this.#named(due, [yield* elect(stage, action, due)])
       case 'heal':
         return this.#named(due, yield* heal(stage, action.what, due))
       case 'steps':

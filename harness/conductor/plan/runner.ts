@@ -19,6 +19,7 @@ import { StepLog } from './step-log.ts'
 import { type EventSource, type Fired, Triggers } from './triggers.ts'
 import { Bell } from './waiting.ts'
 import { WorkWatch } from './work-watch.ts'
+import { WriteWatch } from './write-watch.ts'
 
 export type PlanSetting = {
   readonly roles?: Roles | undefined
@@ -70,6 +71,7 @@ export class PlanRunner implements PlansBeside {
       random: Random.stream(seed, 'plan'),
       faults: this.faults,
       bell,
+      writes: new WriteWatch(),
       family,
       isOver,
       isRehearsal: rehearsed !== undefined,
@@ -139,6 +141,7 @@ export class PlanRunner implements PlansBeside {
   /** The caller must pass every op of the history. */
   note(op: Op): void {
     this.#triggers.note(op)
+    this.#stage.writes.note(op)
     this.#work?.note(op)
   }
 

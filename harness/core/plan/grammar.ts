@@ -19,6 +19,7 @@ export const ACTION_KEYS = {
   heal: 'Heals all faults of this plan, or those of a name, of a family or on some nodes.',
   wait: 'Waits for this long.',
   choose: 'Chooses nodes without hitting them, so that `as` can name them.',
+  elect: 'Makes this node the leader of a Raft cluster by cuts alone, and heals them. It needs a workload that writes.',
   steps: PLAN_KEYS.steps,
   parallel: PLAN_KEYS.parallel,
   fault: 'Names a family whose name is also a key of plans. `nodes` chooses its nodes.',

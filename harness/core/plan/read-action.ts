@@ -81,6 +81,11 @@ function refuseMisplaced(step: Written, verb: string, allowed: readonly string[]
 /** Reads any action but `steps` and `parallel`. */
 export function readAction(step: Written, verb: string, vocabulary: Vocabulary): Action {
   if (verb === 'cut') return readCut(step)
+  // A user's family of this name keeps its verb, since plans may be older than the built-in one.
+  if (verb === 'elect' && !vocabulary.families.includes(verb)) {
+    allowBeside(step, verb, ['for'])
+    return { do: 'elect', nodes: readNodes(step.at(verb)), ...readLasting(step) }
+  }
   if (verb !== 'heal' && verb !== 'choose' && verb !== 'wait') return readFault(step, verb, vocabulary)
   allowBeside(step, verb)
   if (verb === 'heal') return { do: 'heal', what: withFamilies(readNodes(step.at(verb))) }

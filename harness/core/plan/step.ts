@@ -84,6 +84,8 @@ export type Action =
   | { readonly do: 'heal'; readonly what: NodeChoice }
   /** The step only chooses nodes, so that `as` can name them. */
   | { readonly do: 'choose'; readonly nodes: NodeChoice }
+  /** The step makes one node the leader by cuts. The last cut stays for `forNs` after that. */
+  | { readonly do: 'elect'; readonly nodes: NodeChoice; readonly forNs?: number }
   /** A step that has only `at` or `when` waits for 0 ns. */
   | { readonly do: 'wait'; readonly ns: number }
   /** The steps of a body run in sequence, and the bodies run side by side. */

@@ -26,7 +26,8 @@ export function actionText(action: Action): string {
     case 'heal':
       return `heal ${nodesText(action.what)}`
     case 'choose':
-      return `choose ${nodesText(action.nodes)}`
+    case 'elect':
+      return `${action.do} ${nodesText(action.nodes)}`
     case 'wait':
       return action.ns === 0 ? 'wait' : `wait ${durationText(action.ns)}`
     case 'steps':
@@ -98,7 +99,8 @@ function ordinal(n: number): string {
 /** Returns a text such as 'pause it for 3s, 200ms after a new leader, 5 times'. */
 export function stepText({ action, atNs, when, afterNs, times, duringNs, everyNs }: PlanStep): string {
   const timed = (word: string, ns?: number) => (ns === undefined ? '' : `${word} ${durationText(ns)}`)
-  const { forNs, flapNs } = action.do === 'fault' || action.do === 'cut' ? action : {}
+  const { forNs } = 'forNs' in action ? action : {}
+  const { flapNs } = 'flapNs' in action ? action : {}
   const delay = afterNs === undefined ? 'on' : `${durationText(afterNs)} after`
   return [
     `${actionText(action)}${timed(' for', forNs)}`,

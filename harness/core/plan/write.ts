@@ -83,6 +83,7 @@ function actionFields(action: Action): Fields {
   if (action.do === 'wait') return { wait: time(action.ns) }
   if (action.do === 'heal') return { heal: action.what }
   if (action.do === 'choose') return { choose: action.nodes }
+  if (action.do === 'elect') return { elect: action.nodes, for: time(action.forNs) }
   const lasting = { flap: time(action.flapNs), for: time(action.forNs) }
   if (action.do === 'cut') {
     const { from, to } = action

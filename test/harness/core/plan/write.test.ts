@@ -60,6 +60,7 @@ const { step } = fc.letrec((tie) => ({
     merged(some({ do: constant('cut'), from: nodes, to: nodes, isOneWay: fc.boolean() }), lasting),
     some({ do: constant('heal'), what: nodes }),
     some({ do: constant('choose'), nodes }),
+    some({ do: constant('elect'), nodes }),
     some({ do: constant('wait'), ns }),
     some({ do: constant('steps'), bodies: fc.array(fc.array(tie('step'), { maxLength: 2 }), { maxLength: 3 }) }),
   ),

@@ -1,0 +1,35 @@
+/** Follows the writes of a run, to tell whether some nodes can commit. */
+import { onlyReads } from '../../core/history/only-reads.ts'
+import { isClientOp, type Op } from '../../core/history/op.ts'
+import type { Json } from '../../core/json.ts'
+
+export class WriteWatch {
+  /** The start of each process's open write. */
+  readonly #open = new Map<number, number>()
+  /** The latest start of a successful write at each node. A client that follows the leader names no node. */
+  readonly #latest = new Map<string | undefined, number>()
+
+  note(op: Op): void {
+    if (!isClientOp(op)) return
+    if (op.type === 'invoke') {
+      if (!onlyReads(op)) this.#open.set(op.process, op.time)
+      return
+    }
+    const sentNs = this.#open.get(op.process)
+    this.#open.delete(op.process)
+    if (sentNs !== undefined && op.type === 'ok' && !isRefusal(op.value))
+      this.#latest.set(op.node, Math.max(sentNs, this.#latest.get(op.node) ?? 0))
+  }
+
+  /** Returns true if a write has succeeded that was sent to one of these nodes after this time. */
+  hasSucceeded(sinceNs: number, nodes: readonly string[]): boolean {
+    return [...nodes, undefined].some((node) => (this.#latest.get(node) ?? -1) > sinceNs)
+  }
+}
+
+/** A system may refuse a compare-and-set without logging it. */
+function isRefusal(value: Json): boolean {
+  return (
+    value === false || (typeof value === 'object' && value !== null && 'applied' in value && value['applied'] === false)
+  )
+}
