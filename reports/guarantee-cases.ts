@@ -63,6 +63,11 @@ export function formsUnder({ cases }: Heading, forms: readonly ReportedForm[]): 
   return cases.flatMap(({ is }) => forms.filter((form) => caseOf(form) === is))
 }
 
+/** Every compose project is the system 'attached', so its file names it better. */
+export function systemName({ system, attached }: AttemptSpec): string {
+  return attached?.compose ?? system
+}
+
 export function formName({ scenario, form }: AttemptSpec): string {
   return `${scenario}:${form}`
 }

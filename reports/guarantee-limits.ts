@@ -2,7 +2,7 @@
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import type { FormAttempts } from './form-attempts.ts'
 import { counted, listed } from './format.ts'
-import type { LeftOutForm, ReportedForm } from './guarantee-cases.ts'
+import { type LeftOutForm, type ReportedForm, systemName } from './guarantee-cases.ts'
 
 type Grade = NonNullable<ScriptRecord['evidence']>
 
@@ -51,19 +51,19 @@ export function gradeOf({ shown }: FormAttempts): Grade | undefined {
 }
 
 export function systemsOf(forms: readonly FormAttempts[]): readonly string[] {
-  return [...new Set(forms.map(({ plan }) => plan.system))]
+  return [...new Set(forms.map(({ plan }) => systemName(plan)))]
 }
 
 /** Returns a paragraph for each reason why something was not tested. */
 export function notTested(forms: readonly ReportedForm[], leftOut: readonly LeftOutForm[]): readonly string[] {
   const systems = systemsOf(forms)
   const fromOutside = systems.filter((system) =>
-    forms.every((form) => form.plan.system !== system || gradeOf(form) !== undefined),
+    forms.every((form) => systemName(form.plan) !== system || gradeOf(form) !== undefined),
   )
   const beyondReach =
     `Figure 8 of the Raft paper and a double vote were not tested on ${listed(fromOutside)}. ` +
     'Both need a crash between two particular messages, which cannot be timed from outside.'
-  const hasSeveral = new Set([...systems, ...leftOut.map(({ system }) => system)]).size > 1
+  const hasSeveral = new Set([...forms.map(({ plan }) => plan), ...leftOut].map(({ system }) => system)).size > 1
   const groups = Map.groupBy(leftOut, ({ system, reason }) => `${reason}${hasSeveral ? ` (${system})` : ''}`)
   return [
     ...(fromOutside.length > 0 ? [beyondReach] : []),

@@ -16,6 +16,7 @@ import {
   type LeftOutForm,
   type ReportedForm,
   resultOf,
+  systemName,
 } from '../guarantee-cases.ts'
 import { evidenceLine, evidenceOfForms, notTested } from '../guarantee-limits.ts'
 import { VERDICT_SYMBOL, withMonitorsCounted } from '../run-sentences.ts'
@@ -44,16 +45,20 @@ export function formsTable(
   const resultWidth = widthOf((form) => resultOf(form).text)
   const systemWidth = widthOf(({ plan }) => plan.system)
   const hasSeveralSystems = new Set(forms.map(({ plan }) => plan.system)).size > 1
+  const guesses = new Map<string | undefined, string>()
   const rowOf = (form: ReportedForm) => {
     const { plan, results, shown } = form
     const { verdict, text } = resultOf(form)
     const result = painted(colour, VERDICT_COLOUR[verdict], `${VERDICT_SYMBOL[verdict]} ${text.padEnd(resultWidth)}`)
     const sentence = asSentence(clipped(findingOf(form) ?? form.summary, LONGEST_SENTENCE))
+    const guess = shown && firstGuess(shown.record)
+    const earlier = guess && guesses.get(guess)
+    guesses.set(guess, earlier ?? formName(plan))
     const system = hasSeveralSystems ? `${plan.system.padEnd(systemWidth)}  ` : ''
     return [
       `${result}  ${system}${formName(plan)}  ${countsOf(results).medianSeconds.toFixed(1)} s`,
       ...paragraph(sentence),
-      ...paragraph(shown && firstGuess(shown.record)),
+      ...paragraph(earlier === undefined ? guess : `The guess is the same as for ${earlier}.`),
       ...warningLines(shown).flatMap(folded),
     ]
   }
@@ -82,13 +87,13 @@ export function formText(attempts: FormAttempts, colour: boolean, namesReport = 
   const { plays: n, reached, firstTry, held, medianSeconds } = countsOf(results)
   const { verdict, text } = resultOf(attempts)
   const result = verdict === 'invalid' ? text.toUpperCase() : `held ${held}/${n}`
-  const { scenario, form, system, version, image, nodes, seed } = plan
+  const { scenario, form, version, image, nodes, seed } = plan
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
   const remarks = [...warningLines(shown), ...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
   const closing = [shown && firstGuess(shown.record), shown && evidenceLine(shown.record)].flatMap(paragraph)
   const lines = [
-    `${paint('1', `${scenario}:${form}`)}  ${[system, version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
+    `${paint('1', `${scenario}:${form}`)}  ${[systemName(plan), version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(VERDICT_COLOUR[verdict], result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
     ...remarks,
     ...(shown === undefined ? [] : attemptLines(shown, paint, FACT_LINES - remarks.length)),

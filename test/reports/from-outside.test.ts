@@ -46,6 +46,18 @@ describe.each([
   })
 })
 
+it('the closing table spells a guess out only once', () => {
+  const text = formsTable([VIOLATED, VIOLATED].map(reported), false)
+  expect(text.match(/barrier|same as for survives:crash/g)).toEqual(['barrier', 'same as for survives:crash'])
+})
+
+it('a compose project is named by its file, and its nodes by their services', () => {
+  const attached = { compose: 'compose.yaml', containers: ['east', 'west', 'north'] }
+  const record = { ...VIOLATED, plan: { ...VIOLATED.plan, system: 'attached', attached } }
+  expect(pageOfForms([reported(record)])).toContain('A violation was found on compose.yaml')
+  expect(scriptReport(record, history)).toContain('href="nodes/west/"')
+})
+
 describe('what was not tested', () => {
   it.each([
     ['on the page', (forms, leftOut) => textOf(pageOfForms(forms, leftOut))],

@@ -15,6 +15,7 @@ import {
   type LeftOutForm,
   type ReportedForm,
   resultOf,
+  systemName,
 } from '../../guarantee-cases.ts'
 import { EVIDENCE, evidenceOfForms, gradeOf, notTested, systemsOf } from '../../guarantee-limits.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
@@ -109,7 +110,7 @@ function matrix(headings: readonly Heading[], forms: readonly ReportedForm[]): M
     ...systemsOf(forms).map(
       (system): Column<(typeof rows)[number]> => ({
         head: system,
-        cell: ({ is }) => caseTag(forms.filter((form) => caseOf(form) === is && form.plan.system === system)),
+        cell: ({ is }) => caseTag(forms.filter((form) => caseOf(form) === is && systemName(form.plan) === system)),
       }),
     ),
   ]
@@ -128,7 +129,7 @@ function section(heading: Heading, page: GuaranteesPage): Markup {
   const parts = cases.map(({ is, title: caseTitle }) => {
     const bySystem = Map.groupBy(
       page.forms.filter((form) => caseOf(form) === is),
-      ({ plan }) => plan.system,
+      ({ plan }) => systemName(plan),
     )
     const missing = systemsOf(page.forms).filter((system) => !bySystem.has(system))
     const columns = [...bySystem.values()].map((forms) => column(forms, cases.length > 1, page))
@@ -156,7 +157,7 @@ function column(forms: readonly ReportedForm[], isInCase: boolean, page: Guarant
   const chosen = withVerdict('invalid') ?? withVerdict('unknown') ?? forms[0]
   if (chosen === undefined) return undefined
   const { plan } = chosen
-  const name = [plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
+  const name = [systemName(plan), plan.version ?? plan.image ?? []].flat().join(' ')
   const title = [clipped(name, 60), ' ', caseTag(forms)]
   const stepsOf = (form: ReportedForm) =>
     form.shown?.record.sequence &&

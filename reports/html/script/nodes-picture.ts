@@ -51,6 +51,7 @@ export function nodesKey(): Markup {
     legendEntry(path('wire severed', 'M0 6H22'), 'cut link'),
     sample('filled measured', 'has the write (measured)'),
     sample('filled deduced', 'has the write (deduced)'),
+    sample('', 'unknown'),
     html`<b class="how-to-step">Choose a step to see the nodes after it.</b>`,
   ]}</p>`
 }

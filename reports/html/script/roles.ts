@@ -1,4 +1,5 @@
 /** Orders the cluster's members, and says in words which roles a directed scenario gave them. */
+import { nodesOfScenario } from '../../../harness/core/node-names.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import { listed } from '../../format.ts'
 
@@ -29,7 +30,7 @@ export function withNodeNames({ story }: ScriptRecord, text: string): string {
 
 /** Returns all nodes of the plan. Nodes with a role come first, in the order in which the script assigned the roles. */
 export function membersOf({ plan, story }: ScriptRecord): readonly string[] {
-  const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
+  const all = nodesOfScenario(plan)
   const withRole = Object.values(story.roles).filter((node) => all.includes(node))
   return [...new Set([...withRole, ...all])]
 }

@@ -6,7 +6,7 @@ import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/
 import { chosenSettings } from '../../declared.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
-import { firstGuess } from '../../guarantee-cases.ts'
+import { firstGuess, systemName } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
@@ -140,5 +140,5 @@ function shortReplay({ replay, plan, declared }: ScriptRecord): string {
 
 export function scriptTitle({ plan }: ScriptRecord): string {
   const version = plan.version ?? plan.image
-  return `${plan.scenario}:${plan.form} · ${plan.system}${version === undefined ? '' : ` ${version}`} · ${counted(plan.nodes, 'node')}`
+  return `${plan.scenario}:${plan.form} · ${systemName(plan)}${version === undefined ? '' : ` ${version}`} · ${counted(plan.nodes, 'node')}`
 }
