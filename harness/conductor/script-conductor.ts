@@ -162,7 +162,7 @@ export class ScriptConductor {
   /** A script may go on with weaker evidence if the files cannot be searched, so that is an answer and no error. */
   *#find(values: readonly (number | string)[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
     const search = this.#setting.runtime.cluster.findValues?.(values)
-    if (search === undefined) return { seen: 'ordeal cannot reach them on this kind of cluster' }
+    if (search === undefined) return { seen: 'the files of such a cluster cannot be searched' }
     if (!(search instanceof Promise)) return { found: search }
     return yield* settled(search.then((found) => ({ found })).catch((error) => ({ seen: messageOf(error) })))
   }

@@ -116,7 +116,7 @@ export function holders(
 ): Step<{ readonly nodes: readonly string[]; readonly places: readonly FoundValue[] }> {
   return checkedStep(holders, {}, function* (): ReturnType<typeof holders> {
     const { found, seen } = yield { do: 'find', values: [value] }
-    if (found === undefined) throw new NotReached(`the nodes' files could not be searched: ${seen}`, { triesMax: 2 })
+    if (found === undefined) throw new NotReached(seen, { triesMax: 2 })
     return { nodes: [...new Set(found.map(({ node }) => node))], places: found }
   })
 }

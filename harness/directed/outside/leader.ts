@@ -71,7 +71,8 @@ function* onlyWriter(store: Store): Step<string> {
     deadlineMs: 1_000,
   }))
   for (const operation of yield* cutAndSend(store, [], calls)) yield* steps.finish(operation)
-  const { found = [] } = yield { do: 'find', values }
+  const { found, seen } = yield { do: 'find', values }
+  if (found === undefined) throw noLeader(`neither its traffic nor its answers single out a node, and ${seen}`)
   const [writer, ...more] = store.members.filter((member) => found.some(({ node }) => node === member))
   if (writer === undefined) throw noLeader('neither its traffic, its answers nor its files single out a node')
   if (more.length > 0) throw noLeader(`each of ${listed([writer, ...more])} stored a write while it was isolated`)

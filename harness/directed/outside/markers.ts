@@ -16,8 +16,8 @@ export type Search = { readonly found: readonly FoundValue[]; readonly blind?: s
  * that have acknowledged it. They got it by replication, so their files also tell the Raft log from a log of requests.
  */
 export function* search(store: Store, leader: string, followers: Nodes): Step<Search> {
-  const { found: all, seen } = yield { do: 'find', values: [OLD, NEW, DECOY] }
-  if (all === undefined) return { found: [], blind: `the nodes' files could not be searched (${seen})` }
+  const { found: all, seen = '' } = yield { do: 'find', values: [OLD, NEW, DECOY] }
+  if (all === undefined) return { found: [], blind: seen }
   const old = all.filter(({ value }) => value === OLD)
   if (!followers.every((follower) => old.some(({ node }) => node === follower)))
     return { found: [], blind: "a committed value is not in the nodes' files, which may be compressed or encrypted" }
