@@ -40,6 +40,7 @@ export function* holdersCrash(store: Store, how: 'kill' | 'powerOff'): Step<void
   const fate = how === 'kill' ? 'are killed' : 'lose power'
   yield* sayCommitted(store, roles, `${leader} acknowledges the write. Then ${listed([leader, ...followers])} ${fate}.`)
   yield* store.wake('start', returning)
+  yield* store.say(`Only ${listed(returning)} may restart, and can now reach ${listed(others)}.`)
   yield* askNextLeader(store, next, how === 'kill' ? 'write-survives-restart' : 'write-survives-power-loss')
 }
 
@@ -63,7 +64,7 @@ export function* forgottenTerm(store: Store): Step<void> {
   yield* store.wake('start', next)
   yield* store.commit(next)
   store.mark(next, (yield* store.get('write-survives-older-log', next)) === NEW ? 'holds' : undefined)
-  const sentence = `They are killed again, and ${listed(next)} restart. Their leader has the write, not the older log of ${leader}.`
+  const sentence = `They are killed again, and ${listed(next)} restart. Their leader has the write, although ${leader} missed it.`
   yield* store.say(sentence, ['write-survives-older-log'])
 }
 
@@ -84,7 +85,7 @@ export function* deposedLeaderReads(store: Store): Step<void> {
     const pausedNs = yield* steps.now()
     yield* steps.sleep(delayMs + 20)
     yield* store.link(rest)
-    store.note('write', yield* store.put(yield* store.commit(rest), write(NEW + round)))
+    store.note('write', yield* store.put(yield* store.commit(rest), write(NEW + round)), false)
     electionMs = Math.min(electionMs, ((yield* steps.now()) - pausedNs) / 1e6)
     const reads = yield* beginReads(leader, 7, 3)
     yield* store.wake('resume', [leader])
@@ -93,10 +94,13 @@ export function* deposedLeaderReads(store: Store): Step<void> {
     for (const operation of before) yield* steps.finish(operation)
     yield* store.delay([], 0)
     if (!isStale && round < PAUSES - 1) continue
+    store.show('write')
+    const earlier = round === 0 ? '' : `This is a race, and this is its round ${round + 1}; the earlier rounds held. `
     store.mark(rest, rest.length === store.majority ? 'holds' : undefined)
     yield* store.say(
-      `In round ${round + 1}, the leader ${leader} was paused and cut off, while ${listed(rest)} committed a write.`,
+      `${earlier}The leader ${leader} is paused and cut off, and ${listed(rest)} commit a write.`,
       ['write-acknowledged'],
+      { states: { [leader]: 'paused' } },
     )
     for (const operation of reads) store.note('deposed-leader-is-silent', operation)
     const sentence = `${leader} resumes with reads waiting, and answers none of them with the old value.`
@@ -121,7 +125,7 @@ function* beginReads(node: string, count: number, pauseMs: number): Step<readonl
 function* sayCommitted(store: Store, { leader, followers }: Roles, sentence: string): Step<void> {
   store.mark([leader, ...followers], undefined)
   const { found, blind } = yield* search(store, leader, followers)
-  yield* store.say(sentence, ['write-acknowledged'], blind === undefined ? found : undefined)
+  yield* store.say(sentence, ['write-acknowledged'], blind === undefined ? { found } : {})
 }
 
 /** Reads at the new leader's first moment, and again after its first commit. That tells a missing barrier from a loss. */

@@ -45,13 +45,13 @@ const whole = ({ history, own }: Given): Finding => areWhole(history, own)
 const RULES = {
   'leader-confirmed': [
     ({ notes, own }) =>
-      succeeded(own, `a write was committed while measured cuts let only ${notes.roles['leader']} win an election`),
+      succeeded(own, `a write was committed while measured cuts let only ${notes.roles['L']} win an election`),
   ],
   'write-acknowledged': [({ notes, history }) => acknowledged(notes, history, 'write')],
   'later-write-acknowledged': [({ own }) => succeeded(own, 'the later write was acknowledged')],
   'only-minority-holds': [onlyMinorityHolds],
   'write-committed-later': [showsWrite],
-  'write-survives-leader': [fresh, GUESSES.earlyAnswer],
+  'write-survives-leader': [fresh, GUESSES.lostAtElection],
   'write-survives-restart': [fresh, GUESSES.logInMemory],
   'earlier-value-survives': [fresh, GUESSES.logInMemory],
   'write-survives-power-loss': [fresh, GUESSES.noSync],

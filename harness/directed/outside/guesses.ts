@@ -2,9 +2,14 @@
 import type { Guess } from '../../core/fact.ts'
 
 export const GUESSES = {
+  lostAtElection: {
+    cause:
+      'The leader answers a write before a majority has stored it, or a node without the entry can win an election.',
+    cure: 'Answer only after the entry is committed. Refuse a vote to a candidate with an older log, and let a new leader keep its whole log.',
+  },
   earlyAnswer: {
     cause: 'The leader answers a write before a majority has stored its entry.',
-    cure: 'Answer only after the entry is committed and applied. In a Raft of your own, also refuse a vote to a candidate with an older log.',
+    cure: 'Answer only after the entry is committed and applied.',
   },
   logInMemory: {
     cause: 'A node keeps its log in memory, or does not read its log and its snapshot back when it starts.',

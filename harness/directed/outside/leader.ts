@@ -25,7 +25,7 @@ export function noLeader(evidence: string): NotReached {
 export function* opening(store: Store, guess?: string): Step<Roles> {
   const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)))
   const { leader, followers, others } = roles
-  store.tell.role('leader', leader)
+  store.tell.role('L', leader)
   store.note('leader-confirmed', yield* store.put(leader, write(OLD)))
   store.mark(store.members, 'lacks')
   const sentence = `${leader} leads, and commits a first value with ${listed(followers)}. No packet reaches ${listed(others)}.`

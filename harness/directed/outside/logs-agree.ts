@@ -20,10 +20,10 @@ import { NEW, OLD } from './markers.ts'
 import { write } from './store.ts'
 
 /** Returns no fact if there are no whole logs, or if they have lost the entries. The form then rests on its other evidence. */
-export function logsAgree({ roles }: ScriptNotes, { raft, logged }: ScriptEvidence): readonly Fact[] {
+export function logsAgree({ roles, moments }: ScriptNotes, { raft, logged }: ScriptEvidence): readonly Fact[] {
   const nodes = raft.members.map(({ node }) => node)
-  const minority = Object.entries(roles).flatMap(([role, node]) => (role.startsWith('holder-') ? [node] : []))
-  const [leader, wanted] = [roles['leader'], logged(write(minority.length === 0 ? OLD : NEW))]
+  const minority = moments.some(({ scene }) => scene?.facts.includes('write-is-invisible')) ? Object.values(roles) : []
+  const [leader, wanted] = [roles['L'], logged(write(minority.length === 0 ? OLD : NEW))]
   const own = raft.members.find(({ node }) => node === leader)
   const entry = own?.events.find((event): event is LogEntry => event.type === 'entry' && isWrite(event, wanted))
   if (own === undefined || entry === undefined) return []

@@ -50,7 +50,7 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
       script: deposedLeaderReads,
     },
     'forgotten-term': {
-      summary: 'all nodes restart, a majority commits the write, and a node with the log of before returns',
+      summary: 'all nodes restart, a majority commits the write, and a node that missed it returns',
       script: forgottenTerm,
     },
     'after-snapshot': {

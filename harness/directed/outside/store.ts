@@ -3,8 +3,8 @@ import type { ClientRequest } from '../../contracts/client.ts'
 import { ANY_CLIENT, type ClusterAbilities, NotReached, type ScriptContext } from '../../contracts/script.ts'
 import type { Served, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
-import type { FoundValue } from '../../core/found-value.ts'
 import type { Json } from '../../core/json.ts'
+import type { Scene } from '../../core/script-notes.ts'
 import type { Holding, NodeState } from '../../core/sequence.ts'
 import type { FactName } from './facts.ts'
 
@@ -62,7 +62,7 @@ export class Store {
   }
 
   /** Ends a step of the report. It shows the operations that were noted since the last one. */
-  *say(sentence: string, facts: readonly FactName[] = [], found?: readonly FoundValue[]): Step<void> {
+  *say(sentence: string, facts: readonly FactName[] = [], more: Partial<Scene> = {}): Step<void> {
     const leads = this.leader === undefined ? [] : [[this.leader, 'leads'] as const]
     this.tell.moment(`step-${++this.#count}`, yield* steps.now(), sentence, {
       nodes: this.members,
@@ -71,15 +71,23 @@ export class Store {
       write: { ...this.#write },
       operations: this.#noted.splice(0),
       facts,
-      ...(found && { found }),
+      ...more,
     })
+    // A search shows only its own moment.
+    for (const [node, state] of Object.entries(this.#write))
+      if (state === 'found' || state === 'not found') this.#write[node] = state === 'found' ? 'holds' : 'lacks'
   }
 
   /** Notes the write that the form is about, or an operation that a fact judges. */
-  note(name: FactName | 'write', operation: number): void {
+  note(name: FactName | 'write', operation: number, isShown = true): void {
     const unique = name === 'write' ? name : `${name}#${++this.#count}`
     this.tell.operation(unique, operation)
-    this.#noted.push(unique)
+    if (isShown) this.show(unique)
+  }
+
+  /** Adds the answer to a noted operation to the next step. */
+  show(name: string): void {
+    this.#noted.push(name)
   }
 
   mark(nodes: Nodes, state: Holding | undefined): void {

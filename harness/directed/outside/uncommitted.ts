@@ -56,14 +56,15 @@ function* strand(store: Store, { leader, followers }: Roles, how: Stranding): St
   const isPlaced = blind === undefined && String(holders.toSorted()) === String(minority.toSorted())
   if (!isViolated && !isPlaced && !(how.isReadLater && holders.length === 0))
     throw new NotReached(`the write is in the files of ${listed(holders) || 'no node'}, instead of ${listed(minority)}`)
-  for (const [i, node] of minority.entries()) store.tell.role(`holder-${i + 1}`, node)
-  store.note('write', written)
+  if (minority[1] !== undefined) store.tell.role('F', minority[1])
+  store.note('write', written, completion !== undefined)
   store.note('write-is-invisible', asked)
   store.leader = undefined
   yield* store.say(
-    `${leader} is cut off from the majority, and gets a write that can reach only ${listed(minority)}. It is not acknowledged, and no read shows it.`,
+    `${leader} is cut off from the majority, and gets a write that it can pass to ${minority[1] === undefined ? 'nobody' : `${minority[1]} alone`}. ` +
+      'It neither acknowledges the write nor shows it to a reader.',
     [...(isPlaced ? (['only-minority-holds'] as const) : []), 'write-not-acknowledged', 'write-is-invisible'],
-    isPlaced ? found : undefined,
+    isPlaced ? { found } : {},
   )
   return isViolated ? undefined : minority
 }
@@ -90,12 +91,11 @@ export function* rolledBack(store: Store, holders: number): Step<void> {
   // A follower passes a read on, so a node shows its own state only while it leads.
   for (const node of minority) {
     const { followers } = yield* lead(store, node, rest)
-    const isDropped = (yield* store.get('write-stays-rolled-back', [node, ...followers])) === OLD
-    store.mark(followers, isDropped ? 'lacks' : undefined)
-    if (isDropped) store.mark([node], 'dropped')
+    if ((yield* store.get('write-stays-rolled-back', [node, ...followers])) === OLD) store.mark([node], 'dropped')
+    else store.mark(rest, undefined)
   }
   const who = minority.length === 1 ? `${minority[0]} restarts, and is` : `${listed(minority)} restart, and each is`
-  yield* store.say(`${who} made the leader. It has dropped the write.`, ['write-stays-rolled-back'])
+  yield* store.say(`${who} made the leader. Even then, no read shows the write.`, ['write-stays-rolled-back'])
 }
 
 export function* committedLater(store: Store, holders: number): Step<void> {
@@ -107,7 +107,7 @@ export function* committedLater(store: Store, holders: number): Step<void> {
   if ((yield* store.get('write-committed-later', voters)) !== NEW)
     throw new NotReached('the next leader did not commit the write, which no client was promised', { triesMax: 2 })
   store.mark(voters, 'holds')
-  const sentence = `${listed(voters)} restart. ${heir} has the longest log, so it wins the election, and commits the write.`
+  const sentence = `${listed(voters)} restart. Among them only ${heir} has the write, so Raft elects it. It commits the write.`
   yield* store.say(sentence, ['write-committed-later'])
   yield* store.say('The client was never told that the write had failed.', ['failure-is-final'])
   yield* store.stop('kill', [heir])
@@ -132,8 +132,13 @@ export function* leaderReturns(store: Store, entries: number): Step<void> {
   yield* store.say(`${listed(rest)} elect a leader that lacks the write, and commit${more}.`)
   const { followers: next } = yield* lead(store, leader, followers)
   store.mark(rest, undefined)
-  if ((yield* store.get('leaders-agree', [leader, ...next])) === OLD) store.mark([leader], 'dropped')
-  yield* store.say(`${leader} returns without a restart, catches up, and is made the leader again.`)
+  const isDropped = (yield* store.get('leaders-agree', [leader, ...next])) !== NEW
+  if (isDropped) store.mark([leader], 'dropped')
+  const fate = isDropped
+    ? 'It has dropped the write.'
+    : 'It shows the write, which is right only if that was sent again and committed.'
+  yield* store.say(`${leader} returns without a restart, catches up, and is made the leader again. ${fate}`)
+  store.show('write')
   yield* store.link(rest)
   yield* store.commit(rest)
   yield* store.get('leaders-agree', rest)
@@ -154,7 +159,7 @@ export function* rollbackThenRestart(store: Store): Step<void> {
   yield* store.link(holders)
   store.note('later-write-acknowledged', yield* store.put(yield* store.commit(holders), write(1, 'later')))
   store.mark(store.members, undefined)
-  const sentence = `The others elect a leader. ${old} returns, drops its uncommitted entries, and commits a later write with ${listed(followers)}.`
+  const sentence = `The others elect a leader. ${old} returns, and must drop its uncommitted entries to commit a later write with ${listed(followers)}.`
   yield* store.say(sentence, ['later-write-acknowledged'])
   const next = [old, ...others, ...followers].slice(0, store.majority)
   yield* store.link(next)

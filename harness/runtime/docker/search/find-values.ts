@@ -75,8 +75,10 @@ class NodeSearch {
   }
 
   async run(mounts: readonly Mount[], others: readonly Mount[], hasOwnLayer: boolean): Promise<readonly FoundValue[]> {
-    const changes: readonly Change[] | null = hasOwnLayer ? await this.#node.server.changes() : null
-    for (const place of [...mountedPlaces(mounts, others), ...changedPlaces(changes ?? [], mounts)])
+    // Without changes the engine answers `null`, which dockerode passes on as bytes.
+    const answer: unknown = hasOwnLayer ? await this.#node.server.changes() : []
+    const changes: readonly Change[] = Array.isArray(answer) ? answer : []
+    for (const place of [...mountedPlaces(mounts, others), ...changedPlaces(changes, mounts)])
       await this.#searchPlace(place).catch((error) => this.#unlessVanished(error))
     return [...this.#found.values()].flat()
   }
