@@ -47,13 +47,14 @@ export async function leaderSeenBy({ address }, deadlineMs) {
 export const setting = (summary, ...values) => ({ summary, values, default: values[0] })
 
 /** Returns the definition of the store whose image `build.sh NAME` makes. */
-export function store(name, functions, options) {
+export function store(name, functions, options, commandOf = () => []) {
   return {
     name,
     image: `localhost/raft-store-${name}:1`,
     port: PORT,
     options,
     start: ({ nodes, settings }, node) => ({
+      command: commandOf(settings),
       environment: {
         NAME: node.address,
         PEERS: nodes.map(({ address }) => address).join(),

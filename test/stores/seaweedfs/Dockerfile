@@ -1,0 +1,3 @@
+FROM scratch
+COPY fix /fix
+WORKDIR /data
