@@ -44,9 +44,9 @@ export function logsAgree({ roles, moments }: ScriptNotes, { raft, logged }: Scr
   return finding.status === 'unknown' ? [] : [fact('reached', LOGS_FACT, finding)]
 }
 
-function votesFor({ events }: MemberLog, term: number, logs: readonly MemberLog[]): number {
-  const id = events.find((event) => event.type === 'identity')?.member
+function votesFor({ node, events }: MemberLog, term: number, logs: readonly MemberLog[]): number {
+  const id = events.find((event) => event.type === 'identity')?.member ?? node
   const hasVoted = (log: MemberLog) =>
     log.events.some((event) => event.type === 'hard-state' && event.term === term && event.vote === id)
-  return id === undefined ? 0 : logs.filter(hasVoted).length
+  return logs.filter(hasVoted).length
 }

@@ -143,9 +143,11 @@ export class Store {
   /** Sends several requests at once, and returns how many succeeded. */
   *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<number> {
     const begun: number[] = []
-    for (let i = 0; i < AT_ONCE; i++) begun.push(yield* steps.begin(node, request(), deadlineMs, ANY_CLIENT))
+    // These are bare commands, because a step notes its caller, which costs more than a simulated write.
+    for (let i = 0; i < AT_ONCE; i++)
+      begun.push((yield { do: 'begin', node, request: request(), deadlineMs, client: ANY_CLIENT }).operation ?? 0)
     let served = 0
-    for (const operation of begun) if ((yield* steps.finish(operation)).type === 'ok') served += 1
+    for (const operation of begun) if ((yield { do: 'await', operation }).completion?.type === 'ok') served += 1
     return served
   }
 
@@ -160,7 +162,7 @@ export class Store {
       done += served
       if (served === 0) node = yield* this.commit(among)
       // A fast store would otherwise get tens of thousands of entries.
-      if (done >= entries) yield* steps.sleep(Math.ceil(done / entries) * 5)
+      if (done >= entries) yield* steps.sleep(Math.ceil(done / entries) ** 2 * 4)
     }
     return done
   }
