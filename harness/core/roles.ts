@@ -42,6 +42,17 @@ export function nodesWithClients(nodes: readonly string[], roles: Roles | undefi
   return nodes.filter((_, i) => roles?.[i]?.clients !== false)
 }
 
+/**
+ * Returns the leader and the nodes that follow it, which are those of its role. A compose file often has a service for each member,
+ * so a leader that has clients and is alone in its role is followed by the other nodes with clients.
+ */
+export function nodesLedBy(nodes: readonly string[], roles: Roles | undefined, leader: string): readonly string[] {
+  const own = roles?.[nodes.indexOf(leader)]
+  if (own === undefined) return nodes
+  const alike = nodesWithRole(nodes, roles, own.role)
+  return alike.length > 1 || own.clients === false ? alike : nodesWithClients(nodes, roles)
+}
+
 /** Returns the nodes that stand in for a cloud service. */
 export function standInsOf(nodes: readonly string[], roles: Roles | undefined): readonly string[] {
   return nodes.filter((_, i) => roles?.[i]?.standIn === true)

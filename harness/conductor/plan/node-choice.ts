@@ -3,7 +3,7 @@ import { dependsOnLeader, type PlannedFault } from '../../core/faults/fault.ts'
 import { nodeCalled } from '../../core/node-names.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
-import { nodesNamed, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
+import { nodesLedBy, nodesNamed, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
 import { Mistake, unknownWord } from './mistake.ts'
 
 /** The nodes that `as` and `it` have named. */
@@ -103,9 +103,7 @@ function poolOf(word: string, { nodes: every, roles, names, leader, random, spar
       return { among: nodes.filter((node) => node === leader), count: 1 }
     case 'follower':
     case 'followers': {
-      // In a cluster with several kinds of node, only those of the leader's kind follow it.
-      const kind = roles?.[every.indexOf(leader ?? '')]?.role
-      const peers = leader === undefined ? [] : kind === undefined ? nodes : nodesWithRole(every, roles, kind)
+      const peers = leader === undefined ? [] : roles === undefined ? nodes : nodesLedBy(every, roles, leader)
       return { among: peers.filter((node) => node !== leader), count: word === 'follower' ? 1 : 'all' }
     }
     case 'one':

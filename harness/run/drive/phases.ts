@@ -52,6 +52,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     settings,
     onlyReads,
     nodes: nodes.length,
+    mayRefuse: system?.runtime === 'containers' && system.plainValues === true, // Every user's definition has plain values.
     ...(election && { election }),
     ...(live?.faultChanges && { faultChanges: live.faultChanges }),
   })

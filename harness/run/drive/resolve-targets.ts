@@ -13,7 +13,7 @@ import type { System } from '../../contracts/system.ts'
 import { sparedBy, takesOut } from '../../contracts/takes-out.ts'
 import { type Fault, hitsFollowers } from '../../core/faults/fault.ts'
 import { Random } from '../../core/random.ts'
-import { nodesNamed, nodesWithClients, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
+import { nodesLedBy, nodesNamed, nodesWithClients, nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 
 export function resolveTargets(
@@ -64,17 +64,13 @@ function isClientPort(port: PortName): boolean {
   return portFacts(port).affectsClients === true
 }
 
-/**
- * Returns the candidate nodes for a target. In a cluster with several kinds of node, only those of the leader's kind
- * count as followers.
- */
+/** Returns the candidate nodes for a target. */
 function choiceOf(
   fault: Fault,
   leader: string | undefined,
   cluster: readonly string[],
   roles: Roles | undefined,
 ): readonly string[] {
-  const follows = fault.target === 'follower' || hitsFollowers(fault)
-  const wanted = follows ? roles?.[cluster.indexOf(leader ?? '')]?.role : fault.role
-  return wanted === undefined ? cluster : nodesNamed(cluster, roles, wanted)
+  if (fault.target === 'follower' || hitsFollowers(fault)) return nodesLedBy(cluster, roles, leader ?? '')
+  return fault.role === undefined ? cluster : nodesNamed(cluster, roles, fault.role)
 }

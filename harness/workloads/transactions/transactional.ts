@@ -11,6 +11,7 @@ import { limit } from '../../generator/limit.ts'
 import { map } from '../../generator/map.ts'
 import { onWorkers } from '../../generator/route.ts'
 import { source } from '../../generator/source.ts'
+import { untilServed } from '../../generator/until-served.ts'
 
 export type Transactions<State> = {
   readonly name: string
@@ -72,7 +73,7 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
     finalGenerator: (context) =>
       onWorkers(
         (worker) => context.onlyReads?.(worker as number) !== true,
-        readAllKeys(context.random, Math.min(FINAL_READS_MAX, Number(settingsOf(context)['keys'])), 0),
+        readAllKeys(context, Math.min(FINAL_READS_MAX, Number(settingsOf(context)['keys'])), 0),
       ),
     checkers: ['isolation', 'stats'],
   }
@@ -90,14 +91,20 @@ export function readsOf(first: number, count: number): Statement[] {
  * Returns the generator of the final reads. It tracks the highest key that any transaction used, and then reads all
  * keys up to it, `batch` keys in each transaction.
  */
-function readAllKeys(random: Random, batch: number, highest: number): Generator {
+function readAllKeys(run: WorkloadContext, batch: number, highest: number): Generator {
+  const { random, mayRefuse } = run
+  const length = Math.ceil((highest + 1) / batch)
   const draw = (first: number) => ({ request: { f: TRANSACTION, value: readsOf(first, batch) }, state: first + batch })
+  const reads = () =>
+    mayRefuse
+      ? untilServed(Array.from({ length }, (_, i) => draw(i * batch).request))
+      : limit(length, source({ random, state: 0, draw }))
   return {
-    next: (context) => limit(Math.ceil((highest + 1) / batch), source({ random, state: 0, draw })).next(context),
+    next: (context) => reads().next(context),
     update({ f, type, value }) {
       if (f !== TRANSACTION || type !== 'invoke') return this
       const key = Math.max(...(value as readonly Statement[]).map((statement) => statement[1]))
-      return key > highest ? readAllKeys(random, batch, key) : this
+      return key > highest ? readAllKeys(run, batch, key) : this
     },
   }
 }

@@ -28,13 +28,18 @@ function connecting(refused: string): ClientOpener {
 const HONEST = connecting(`f === 'read' ? 'fail' : 'info'`)
 
 /** Starts a fake cluster whose client answers every read with `seen`. Resolves with a log of what happened. */
-async function start(client: ClientOpener, seen: Json, workload = 'register') {
+async function start(client: ClientOpener, seen: Json, workload = 'register', followers = []) {
   const happened: string[] = []
   const answering: AsyncClient = {
     invoke: async ({ value }) => ({ type: 'ok', value: value ?? seen }),
     close: async () => {},
   }
-  const cluster = { nodes: ['n1'], open: () => answering, stop: async () => void happened.push('stopped') }
+  const refusing = { ...answering, invoke: async () => ({ type: 'fail', error: { code: 'NOT_LEADER' } }) }
+  const cluster = {
+    nodes: ['n1', 'n2'],
+    open: (node) => (followers.includes(node) ? refusing : answering),
+    stop: async () => void happened.push('stopped'),
+  }
   const runtime = withClientChecked(
     {
       kind: 'containers',
@@ -61,6 +66,13 @@ const TRUSTED = 'client     checked: 4 answers are as documented (ordeal client-
 
 it('a client that reports outcomes correctly passes the check, which prints one line', async () => {
   expect(await start(HONEST, 1)).toEqual(['started', TRUSTED])
+})
+
+it.each([
+  [['n1'], 'checked: 4 answers are as documented with n2, but on n1 a write ended with fail NOT_LEADER'],
+  [['n1', 'n2'], 'doubtful: without any fault, a write ended with fail NOT_LEADER'],
+])('the check tries each node in turn if %j refuse', async (followers, line) => {
+  expect(await start(HONEST, 1, 'register', followers)).toEqual(['started', expect.stringContaining(line)])
 })
 
 it.each([

@@ -33,6 +33,16 @@ describe('waiting for readiness', () => {
     })
   })
 
+  it('quotes the last real answer, and not the timeout of a probe that got only the rest of the time', async () => {
+    let nowMs = 0
+    const answers = async (_, deadlineMs) => {
+      nowMs += 2_999
+      throw new Error(deadlineMs === 1 ? 'no answer in 1 ms' : 'not the leader')
+    }
+    const options = { deadlineMs: 3_000, intervalMs: 0, nowMs: () => nowMs }
+    await expect(awaitReady([NODES[0]], { answers, lastLines }, options)).rejects.toThrow('answer: not the leader')
+  })
+
   it('abandons a probe that hangs', async () => {
     const answers = () => new Promise<void>(() => {})
     await expect(awaitReady(NODES, { answers, lastLines }, { deadlineMs: 30, intervalMs: 0 })).rejects.toMatchObject({

@@ -82,3 +82,16 @@ it('long-fork writes each key once, and reads the group of the most recently wri
     expect(keysOf(statements)).toEqual(statements.some(isWrite) ? [++latest] : [first, first + 1])
   }
 })
+
+it.each([
+  ['read every key if only one node serves', 2, true],
+  ['end if no node serves', undefined, false],
+])('the final reads of transactions %s', (_, leader, isRead) => {
+  const workload = workloadNamed('append')
+  const context = { random: Random.stream(1, 'workload'), concurrency: 3, mayRefuse: true }
+  const outcome = ({ worker, value }, n) => ({ type: n < COUNT || worker === leader ? 'ok' : 'fail', value })
+  const both = phases(limit(COUNT, workload.generator(context)), workload.finalGenerator(context))
+  const { operations } = simulate(both, { workers: [0, 1, 2], outcome })
+  const keysIn = (ops) => new Set(ops.filter(({ type }) => type === 'ok').flatMap(({ value }) => keysOf(value)))
+  expect(keysIn(operations.slice(0, COUNT)).isSubsetOf(keysIn(operations.slice(COUNT)))).toBe(isRead)
+})
