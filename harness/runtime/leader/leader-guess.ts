@@ -26,6 +26,8 @@ export class LeaderGuess implements Network {
   #leader: string | undefined
   /** Faults and uneven load make stars in any store. So nobody is named until a star was seen that neither explains. */
   #hasLeaders = false
+  /** If followers pass requests on, a node that serves alone may be one whose peer's clients still wait for the old leader. */
+  #doFollowersServe = false
 
   constructor(members: readonly string[], clientPort: number) {
     this.members = members
@@ -109,15 +111,17 @@ export class LeaderGuess implements Network {
   #leaderIn({ traffic, calls }: Window): string | undefined {
     const stars = largestStars(traffic, this)
     this.#hasLeaders ||= stars.some((star) => this.#isUnexplained(star, calls))
+    this.#doFollowersServe ||= this.members.every((node) => count(calls, node, 'ok') > 0)
     if (!this.#hasLeaders) return undefined
     const star =
       onlyOne(stars) ??
-      onlyOne(stars.filter((each) => servesAlone(each, calls))) ??
+      onlyOne(stars.filter((each) => !this.#doFollowersServe && servesAlone(each, calls))) ??
       onlyOne(stars.filter((each) => sendsMore(traffic, each, this.#clientPort))) ??
       stars.find(({ centre }) => centre === this.#leader)
     if (star === undefined || star.centre === this.#leader) return star?.centre
     // A candidate is the centre of a star too, but no client is served before it has won.
-    const asked = calls.filter(({ node }) => node === star.centre)
+    const serving = this.#doFollowersServe ? [star.centre, ...star.followers] : [star.centre]
+    const asked = calls.filter(({ node }) => serving.includes(node))
     return asked.length === 0 || asked.some(({ outcome }) => outcome === 'ok') ? star.centre : undefined
   }
 

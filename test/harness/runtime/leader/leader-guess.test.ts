@@ -72,6 +72,13 @@ describe('the inferred leader', () => {
     expect(pass({ bc: 10 }, { b: 'fail', c: 'ok' })).toBe('c')
   })
 
+  it('is not a follower that serves while the client of the new leader still waits for the old one', () => {
+    const { pass, act } = watching()
+    pass(STAR, { a: 'ok', b: 'ok', c: 'ok' })
+    act('pause', 'a')
+    expect(pass({ bc: 10 }, { b: 'info', c: 'ok' })).toBe('b')
+  })
+
   it('is not an old leader that goes on sending in a minority', () => {
     const { pass, cut } = watching('abcde')
     const old = { ...STAR, ad: 10, ae: 10 }
