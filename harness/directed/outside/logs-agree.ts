@@ -22,7 +22,10 @@ import { write } from './store.ts'
 /** Returns no fact if there are no whole logs, or if they have lost the entries. The form then rests on its other evidence. */
 export function logsAgree({ roles, moments }: ScriptNotes, { raft, logged }: ScriptEvidence): readonly Fact[] {
   const nodes = raft.members.map(({ node }) => node)
-  const minority = moments.some(({ scene }) => scene?.facts.includes('write-is-invisible')) ? Object.values(roles) : []
+  // If a violation ends the script in that step, the heal lets the entry spread within its term.
+  const minority = moments.slice(0, -1).some(({ scene }) => scene?.facts.includes('write-is-invisible'))
+    ? Object.values(roles)
+    : []
   const [leader, wanted] = [roles['L'], logged(write(minority.length === 0 ? OLD : NEW))]
   const own = raft.members.find(({ node }) => node === leader)
   const entry = own?.events.find((event): event is LogEntry => event.type === 'entry' && isWrite(event, wanted))

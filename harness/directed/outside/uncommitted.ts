@@ -154,7 +154,8 @@ export function* rollbackThenRestart(store: Store): Step<void> {
   yield* store.burst(old, read)
   if ((yield* strand(store, roles, { hasTail: true })) === undefined) return
   yield* store.link(store.without(old))
-  yield* store.commit(store.without(old))
+  // The new log overtakes the old tail. hashicorp/raft cannot repair a compacted follower whose log is longer than the leader's.
+  yield* store.fill(store.without(old), 190)
   const holders = [...followers, old]
   yield* store.link(holders)
   store.note('later-write-acknowledged', yield* store.put(yield* store.commit(holders), write(1, 'later')))
