@@ -12,6 +12,7 @@ import { type Answer, ask } from '../client-check/ask.ts'
 import { LossyProxy } from '../client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest } from '../contracts/client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { ContainerSystem } from '../contracts/container-system.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { PluginError } from '../core/errors.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
@@ -94,9 +95,29 @@ export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRu
   }
 }
 
+/**
+ * Makes only the check that needs no cluster, for a script that calls these functions. A client that ignores its address would
+ * make a node that is cut off seem to acknowledge writes. Rejects with PluginError CLIENT_FALSE_OK or CLIENT_THREW.
+ */
+export async function checkWithoutServer(
+  system: ContainerSystem,
+  settings: Scenario['settings'],
+  functions: readonly string[],
+): Promise<void> {
+  const trial = pairTrial(functions, `client-check-${process.pid}`)
+  if (system.ownImage === undefined || trial === undefined) return
+  const address = await closedAddress()
+  await askWithoutServer(system.open({ name: 'none', address }, settings), trial, address)
+}
+
+function pairTrial(functions: readonly string[], key: string): Trial | undefined {
+  const pair = PAIRS.find((both) => both.every((f) => functions.includes(f)))
+  return pair && { write: { f: pair[0], key, value: VALUE }, read: { f: pair[1], key, value: null } }
+}
+
 function trialOf(schema: OpSchema, key: string): Trial | undefined {
-  const pair = PAIRS.find((functions) => functions.every((f) => Object.hasOwn(schema, f)))
-  if (pair !== undefined) return { write: { f: pair[0], key, value: VALUE }, read: { f: pair[1], key, value: null } }
+  const ofPair = pairTrial(Object.keys(schema), key)
+  if (ofPair !== undefined) return ofPair
   const transaction = (f: string, value: Json) => ({ f: TRANSACTION, value: [[f, STATEMENT_KEY, value]] })
   const write = ['w', 'append', 'inc']
     .map((f) => transaction(f, VALUE))

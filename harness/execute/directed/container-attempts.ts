@@ -3,6 +3,7 @@
  * and each is stored and judged.
  */
 
+import { faultFamily } from '../../../nemesis/index.ts'
 import type { Tries } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
@@ -10,6 +11,7 @@ import { portFacts } from '../../contracts/ports.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
+import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import { writePlan } from '../../run/directed/attempt-files.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
@@ -62,6 +64,9 @@ async function tryOnce(
     ...(await tryDisksIfNeeded(system, plan, ports, observer)),
   }
   refuseLacking(scenario, system, plan, refusals)
+  // A form from outside delays packets where it can, and does without on other hosts.
+  const canDelay =
+    !isFromOutside({ scenario, plan }) || (await tryWhatIsNeeded(system, [faultFamily('packet')])).quality === undefined
   const exposure = { ...plan, version: testedVersion(plan, images), functions, scenario: scenario.name }
   const warnings = warnOfKnownBugs(system, exposure, observer)
   const startedAt = new Date()
@@ -87,6 +92,7 @@ async function tryOnce(
     versions: ownVersions(),
     replay: replayOf(plan),
     warnings,
+    canDelay,
     monotonicNs: () => process.hrtime.bigint(),
     onStep,
     signal,

@@ -1,6 +1,7 @@
 /** Decides whether a form of a directed scenario can run on a system, and with which settings and how many nodes. */
 import { cut } from '../../../nemesis/families/cut.ts'
-import type { Settings } from '../../contracts/options.ts'
+import { optionsOfSystem } from '../../contracts/file-system.ts'
+import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
 import { acceptsAnyFunction, unsupported, type Workload } from '../../contracts/workload.ts'
@@ -43,7 +44,9 @@ export function whyNot({ system, attached }: Tested, { scenario, form }: Chosen)
   const { reason } = unsupported(background ?? { ...workload, schema: {} }, system) ?? {}
   if (reason !== undefined) return reason
   if (form.by === 'outside')
-    return lacking(cut, system, {}).length > 0 ? 'ordeal cannot cut the links between its nodes' : undefined
+    return lacking(cut, system, defaultsOf(system)).length > 0
+      ? 'ordeal cannot cut the links between its nodes'
+      : undefined
   const needsLogs = readsRaftLogs(scenario, background?.name)
   if (system.runtime === 'sim') {
     const isBlackBox =
@@ -54,6 +57,10 @@ export function whyNot({ system, attached }: Tested, { scenario, form }: Chosen)
     return 'ordeal reads neither the logs nor the messages of a compose project'
   if (form.by === 'messages' && system.startPeerProxy === undefined) return 'nothing understands its messages'
   return needsLogs && system.raftLog === undefined ? 'its log cannot be read' : undefined
+}
+
+function defaultsOf(system: System): Settings {
+  return resolveSettings(optionsOfSystem(system), {})
 }
 
 export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
@@ -78,7 +85,8 @@ export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
   }
   if (attached === undefined) return undefined
   const refused = familiesOf(scenario, form.name).find(
-    (family) => whyNotInjected(family, system, { settings, attached }).length > 0,
+    (family) =>
+      whyNotInjected(family, system, { settings: { ...defaultsOf(system), ...settings }, attached }).length > 0,
   )
   const reason = refused && `needs the fault '${refused.type}', which this compose project cannot get`
   const hint = 'Describe the nodes with defineSystem(), and use --system ./mine.ts.'

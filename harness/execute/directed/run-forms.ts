@@ -2,6 +2,8 @@
 import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm } from '../../../reports/guarantee-cases.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { isFromOutside } from '../../run/directed/attempt-clients.ts'
+import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
 import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
@@ -43,16 +45,11 @@ export async function* runForms(
   }
 }
 
-function whyNotAfter(
-  ended: FormAttempts,
-  { scenario, plan }: PreparedAttempt,
-  options: FormsOptions,
-): string | undefined {
+function whyNotAfter(ended: FormAttempts, next: PreparedAttempt, options: FormsOptions): string | undefined {
   if (options.stopOnViolation === true && foundIn([ended]).verdict === 'invalid')
     return `did not run, because testing stopped at the violation in ${formName(ended.plan)}`
-  const isOutside = scenario.forms.some(({ name, by }) => name === plan.form && by === 'outside')
-  const hasNoLeader = 'isHopeless' in (ended.shown?.record ?? {}) && countsOf(ended.results).reached === 0
-  return isOutside && hasNoLeader && plan.system === ended.plan.system
+  const hasNoLeader = ended.shown?.record.isHopeless === true && countsOf(ended.results).reached === 0
+  return hasNoLeader && isFromOutside(next) && next.plan.system === ended.plan.system
     ? `needs a leader, and ${formName(ended.plan)} found none`
     : undefined
 }
@@ -72,9 +69,14 @@ async function* resultsOf(
       // The threads work ahead, so they must begin anew if forms were left out.
       if (waiting.size < later) break
     }
+  const checked = new Set<string>()
   for (const each of waiting) {
     const { system, plan } = each
     if (system.runtime === 'sim') continue
+    if (isFromOutside(each) && !checked.has(system.name)) {
+      checked.add(system.name)
+      await checkWithoutServer(system, plan.settings, each.scenario.functions)
+    }
     const attempts: Tries[] = []
     for (let i = 1; i <= repeat; i++) {
       const label = `${formName(plan)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`

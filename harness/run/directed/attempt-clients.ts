@@ -4,7 +4,7 @@ import type { DirectedScenario } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
 import { workloadFor } from '../../contracts/workload.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
-import { nodeNames } from '../../core/node-names.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
 import type { AttemptSpec } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
@@ -44,7 +44,7 @@ export function loadOf({ system, plan }: Attempted, seed: number): Load | undefi
   const background = backgroundOf(plan, system, seed)
   if (background === undefined) return undefined
   const { scenario: run } = background
-  const nodes = nodesWithClients(nodeNames(run.nodes), run.roles)
+  const nodes = nodesWithClients(nodesOfScenario(run), run.roles)
   return { program: runProgram(background, [], nodes), deadlineMs: run.deadlineMs }
 }
 
@@ -58,7 +58,7 @@ export function isFromOutside({ scenario, plan }: Omit<Attempted, 'system'>): bo
 }
 
 /** Describes the workload as an ordinary run without faults. */
-function backgroundOf({ load, scenario: name, settings, nodes }: AttemptSpec, system: System, seed: number) {
+function backgroundOf({ load, scenario: name, settings, nodes, attached }: AttemptSpec, system: System, seed: number) {
   if (load === undefined) return undefined
   const run: Scenario = {
     format: SCENARIO_FORMAT,
@@ -67,6 +67,7 @@ function backgroundOf({ load, scenario: name, settings, nodes }: AttemptSpec, sy
     settings,
     nodes,
     ...(system.roles && { roles: [...system.roles] }),
+    ...(attached && { attached }),
     ...load,
     nemeses: [],
     timeMs: ATTEMPT_DEADLINE_MS,

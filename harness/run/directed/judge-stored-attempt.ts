@@ -6,7 +6,7 @@
 import { join } from 'node:path'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { History } from '../../core/history/history.ts'
-import { nodeNames } from '../../core/node-names.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { type EvidenceReader, readCopy, readEvidence } from '../store/evidence.ts'
@@ -29,7 +29,7 @@ export function judgeStoredAttempt(
 ): JudgedScript {
   const { plan, details } = readAttempt(directory)
   const { history } = readHistoryFile(join(directory, HISTORY_FILE))
-  const nodes = nodeNames(plan.nodes)
+  const nodes = nodesOfScenario(plan)
   const atEnd = (log: string | undefined) => (reader && readEvidence(directory, nodes, reader, log)) ?? NOTHING
   const logOf = (log: string, copy?: string) =>
     reader === undefined || copy === undefined ? atEnd(log) : readCopy(directory, nodes, reader, copy, log)

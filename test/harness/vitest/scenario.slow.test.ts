@@ -47,6 +47,17 @@ describe('a scenario as a test', () => {
     out: OUT,
   })
 
+  guarantee('passes when one of all guarantees is violated from outside as expected', {
+    scenario: 'all',
+    system: 'raft-kv',
+    by: 'outside',
+    nodes: 5,
+    settings: { bug: 'ack-on-leader-write' },
+    stopOnViolation: true,
+    expect: 'invalid',
+    out: OUT,
+  })
+
   it('is refused at once if it names an unknown system or an invalid time', () => {
     expect(() => scenario('x', { system: 'raft-kw' })).toThrow(expect.objectContaining({ code: 'UNKNOWN_SYSTEM' }))
     expect(() => scenario('x', { time: 'long' })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }))
