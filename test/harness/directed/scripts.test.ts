@@ -297,7 +297,7 @@ describe('every script', () => {
         ? { impugned: 'measured otherwise' }
         : unacknowledged(command, commands)
     for (const { script, forms } of SCENARIOS.filter(({ upstream }) => upstream === undefined))
-      for (const { name, nodes } of forms.filter(({ by }) => by !== 'clients'))
+      for (const { name, nodes } of forms.filter(({ by }) => by === 'messages' || by === 'packets'))
         expect(
           perform(
             script,

@@ -3,7 +3,7 @@ import { ScriptConductor } from '../../../../harness/conductor/script-conductor.
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
 import { verbsFor } from '../../../../harness/contracts/plan.ts'
-import type { Script } from '../../../../harness/contracts/script.ts'
+import { ANY_CLIENT, type Script } from '../../../../harness/contracts/script.ts'
 import {
   begin,
   finish,
@@ -56,6 +56,33 @@ function setUp(
 const shown = (ops: readonly Op[]) => ops.map(({ process, type, f }) => `${process} ${type} ${f}`)
 
 describe('the script runtime for containers', () => {
+  it('reuses an idle client until an outcome is unknown, and cuts a long wait short at the end', async () => {
+    const types = ['ok', 'fail', 'info']
+    const { driver, closed, ops } = setUp(async () =>
+      types.length > 0 ? { type: types.shift(), value: [1, 2] } : never(),
+    )
+    const closings = []
+    function* script() {
+      for (let i = 0; i < 3; i++) {
+        yield* finish(yield* begin('n1', WRITE, 5_000, ANY_CLIENT))
+        closings.push(closed())
+      }
+      yield* begin('n1', WRITE, 3_600_000, ANY_CLIENT)
+    }
+    await driver.run(script())
+    await driver.close()
+    expect([...closings, closed(), ops.at(-1).type]).toEqual([0, 0, 1, 2, 'info'])
+  })
+
+  it('records an unknown outcome if a client throws at a function that the script only probes', async () => {
+    const { driver, ops } = setUp(({ f }) => Promise.reject(new Error(`no ${f}`)))
+    function* script() {
+      yield* finish((yield { do: 'begin', node: 'n1', request: WRITE, deadlineMs: 5_000, probes: 'append' }).operation)
+    }
+    await driver.run(script())
+    expect(ops.at(-1)).toMatchObject({ type: 'info', f: 'write', error: { message: 'no append' } })
+  })
+
   it('lets the script continue while an operation is pending, and waits for that operation on close', async () => {
     const answer = Promise.withResolvers<Completion>()
     const { driver, ops, closed } = setUp(() => answer.promise)

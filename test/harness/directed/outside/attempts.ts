@@ -1,0 +1,39 @@
+/** Runs forms from outside on the simulated store. A disguise changes what they see of it, so that it behaves like other stores. */
+import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
+import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
+
+export const [SURVIVES, ROLLED_BACK, LATER] = [
+  'committed-write-survives',
+  'uncommitted-write-rolled-back',
+  'uncommitted-write-committed-later',
+]
+
+export function finished(name, { disguise = () => ({}), scenario = {}, seed = 1, ...options } = {}) {
+  const [prepared] = planScripts([name], { system: 'raft-kv', ...options }, seed)
+  const { system, plan } = prepared
+  const real = startSimCluster(system, { nodes: plan.nodes, settings: plan.settings, seed })
+  const changed = disguise(real)
+  const cluster = new Proxy(real, {
+    get: (_, key) => (key in changed ? changed[key] : (real[key]?.bind?.(real) ?? real[key])),
+  })
+  const logged = (request) => system.raft.logged(request)
+  const details = { startedAt: new Date(0), versions: {}, replay: '' }
+  return runSimulatedAttempt({
+    ...prepared,
+    scenario: { ...prepared.scenario, ...scenario },
+    cluster,
+    logged,
+    ...details,
+  })
+}
+
+export const attempt = (name, options) => recordOf(finished(name, options))
+
+export const refutedIn = ({ facts }) => facts.filter(({ status }) => status === 'refuted').map(({ name }) => name)
+
+/** Returns a disguise that changes the answers of the store. */
+export const answering = (change) => (real) => ({
+  invoke: (node, request, ms, done) => real.invoke(node, request, ms, (answer) => done(change(answer, request, node))),
+})
