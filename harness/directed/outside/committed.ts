@@ -1,4 +1,5 @@
 /** These scripts let a bare majority commit a write, and then ask a later leader for it. */
+import type { ClientRequest } from '../../contracts/client.ts'
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -12,7 +13,7 @@ import { type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
 const DELAY_MS = 30
 const READ_EVERY_MS = 15
 const OPEN_READS_MAX = 3
-const PAUSES = 4
+const PAUSES = 5
 
 export function* firstRead(store: Store): Step<void> {
   const guess = yield* likelyLeader(store)
@@ -80,14 +81,15 @@ export function* deposedLeaderReads(store: Store): Step<void> {
     const rest = store.without(leader)
     yield* store.burst(leader, read)
     yield* store.delay([leader], delayMs)
-    const before = yield* beginReads(leader, 3, Math.ceil(delayMs / 6))
+    // Both kinds of request make the followers reply, often on different connections.
+    const before = yield* beginAll(leader, [store.filler(), read(), store.filler()], Math.ceil(delayMs / 10))
     yield* store.stop('pause', [leader])
     const pausedNs = yield* steps.now()
     yield* steps.sleep(delayMs + 20)
     yield* store.link(rest)
     store.note('write', yield* store.put(yield* store.commit(rest), write(NEW + round)), false)
     electionMs = Math.min(electionMs, ((yield* steps.now()) - pausedNs) / 1e6)
-    const reads = yield* beginReads(leader, 7, 3)
+    const reads = yield* beginAll(leader, Array(7).fill(read()), 3)
     yield* store.wake('resume', [leader])
     let isStale = false
     for (const operation of reads) if ((yield* seenBy(operation, NEW + round)) !== NEW + round) isStale = true
@@ -113,10 +115,10 @@ function* seenBy(operation: number, otherwise: number): Step<unknown> {
   return type === 'ok' ? steps.plainValue(value) : otherwise
 }
 
-function* beginReads(node: string, count: number, pauseMs: number): Step<readonly number[]> {
+function* beginAll(node: string, requests: readonly ClientRequest[], pauseMs: number): Step<readonly number[]> {
   const operations: number[] = []
-  for (let i = 0; i < count; i++) {
-    operations.push(yield* steps.begin(node, read(), 1_000, ANY_CLIENT))
+  for (const request of requests) {
+    operations.push(yield* steps.begin(node, request, 1_000, ANY_CLIENT))
     yield* steps.sleep(pauseMs)
   }
   return operations
