@@ -5,6 +5,7 @@ import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { openClient } from './client.ts'
 import { CLIENT_PORT, container } from './container.ts'
 import { image, vendorImage, versions } from './images.ts'
+import { knownBugs } from './known-bugs.ts'
 import type { Reads } from './kv.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
@@ -24,6 +25,7 @@ export const consul: ContainerSystem = {
     },
   },
   promises,
+  knownBugs,
   outcomes,
   readsMayBeOld: ({ reads }) => reads === 'default' || reads === 'stale',
   nodes: { min: 1, max: 5 },

@@ -24,6 +24,7 @@ import { CASES as isolation } from './isolation/cases.ts'
 import { CASES as kafka } from './kafka/cases.ts'
 import { CASES as largeRuns } from './large-runs/cases.ts'
 import { CASES as linkFaults } from './link-faults/cases.ts'
+import { CASES as ownRaft } from './own-raft/cases.ts'
 import { CASES as planTiming } from './plan-timing.ts'
 import { CASES as porcupine } from './porcupine/cases.ts'
 import { CASES as powerLoss } from './power-loss/cases.ts'
@@ -65,6 +66,7 @@ export const SUITES = {
   kafka,
   'large-runs': largeRuns,
   'link-faults': linkFaults,
+  'own-raft': ownRaft,
   plans: { ...planTiming, ...writtenPlans, ...shrink },
   porcupine,
   'power-loss': powerLoss,

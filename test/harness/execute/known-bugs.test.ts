@@ -27,6 +27,7 @@ describe('the warning of known bugs', () => {
     [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],
     [{ system: 'etcd', version: '3.5.12', workload: 'watch' }, /#18089/],
     [{ system: 'etcd', workload: 'lease', nemesis: 'pause' }, /live leases.* No version is known to fix it\.$/],
+    [{ system: 'consul', workload: 'register', nemesis: 'pause' }, /consistent read.* No version is known to fix it\.$/],
     [{ system: 'postgres', version: '18.6', set: ['access=upsert'] }, /changes nothing\. Version 18\.7 /],
   ])('is one line for %j', (options, line) => {
     expect(warningsOf(options)).toEqual([expect.stringMatching(line)])
@@ -36,6 +37,8 @@ describe('the warning of known bugs', () => {
     { system: 'rabbitmq', version: '4.2.5' },
     { system: 'rabbitmq', nemesis: 'partition' },
     { system: 'rabbitmq', set: ['queue-type=classic'] },
+    { system: 'consul' },
+    { system: 'consul', workload: 'register', nemesis: 'pause', set: ['reads=stale'] },
     { system: 'etcd' },
     { system: 'etcd', version: '3.5.36', nemesis: 'kill,pause' },
     { system: 'etcd', version: '3.5.16', nemesis: 'pause', set: ['reads=serializable'] },
