@@ -2,7 +2,7 @@
  * Tests the shop of docs/guide/event-driven.md as its reader would: from an empty folder, through the command line, and
  * without a plugin. SQL in the shop's database confirms the losses and duplicates of each run.
  */
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -14,6 +14,7 @@ import { applicationOf, pointSentence } from '../../harness/core/results/crash-p
 import { rounded } from '../bench/numbers.ts'
 import { withCompose } from '../support/compose-program.ts'
 import { buildShopImages, prepareShop } from '../support/shop.ts'
+import { besideBusyLoops } from './support/busy-loops.ts'
 import { SHIM } from './support/ordeal.ts'
 import { anomalyNames, readJsonLines } from './support/records.ts'
 
@@ -159,15 +160,6 @@ function confirmation({ crashPoints }, figures, accepted, { saved, unbilled, twi
   return {
     database: { unsaved, lost: database.lost.length, twice: twice.length },
     confirmed: unsaved === 0 && agrees('lost') && agrees('twice'),
-  }
-}
-
-async function besideBusyLoops(work) {
-  const loops = [1, 2].map(() => spawn('sh', ['-c', 'while :; do :; done'], { stdio: 'ignore' }))
-  try {
-    return { ...(await work()), busyLoops: loops.length }
-  } finally {
-    for (const loop of loops) loop.kill()
   }
 }
 

@@ -4,6 +4,6 @@ x-shared: &shared
   SNAPSHOTS: often
 
 services:
-  kv1: { build: ., environment: { <<: *shared, NAME: kv1 } }
-  kv2: { build: ., environment: { <<: *shared, NAME: kv2 } }
-  kv3: { build: ., environment: { <<: *shared, NAME: kv3 } }
+  kv1: { build: ., volumes: [/data], environment: { <<: *shared, NAME: kv1 } }
+  kv2: { build: ., volumes: [/data], environment: { <<: *shared, NAME: kv2 } }
+  kv3: { build: ., volumes: [/data], environment: { <<: *shared, NAME: kv3 } }

@@ -27,7 +27,10 @@ describe('the warning of known bugs', () => {
     [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],
     [{ system: 'etcd', version: '3.5.12', workload: 'watch' }, /#18089/],
     [{ system: 'etcd', workload: 'lease', nemesis: 'pause' }, /live leases.* No version is known to fix it\.$/],
-    [{ system: 'consul', workload: 'register', nemesis: 'pause' }, /consistent read.* No version is known to fix it\.$/],
+    [
+      { system: 'consul', workload: 'register', nemesis: 'pause' },
+      /consistent read.* No version is known to fix it\.$/,
+    ],
     [{ system: 'postgres', version: '18.6', set: ['access=upsert'] }, /changes nothing\. Version 18\.7 /],
   ])('is one line for %j', (options, line) => {
     expect(warningsOf(options)).toEqual([expect.stringMatching(line)])

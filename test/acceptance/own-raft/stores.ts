@@ -1,0 +1,58 @@
+/** Builds the stores of test/stores, and summarises what the forms from outside say about a system. */
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { LOGS_FACT } from '../../../harness/core/fact.ts'
+import { ROOT, SHIM } from '../support/ordeal.ts'
+import { anomalyNames, recorded } from '../support/records.ts'
+
+export const STORES = join(ROOT, 'test/stores')
+
+/** Patroni's image has Python, and can be built without a registry. */
+function pythonImage() {
+  const tags = execFileSync(process.execPath, [SHIM, 'images', 'build', 'patroni'], { encoding: 'utf8' })
+  return /^ordeal\/patroni:\S+/m.exec(tags)[0]
+}
+
+/** Builds the store's image, and returns the arguments that run it with frequent snapshots. */
+export function storeArgs(name) {
+  const env = { ...process.env, ...(name === 'pysyncobj' && { PYTHON_IMAGE: pythonImage() }) }
+  execFileSync(join(STORES, 'build.sh'), [name], { env, stdio: 'pipe' })
+  return `--system ${join(STORES, name)}.ts --set snapshots=often`
+}
+
+/** Keeps what the figures need of a try's record. */
+export function summaryOf(record) {
+  const { plan, outcome, verdict, facts } = record
+  const refuted = facts.find(({ kind, status }) => kind === 'held' && status === 'refuted')
+  return {
+    form: `${plan.scenario}:${plan.form}`,
+    outcome,
+    verdict,
+    fact: refuted?.name,
+    cause: refuted?.guess?.cause,
+    anomalies: anomalyNames(record),
+    logs: facts.find(({ name }) => name === LOGS_FACT)?.status,
+  }
+}
+
+/** Each attempt is a list of the summaries of its tries, and its last try decides it. */
+export function figuresOf(attempts) {
+  const [tries, last] = [attempts.flat(), attempts.map((each) => each.at(-1))]
+  const notHeld = last.filter(({ verdict }) => verdict !== 'valid')
+  return {
+    forms: new Set(last.map(({ form }) => form)).size,
+    attempts: last.length,
+    held: last.length - notHeld.length,
+    violated: last.filter(({ verdict }) => verdict === 'invalid').length,
+    tries: tries.length,
+    reached: tries.filter(({ outcome }) => outcome !== 'not reached').length,
+    logsAgree: tries.filter(({ logs }) => logs === 'proved').length,
+    logsContradict: tries.filter(({ logs }) => logs === 'refuted').length,
+    notHeld: notHeld.slice(0, 20),
+  }
+}
+
+export function guarantees(args, out) {
+  const { record, seconds } = recorded(`guarantees ${args}`, out)
+  return { ...figuresOf(record.map((tries) => tries.map(summaryOf))), seconds }
+}
