@@ -12,6 +12,7 @@ import { ANSWER_MS, type Nodes, type Store, write } from './store.ts'
 
 const ENTRIES = 300
 const ABSENCE_MS = 2_000
+const RESTARTS = 3
 const PROBE_MS = 3_000
 
 /** Writing a register twice changes nothing. So only a list shows an entry that was applied twice, and only a set a missed removal. */
@@ -41,14 +42,15 @@ export function* afterSnapshot(store: Store): Step<void> {
   yield* store.say(
     `${laggard} catches up, and is made the leader. It got a snapshot only if the store compacts its log that often, which ordeal cannot see.`,
   )
-  if (isRestored) {
-    yield* store.fill([laggard, ...roles.followers], ENTRIES, ABSENCE_MS / 2, entry)
+  yield* store.link(store.members)
+  // Each restart is one more chance to load a snapshot that raced with an append.
+  for (let restarts = 0; isRestored && restarts < (has.list ? RESTARTS : 1); restarts++) {
+    yield* store.fill(store.members, ENTRIES / RESTARTS, ABSENCE_MS / 2, entry)
     yield* store.stop('kill', store.members)
-    yield* store.link(store.members)
     yield* store.wake('start', store.members)
     yield* readAll(store, store.members, has)
-    yield* store.say('All nodes are killed after more writes, and restart from their own files.')
   }
+  if (isRestored) yield* store.say('All nodes are killed after more writes, and restart from their own files.')
   const facts: readonly FactName[] = [
     'state-is-restored',
     ...(has.set ? (['removal-is-restored'] as const) : []),

@@ -13,6 +13,7 @@ export const PATIENCE_MS = 90_000
 export const ANSWER_MS = 10_000
 /** A client program handles one request at a time, so each of these requests costs a process. */
 const AT_ONCE = 10
+const FILL_EVERY_MS = 2
 const ACTIONS = {
   kill: steps.kill,
   powerOff: steps.powerOff,
@@ -140,29 +141,38 @@ export class Store {
     return steps.plainValue(completion.value)
   }
 
-  /** Sends several requests at once, and returns how many succeeded. */
-  *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<number> {
+  /** Sends several requests at once, and waits for their outcomes. */
+  *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<void> {
     const begun: number[] = []
-    // These are bare commands, because a step notes its caller, which costs more than a simulated write.
-    for (let i = 0; i < AT_ONCE; i++)
-      begun.push((yield { do: 'begin', node, request: request(), deadlineMs, client: ANY_CLIENT }).operation ?? 0)
-    let served = 0
-    for (const operation of begun) if ((yield { do: 'await', operation }).completion?.type === 'ok') served += 1
-    return served
+    for (let i = 0; i < AT_ONCE; i++) begun.push(yield* steps.begin(node, request(), deadlineMs, ANY_CLIENT))
+    for (const operation of begun) yield* steps.finish(operation)
   }
 
-  /** Commits at least this many entries, over at least this time, since some stores take snapshots by a timer. Returns their number. */
+  /**
+   * Commits at least this many entries, and returns their number. They flow evenly for at least `ms`, so that a snapshot by a
+   * timer meets some. The loop yields bare commands, because a step notes its caller, which costs more than a simulated write.
+   */
   *fill(among: Nodes, entries: number, ms = 0, request: () => ClientRequest = this.filler): Step<number> {
-    let [node, done] = [yield* this.commit(among), 0]
-    const beganNs = yield* steps.now()
-    for (let tookMs = 0; done < entries || tookMs < ms; tookMs = ((yield* steps.now()) - beganNs) / 1e6) {
+    let [node, done, failuresInARow, tookMs] = [yield* this.commit(among), 0, 0, 0]
+    const [beganNs, open] = [yield* steps.now(), [] as number[]]
+    const wantsMore = () => done + open.length < entries || tookMs < ms
+    while (wantsMore() || open.length > 0) {
       if (tookMs > ms + PATIENCE_MS)
         throw new NotReached(`only ${done} of ${entries} writes succeeded`, { triesMax: 2 })
-      const served = yield* this.burst(node, request)
-      done += served
-      if (served === 0) node = yield* this.commit(among)
-      // A fast store would otherwise get tens of thousands of entries.
-      if (done >= entries) yield* steps.sleep(Math.ceil(done / entries) ** 2 * 4)
+      if (wantsMore() && open.length < AT_ONCE) {
+        const { operation = 0 } = yield {
+          do: 'begin',
+          node,
+          request: request(),
+          deadlineMs: ANSWER_MS,
+          client: ANY_CLIENT,
+        }
+        open.push(operation)
+        tookMs = ((yield { do: 'sleep', ms: FILL_EVERY_MS }).timeNs - beganNs) / 1e6
+      } else if ((yield { do: 'await', operation: open.shift() ?? 0 }).completion?.type === 'ok') {
+        done += 1
+        failuresInARow = 0
+      } else if (++failuresInARow % AT_ONCE === 0) node = yield* this.commit(among)
     }
     return done
   }
