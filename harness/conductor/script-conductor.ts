@@ -7,7 +7,7 @@
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import { ANY_CLIENT, NotReached, type Script, type ScriptAnswer, type ScriptCommand } from '../contracts/script.ts'
 import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
-import { invariant, messageOf, PluginError } from '../core/errors.ts'
+import { EnvironmentError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import type { Host } from './ask.ts'
@@ -163,8 +163,12 @@ export class ScriptConductor {
   *#find(values: readonly (number | string)[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
     const search = this.#setting.runtime.cluster.findValues?.(values)
     if (search === undefined) return { seen: 'the files of such a cluster cannot be searched' }
-    if (!(search instanceof Promise)) return { found: search }
-    return yield* settled(search.then((found) => ({ found })).catch((error) => ({ seen: messageOf(error) })))
+    try {
+      return { found: yield* settled(search) }
+    } catch (error) {
+      if (error instanceof EnvironmentError && error.code === 'FILES_NOT_SEARCHED') return { seen: error.message }
+      throw error
+    }
   }
 
   /** Starts an operation and returns the index of its invocation. */

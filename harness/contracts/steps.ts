@@ -1,3 +1,28 @@
 /** `ordeal` exports this module as `steps`. */
-export * from './outside-steps.ts'
-export * from './script-steps.ts'
+export { commit, elect, firstToServe, holders, onlyLinks, plainValue, type Served } from './outside-steps.ts'
+export {
+  begin,
+  caughtUp,
+  clockRate,
+  cut,
+  type Finished,
+  finish,
+  invoke,
+  kill,
+  leaderAmong,
+  message,
+  messages,
+  now,
+  pause,
+  powerOff,
+  ready,
+  remove,
+  resume,
+  rules,
+  SCRIPT_KEY,
+  type Step,
+  sleep,
+  start,
+  statusOf,
+  succeed,
+} from './script-steps.ts'
