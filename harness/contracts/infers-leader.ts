@@ -6,6 +6,8 @@ import type { System } from './system.ts'
 /**
  * Returns whether ordeal can try to infer the leader of a user's system that does not name it. Only containers have counters of
  * their traffic, and it takes three nodes to tell the centre of a star from its ends.
+ *
+ * @example infersLeader(system, { nodes: 2 }) // false
  */
 export function infersLeader(
   system: System,

@@ -8,10 +8,10 @@ import { ReadRefused } from '../../core/read-refused.ts'
 
 /** These are the usual words of a follower, and the HTTP codes of a redirect and of a misdirected request. */
 const FOLLOWS =
-  /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|moved|(?<![\d.:])(30[1278]|421)(?!\d)/i
+  /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|\bmoved|(?<![\d.:])(30[1278]|421)(?!\d)/i
 /** These answers come from a node that is not up, or from a client that got no answer. */
 const NOT_UP =
-  /time.?out|timed out|deadline|no answer|connect|ECONN|EPIPE|EOF|hang up|unreach|exit code|loading|starting|initiali[sz]ing|recovering|syncing|not.?ready|no.?leader/i
+  /timed?.?out|deadline|no answer|connect|ECONN|EPIPE|EOF|hang up|unreach|exit code|loading|starting|initiali|recover|syncing|not.?ready|no.?leader/i
 /** The pattern must last this long. A follower that forwards requests may refuse them until it has heard of the leader. */
 const STEADY_MS = { ifSaid: 1_500, otherwise: 10_000 }
 
