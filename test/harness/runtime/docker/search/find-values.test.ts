@@ -13,7 +13,8 @@ const DATA = { Mounts: [bind('/host/data', '/data')], files: ['/data/log'] }
 function node(name, { Mounts = [], changes, files, content = `=${VALUE}`, breaks = 0 }) {
   const server = {
     inspect: async () => ({ Mounts, HostConfig: {} }),
-    changes: async () => changes?.map((line) => ({ Kind: 'CAD'.indexOf(line[0]), Path: line.slice(2) })) ?? null,
+    changes: async () =>
+      changes?.map((line) => ({ Kind: 'CAD'.indexOf(line[0]), Path: line.slice(2) })) ?? Buffer.from('null'),
     async getArchive({ path }) {
       const inside = files.filter((file) => `${file}/`.startsWith(`${path}/`))
       if (inside.length === 0) throw Object.assign(new Error('no such file'), { statusCode: 404 })
