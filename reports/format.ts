@@ -71,13 +71,11 @@ function written(json: Json, room: number): string {
   if (json === null || typeof json !== 'object') return String(json)
   const isList = Array.isArray(json)
   let text = isList ? '[' : '{'
-  let first = true
-  // This uses for-in because Object.entries would copy a list of a million elements just to print sixty characters.
-  for (const name in json) {
+  // The keys of a list come one by one, so a million elements are not copied just to print sixty characters.
+  for (const name of isList ? json.keys() : Object.keys(json)) {
     if (text.length > room) return text
-    if (!first) text += ', '
-    first = false
-    if (!isList) text += `${PLAIN_NAME.test(name) ? name : JSON.stringify(name)}: `
+    if (text.length > 1) text += ', '
+    if (typeof name === 'string') text += `${PLAIN_NAME.test(name) ? name : JSON.stringify(name)}: `
     text += written((json as { readonly [name: string]: Json })[name] as Json, room - text.length)
   }
   return text + (isList ? ']' : '}')

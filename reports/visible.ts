@@ -3,9 +3,12 @@ import { visible } from '../harness/core/visible.ts'
 
 export { visible }
 
+/** Printable ASCII needs no escape unless it may hold a command to a CI system. */
+const SUSPECT = /[^ -~]|::|##/
+
 /** Like `visible`, but also escapes tabs and newlines, so that the text stays on one line. */
 export function visibleLine(text: string): string {
-  return visible(text).replaceAll('\t', '\\t').replaceAll('\n', '\\n')
+  return SUSPECT.test(text) ? visible(text).replaceAll('\t', '\\t').replaceAll('\n', '\\n') : text
 }
 
 /** A finding often makes its point last, so it is cut only at a length that none but a runaway value reaches. */

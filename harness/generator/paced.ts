@@ -6,7 +6,7 @@
  *     sent   |          .  |   . |            .  |
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
-import { pending } from './steps.ts'
+import { followedBy, pending } from './steps.ts'
 
 /** An endless list of intervals, which are drawn lazily. */
 export type Intervals = { readonly ns: number; rest(): Intervals }
@@ -33,10 +33,10 @@ export function paced(pace: Pace, inner: Generator): Generator {
       if (context.timeNs < dueNs) return pending(this, dueNs)
       const step = inner.next(context)
       if (step.type === 'done') return DONE
-      if (step.type === 'pending') return { ...step, next: paced({ ...pace, dueNs }, step.next) }
+      if (step.type === 'pending') return followedBy(step, paced({ ...pace, dueNs }, step.next))
       const sinceNs = Math.max(dueNs, context.timeNs - pace.catchUpNs)
       const later = { ...pace, dueNs: sinceNs + pace.intervals.ns, intervals: pace.intervals.rest() }
-      return { ...step, next: paced(later, step.next) }
+      return followedBy(step, paced(later, step.next))
     },
     update: (event) => paced(pace, inner.update(event)),
   }

@@ -3,7 +3,7 @@
  * `phases` and `synchronize` for this.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
-import { pending } from './steps.ts'
+import { followedBy, pending } from './steps.ts'
 
 /**
  * Every part receives all events from the start, so final reads know which keys the main phase touched. Each event
@@ -25,7 +25,7 @@ function running(previous: 'begun' | 'ended', parts: readonly Generator[]): Gene
         const begun = i === 0 && previous === 'begun'
         if (!begun && !idle) return pending(running('ended', parts.slice(i)), undefined)
         const step = part.next(context)
-        if (step.type !== 'done') return { ...step, next: running('begun', [step.next, ...parts.slice(i + 1)]) }
+        if (step.type !== 'done') return followedBy(step, running('begun', [step.next, ...parts.slice(i + 1)]))
       }
       return DONE
     },

@@ -3,7 +3,7 @@
  * otherwise always be free. They would use up most of the run's rate, and healthy nodes would get few requests.
  */
 import type { Generator, Worker } from '../contracts/generator.ts'
-import { earliest, pending } from './steps.ts'
+import { earliest, followedBy, pending } from './steps.ts'
 
 /**
  * Hides a worker from `inner` for `restNs` after its operation failed. An unknown outcome has been slow already, and
@@ -22,7 +22,7 @@ function resting(restNs: number, until: ReadonlyMap<Worker, number>, inner: Gene
       const step = inner.next({ timeNs, free: rested, workers })
       if (step.type === 'done') return step
       const next = resting(restNs, until, step.next)
-      if (step.type === 'op') return { ...step, next }
+      if (step.type === 'op') return followedBy(step, next)
       const wakeUps = [...until.values()].filter((atNs) => atNs > timeNs)
       return pending(next, wakeUps.reduce(earliest, step.wakeAtNs))
     },

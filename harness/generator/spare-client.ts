@@ -5,7 +5,7 @@
  */
 import type { Context, Generator, OpRequest, Worker } from '../contracts/generator.ts'
 import { onlyReads } from '../core/history/only-reads.ts'
-import { isClient } from './steps.ts'
+import { followedBy, isClient } from './steps.ts'
 
 /** With fewer clients than this, a spare one would take too many of the node's operations away. */
 const CLIENTS_MIN = 3
@@ -23,23 +23,15 @@ export function spareClient(rules: SpareClient, inner: Generator): Generator {
 
 /** `readers` holds the workers whose latest operation only reads. */
 function sparing(rules: SpareClient, readers: readonly Worker[], inner: Generator): Generator {
-  const { nodeOf, isOut } = rules
-  const holdsNode = (op: OpRequest, { workers, free }: Context): boolean => {
-    const { worker } = op
-    if (!isClient(worker) || !isOut(nodeOf(worker))) return false
-    const others = workers.filter(isClient).filter((other) => other !== worker && nodeOf(other) === nodeOf(worker))
-    const isAlike = (other: number): boolean => !free.includes(other) && readers.includes(other) === onlyReads(op)
-    return others.length + 1 >= CLIENTS_MIN && others.every(isAlike)
-  }
   return {
     next(context) {
       let { free } = context
       let step = inner.next(context)
-      while (step.type === 'op' && free.includes(step.op.worker) && holdsNode(step.op, context)) {
+      while (step.type === 'op' && free.includes(step.op.worker) && holdsNode(rules, readers, step.op, context)) {
         free = free.toSpliced(free.indexOf(step.op.worker), 1)
         step = inner.next({ ...context, free })
       }
-      return step.type === 'done' ? step : { ...step, next: sparing(rules, readers, step.next) }
+      return step.type === 'done' ? step : followedBy(step, sparing(rules, readers, step.next))
     },
     update(event) {
       const { type, worker } = event
@@ -48,4 +40,17 @@ function sparing(rules: SpareClient, readers: readonly Worker[], inner: Generato
       return sparing(rules, changes ? toggled() : readers, inner.update(event))
     },
   }
+}
+
+function holdsNode(
+  { nodeOf, isOut }: SpareClient,
+  readers: readonly Worker[],
+  op: OpRequest,
+  { workers, free }: Context,
+): boolean {
+  const { worker } = op
+  if (!isClient(worker) || !isOut(nodeOf(worker))) return false
+  const others = workers.filter(isClient).filter((other) => other !== worker && nodeOf(other) === nodeOf(worker))
+  const isAlike = (other: number): boolean => !free.includes(other) && readers.includes(other) === onlyReads(op)
+  return others.length + 1 >= CLIENTS_MIN && others.every(isAlike)
 }

@@ -3,7 +3,7 @@
  * outlives it. This one also wakes a pending generator at the deadline and ends it.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
-import { earliest, pending } from './steps.ts'
+import { earliest, followedBy, pending } from './steps.ts'
 
 /**
  * Operations begin only within `durationNs` of the first call of `next`. Those in progress at the deadline may still
@@ -24,7 +24,7 @@ function limitedTo(deadlineNs: number, inner: Generator): Generator {
       const step = inner.next(context)
       if (step.type === 'done') return DONE
       const next = limitedTo(deadlineNs, step.next)
-      return step.type === 'op' ? { ...step, next } : pending(next, earliest(step.wakeAtNs, deadlineNs))
+      return step.type === 'op' ? followedBy(step, next) : pending(next, earliest(step.wakeAtNs, deadlineNs))
     },
     update: (event) => limitedTo(deadlineNs, inner.update(event)),
   }
