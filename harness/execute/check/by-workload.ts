@@ -15,7 +15,7 @@ import { hasAllEtcdClients } from './other-folders.ts'
 export { isEtcdReport } from '../../../checkers/files/etcd-report.ts'
 export { FILE_WORKLOADS, shownBy, takes } from '../../../checkers/files/judge-file.ts'
 
-/** What is parsed from a piece this small is garbage before the collector has to move it. */
+/** With pieces this small, the parsed objects die before the garbage collector has to move them. */
 const PIECE_BYTES = 1 << 16
 
 export function byWorkload({ source, options, budget }: Check, workload: FileWorkload): CheckedFile {

@@ -18,7 +18,7 @@ const JEPSEN_FILES = [
 ]
 const ETCD_CLIENT = /^client-\d+$/
 const ETCD_FILE = 'operations.json'
-/** Of a folder of transactions, the first of these files is read. Without any, it is in Cobra's format, with a log for each session. */
+/** A folder's transactions are in the first of these files that exists. A folder with none is in Cobra's format, with a log for each session. */
 export const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl', 'history.json', 'history.txt']
 
 /** Finds the history at a path. If `mayBeStored` is set, the path is first tried as a folder that ordeal wrote. */
