@@ -5,9 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { watchOf } from '../../checkers/compose.ts'
 import { checkerNamed, modelNamed } from '../../checkers/index.ts'
-import { familyOn } from '../../nemesis/families/real-files.ts'
 import { faultFamily, isUsersFamily, targetOf } from '../../nemesis/index.ts'
-import { planFaults } from '../../nemesis/schedule/plan-faults.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'
 import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
@@ -27,6 +25,7 @@ import type { Schedule } from '../core/results/record.ts'
 import { namesIn, nodesNamed, nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
+import { scheduleOf } from '../run/schedule-of.ts'
 import { WORKLOADS } from '../workloads/index.ts'
 import { leaderFactsIn, rehearsePlans, requireTimeFor } from './check-plans.ts'
 import { checkUpgrade } from './check-upgrade.ts'
@@ -163,14 +162,14 @@ export function checkCombination(system: System, combination: Combination): void
 /** Draws the scenario's random faults as its run does. Requests for other families than these are left out. */
 export function drawSchedule(run: ResolvedScenario, families: readonly FaultFamily[]): Schedule {
   const { scenario, system } = run
-  const drawing = families.map((family) => familyOn(system.runtime, family))
-  const requests = scenario.nemeses.flatMap(({ family: type, target, role = target }) => {
-    const family = drawing.find((each) => each.type === type)
+  const nemeses = scenario.nemeses.flatMap(({ family: type, target, role = target }) => {
+    const family = families.find((each) => each.type === type)
     if (family === undefined) return []
     if (role !== undefined) refuseStandIn(scenario, family, role)
-    return { family, ...(role !== undefined && targetOf(family, role, namesIn(scenario))) }
+    return { family: type, ...(role !== undefined && targetOf(family, role, namesIn(scenario))) }
   })
-  return planFaults(scenario, requests, leaderFactsIn(run))
+  const runtime = { kind: system.runtime, hasLeader: leaderFactsIn(run).hasLeader }
+  return scheduleOf({ scenario: { ...scenario, nemeses }, system, workload: run.workload, families, runtime })
 }
 
 function refuseStandIn(scenario: Scenario, family: FaultFamily, role: string): void {
