@@ -99,17 +99,10 @@ function breachDoubts(history: History): readonly string[] {
   return first === undefined ? [] : [`the client broke its contract ${breaches.length} times: ${first.message}`]
 }
 
-const NEVER_IN_FORCE = 'was never in force'
-
 function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly string[] {
   if ((phases?.verified ?? 0) > 0) return []
   const seen = Object.entries(phases ?? {}).map(([phase, count]) => `${count} ${phase}`)
-  return [`the fault '${family}' ${NEVER_IN_FORCE} (${seen.join(', ') || 'never planned'})`]
-}
-
-/** Returns true if this is a result of `stats` whose only doubt is that some faults were never in force. */
-export function doubtsOnlyFaults({ checker, reason = '' }: CheckResult): boolean {
-  return checker === stats.name && reason.split('; ').every((doubt) => doubt.includes(NEVER_IN_FORCE))
+  return [`the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`]
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Describes what power losses dropped and which nodes stayed down, in the same words for the terminal and the page. */
+import { promisedName } from '../harness/core/faults/conduct.ts'
 import type { DroppedFile, PowerLossOfNode } from '../harness/core/faults/disk-faults.ts'
 import type { DownNode } from '../harness/core/results/disk-record.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -82,9 +83,10 @@ export function diskTotals({ disks }: RunRecord): string {
 }
 
 /** Returns a sentence such as 'n2 did not serve after the last heal (dead, exit code 2). Its last disk fault was ...'. */
-export function downSentence({ faults }: RunRecord, { node, state }: DownNode): string {
+export function downSentence({ faults, ownFamilies }: RunRecord, { node, state }: DownNode): string {
   const hits = faults.filter(
-    ({ type, nodes, phases }) => DISK_FAMILIES.includes(type) && nodes.includes(node) && phases.applied !== undefined,
+    ({ type, nodes, phases }) =>
+      DISK_FAMILIES.includes(promisedName(type, ownFamilies)) && nodes.includes(node) && phases.applied !== undefined,
   )
   const lastOfKinds = [...new Map(hits.map((fault) => [fault.type, fault])).values()]
   const texts = lastOfKinds.map(({ type, phases }) => `${type} at ${seconds(phases.applied ?? 0, 1)}`)

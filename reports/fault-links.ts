@@ -1,10 +1,11 @@
 /** Says which links a fault of a built-in family affected, and in which direction, where its nodes alone would not show that. */
+import { type OwnFamilies, promisedName } from '../harness/core/faults/conduct.ts'
 import type { Json } from '../harness/core/json.ts'
 import type { FaultSummary } from '../harness/core/results/record.ts'
 import { listed } from './format.ts'
 import { clipped } from './visible.ts'
 
-/** A user's family may also have a parameter `direction`, but its meaning is not known. */
+/** A user's family may also have a parameter `direction`, but its meaning is known only if it took the steps of one of these. */
 const DIRECTED: ReadonlySet<string> = new Set(['partition', 'one-way', 'packet', 'netem', 'rate'])
 /** These families drop every packet on their links. */
 const CUTTING: ReadonlySet<string> = new Set(['partition', 'one-way'])
@@ -12,16 +13,16 @@ const CUTTING: ReadonlySet<string> = new Set(['partition', 'one-way'])
 type Cut = { readonly from: readonly string[]; readonly to: readonly string[]; readonly isOneWay: boolean }
 
 /** Returns the nodes of a fault as a short text, such as 'n1, n2', 'n1 ↔ n2', 'n1 → n2, one-way' or 'n1, one-way outbound'. */
-export function nodesText(summary: FaultSummary): string {
-  const [cut, direction] = [cutOf(summary), directionOf(summary)]
+export function nodesText(summary: FaultSummary, own: OwnFamilies | undefined): string {
+  const [cut, direction] = [cutOf(summary), directionOf(summary, own)]
   if (cut === undefined) return `${summary.nodes.join(', ')}${direction === undefined ? '' : `, one-way ${direction}`}`
   const [from, to] = [cut.from.join(', '), cut.to.join(', ')]
   return cut.isOneWay ? `${from} → ${to}, one-way` : `${from} ↔ ${to}`
 }
 
 /** Returns the start of a sentence about a one-way fault, or undefined for any other fault. */
-export function linkSentence(summary: FaultSummary): string | undefined {
-  const direction = directionOf(summary)
+export function linkSentence(summary: FaultSummary, own: OwnFamilies | undefined): string | undefined {
+  const direction = directionOf(summary, own)
   if (direction === undefined) return undefined
   const way =
     direction === 'outbound' ? `from ${named(summary.nodes)} to its peers` : `to ${named(summary.nodes)} from its peers`
@@ -37,9 +38,12 @@ function cutOf({ type, nodes, parameters = {} }: FaultSummary): Cut | undefined 
   return { from, to, isOneWay: parameters['oneWay'] === true }
 }
 
-function directionOf({ type, nodes, parameters = {} }: FaultSummary): 'inbound' | 'outbound' | undefined {
+function directionOf(
+  { type, nodes, parameters = {} }: FaultSummary,
+  own: OwnFamilies | undefined,
+): 'inbound' | 'outbound' | undefined {
   const { direction } = parameters
-  if (!DIRECTED.has(type) || nodes.length === 0) return undefined
+  if (!DIRECTED.has(promisedName(type, own)) || nodes.length === 0) return undefined
   return direction === 'inbound' || direction === 'outbound' ? direction : undefined
 }
 

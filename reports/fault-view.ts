@@ -45,7 +45,7 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
     const { applied, healed } = phases
     const step = steps.get(summary.fault)
     const asked = target === 'plan' ? (step?.text ?? type) : `${type} ${target}`
-    const hit = nodesText(summary)
+    const hit = nodesText(summary, record.ownFamilies)
     // 'flap all (n1, n2)' would say that these are all nodes, and a cut's own text would repeat its link.
     const label = withNodes(chosen !== undefined || type === 'cut' ? type : asked, hit)
     return {

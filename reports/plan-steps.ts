@@ -6,7 +6,7 @@ import { clipped } from './visible.ts'
 
 /** The name of the result that says whether the plans were carried out. It is no guarantee of the system. */
 export const PLAN_CHECKER = 'plan'
-/** The reason of that result names several steps and ends with advice, so reports give it more room than other reasons. */
+/** The reason of that result names several steps and ends with advice, so reports give the reasons of such a run more room. */
 export const PLAN_REASON_LENGTH = 1500
 
 const MOST_PLANS = 4

@@ -145,7 +145,7 @@ export class Nemesis {
     }
     const applied = { id: label.fault, fault, hit, nodes: this.#nodes }
     const steps = family.apply(applied)
-    const touched = isCase === true ? hit : nodesHit(steps, hit, this.#nodes, family.type)
+    const touched = isCase === true ? hit : nodesHit(steps, hit, this.#nodes, family)
     // Register the fault as active before injecting it, so that healing undoes it even if the injection fails halfway.
     this.#inForce.set(id, { planned, family, hit, applied, label, touched })
     this.injected.push({ family, applied })

@@ -85,6 +85,8 @@ export type FaultFamily = {
    * clusters they wait even without it, but in the simulator they do not, so that pinned seeds keep their histories.
    */
   readonly awaitsFailover?: true
+  /** If set, a fault counts as hitting only the chosen nodes. Its steps may not show them, as a bridge cuts only the others. */
+  readonly hitsChosen?: true
   /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
   /**

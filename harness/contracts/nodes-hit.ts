@@ -1,29 +1,24 @@
 /** Works out which nodes a fault really hits. A family gets the nodes that its target chose, but its steps may name any others. */
 import type { Grudge } from '../core/faults/fault.ts'
-import type { FaultStep } from './nemesis.ts'
+import type { FaultFamily, FaultStep } from './nemesis.ts'
 
-/**
- * The faults of these built-in families are reported on the chosen nodes, which their steps cannot show. A bridge of three nodes has
- * the same steps as a cut between the two others, and a cut from n1 to n2 and n3 the same as a one-way partition of n1.
- */
-const ON_CHOSEN: ReadonlySet<string> = new Set(['halves', 'bridge', 'majorities-ring', 'minority-third', 'cut'])
 const UNDOING: ReadonlySet<string> = new Set(['start', 'resume'])
 
 type Link = readonly [string, string]
 
 /**
- * Returns the nodes that the steps of a fault of the family `type` act on, in the order of `allNodes`. It returns `chosen` itself if
+ * Returns the nodes that the steps of a fault of the `family` act on, in the order of `allNodes`. It returns `chosen` itself if
  * these are the same nodes, or if the steps name none.
  * @example
- * nodesHit([{ port: 'links', do: 'drop', fault: 0, grudge: { n1: ['n2'] } }], all, all, 'flap') // ['n1', 'n2']
+ * nodesHit([{ port: 'links', do: 'drop', fault: 0, grudge: { n1: ['n2'] } }], all, all, flap) // ['n1', 'n2']
  */
 export function nodesHit(
   steps: readonly FaultStep[],
   chosen: readonly string[],
   allNodes: readonly string[],
-  type?: string,
+  family: Pick<FaultFamily, 'hitsChosen'>,
 ): readonly string[] {
-  if (type !== undefined && ON_CHOSEN.has(type)) return chosen
+  if (family.hitsChosen) return chosen
   const named = steps.flatMap((step) => nodesNamed(step, allNodes))
   const meant = new Set([...chosen, ...named])
   const found = new Set([...named, ...steps.flatMap((step) => endsHit(linksOf(step), meant, allNodes))])

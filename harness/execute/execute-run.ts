@@ -141,7 +141,7 @@ async function runOn(
     ...follower,
     signal,
   }).finally(() => keepPlanDigest(store))
-  const judged = withRecheck(withBlame(record, history), history)
+  const judged = withRecheck(withBlame(record, history, plan.workload), history, plan.workload)
   return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
 }
 

@@ -2,16 +2,17 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { damagedInputs } from '../../checkers/eventually/damage.ts'
 import { recheckResults } from '../../checkers/recheck.ts'
+import type { RunFacts } from '../contracts/checker.ts'
+import type { Workload } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { damageCount, withDamage, worstFirst } from '../core/results/crash-points.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
-import { circumstancesOf } from '../run/judge/judge.ts'
+import { whyNotRecovered } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
 import { PLAN_FILE } from '../run/store/store.ts'
-import { workloadNamed } from '../workloads/index.ts'
 import { displayPath } from './display-path.ts'
 
 /** A run that has reached its verdict. */
@@ -27,32 +28,24 @@ export type FinishedRun = {
  * If the verdict is invalid, runs independent second checkers on the history, and adds to the record whether they
  * confirm the anomalies. Other records stay as they are.
  */
-export function withRecheck(record: RunRecord, history: History): RunRecord {
+export function withRecheck(record: RunRecord, history: History, workload: Workload): RunRecord {
   if (record.verdict !== 'invalid') return record
-  const { scenario, results } = record
-  const facts = {
-    ...runFacts(scenario, workloadNamed(scenario.workload), undefined, record.declared),
-    ...observedFacts(record),
-  }
-  return { ...record, confirmation: { twin: recheckResults(history, facts, results) } }
+  return { ...record, confirmation: { twin: recheckResults(history, factsOf(record, workload), record.results) } }
+}
+
+function factsOf(record: RunRecord, workload: Workload, notRecovered?: string): RunFacts {
+  return { ...runFacts(record.scenario, workload, notRecovered, record.declared), ...observedFacts(record) }
 }
 
 /**
  * Returns the record with each lost or repeated input blamed on its crash point, if the run had any. An input of the worst point
  * becomes the first anomaly, so that the witness of a report shows what its cause speaks of.
  */
-export function withBlame(record: RunRecord, history: History): RunRecord {
-  const { scenario, results, crashPoints } = record
+export function withBlame(record: RunRecord, history: History, workload: Workload): RunRecord {
+  const { results, crashPoints } = record
   if (crashPoints === undefined) return record
   const isHarmed = results.some(({ checker, verdict }) => checker === EVENTUALLY && verdict === 'invalid')
-  const known = runFacts(
-    scenario,
-    workloadNamed(scenario.workload),
-    circumstancesOf(record).notRecovered,
-    record.declared,
-  )
-  const facts = { ...known, ...observedFacts(record) }
-  const damaged = isHarmed ? damagedInputs(history, facts) : []
+  const damaged = isHarmed ? damagedInputs(history, factsOf(record, workload, whyNotRecovered(record))) : []
   const blamed = withDamage(crashPoints.points, damaged)
   const [worst] = damageCount(blamed.outside) > 0 ? [] : worstFirst(blamed.points)
   const kind = worst?.lost.length === 0 ? 'twice' : 'lost'

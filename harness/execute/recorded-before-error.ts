@@ -50,7 +50,7 @@ function judgeRecorded(plan: PreparedRun, directory: string, error: EnvironmentE
     const { history } = readHistoryFile(join(directory, HISTORY_FILE))
     const judged = judgeAgain(readRun(directory), history, undefined, undefined, plan.system)
     const declared = declaredBy({ ...plan, own: plan.families.filter(isUsersFamily) }, plan.scenario)
-    const record = withRecheck({ ...judged, declared }, history)
+    const record = withRecheck({ ...judged, declared }, history, plan.workload)
     return { directory, history, record: { ...record, leftOut: [...record.leftOut, endedWith(error)] } }
   } catch {
     throw finalIfRecorded(error, directory)

@@ -3,9 +3,12 @@
  * that is needed. A retry inside the run would also change the histories of seeds that find a violation without that family.
  */
 import { rmSync } from 'node:fs'
-import { doubtsOnlyFaults } from '../../checkers/stats.ts'
+import { stats } from '../../checkers/stats.ts'
 import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
+import { DEFAULT_BUDGET } from '../contracts/checker.ts'
+import { workloadFor } from '../contracts/workload.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
 import { possibleFamilies } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/run-plan.ts'
@@ -25,7 +28,7 @@ export async function retryingMissed(
   if (!mayRetry(plan)) return finished
   const { scenario, system, families } = plan
   const first: string[] = []
-  while (lacksOnlyFaults(finished.record)) {
+  while (lacksOnlyFaults(plan, finished)) {
     const drawn = drawSchedule(plan, possibleFamilies(scenario, system, families).families)
     const missed = missedIn(drawn, finished.record).filter((type) => !first.includes(type))
     first.push(...missed)
@@ -48,9 +51,11 @@ function mayRetry({ scenario, system, retriesMissed }: PreparedRun): boolean {
 }
 
 /** Any other doubt, such as a system that did not recover, is a finding that a second start must not erase. */
-function lacksOnlyFaults({ verdict, results, expectationMet }: RunRecord): boolean {
-  const doubts = results.filter((result) => result.verdict === 'unknown')
-  return verdict === 'unknown' && expectationMet !== true && doubts.every(doubtsOnlyFaults)
+function lacksOnlyFaults(plan: PreparedRun, { record, history }: FinishedRun): boolean {
+  if (record.verdict !== 'unknown' || record.expectationMet === true) return false
+  if (record.results.some(({ checker, verdict }) => verdict === 'unknown' && checker !== stats.name)) return false
+  const facts = factsOfRun({ ...plan, workload: workloadFor(plan.workload, plan.system) })
+  return stats.check(history, { ...facts, requestedFaults: [] }, DEFAULT_BUDGET).verdict === 'valid'
 }
 
 function missedIn(drawn: Schedule, { faults }: RunRecord): readonly string[] {

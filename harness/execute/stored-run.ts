@@ -12,7 +12,7 @@ import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { observedFacts } from '../observers/index.ts'
 import { insideFacts } from '../run/judge/inside.ts'
-import { circumstancesOf, judge, seenByTheRun } from '../run/judge/judge.ts'
+import { circumstancesOf, judge, seenByTheRun, whyNotRecovered } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
 import { faultSummaries } from '../run/judge/summary.ts'
 import type { StoredRun } from '../run/store/reader.ts'
@@ -36,7 +36,7 @@ export function judgeAgain(
   // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
   // A run that was cut off has no record, and so nothing shows that its nodes became ready again.
-  const notRecovered = record === undefined ? 'unknown' : circumstancesOf(record).notRecovered
+  const notRecovered = record === undefined ? 'unknown' : whyNotRecovered(record)
   const ownFamilies = record === undefined ? unrecordedFamilies(faultSummaries(history)) : record.ownFamilies
   const facts = {
     ...runFacts(scenario, workload, notRecovered, record?.declared ?? declaredBy({ system, workload }, scenario)),
@@ -46,7 +46,8 @@ export function judgeAgain(
   }
   const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
-  if (record !== undefined) return withBlame(judge(scenario, history, results, circumstancesOf(record)), history)
+  if (record !== undefined)
+    return withBlame(judge(scenario, history, results, circumstancesOf(record)), history, workload)
   const interrupted = { versions: {}, startedAt: 'unknown', leftOut: ['the run was cut off before its end'] }
   return judge(scenario, history, results, {
     ...interrupted,

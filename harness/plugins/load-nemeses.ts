@@ -168,6 +168,7 @@ const familySchema = v.looseObject({
   beyondPromises: v.optional(v.literal(true)),
   effects: v.optional(v.array(v.picklist(FAULT_EFFECTS))),
   sentence: v.optional(nonEmpty),
+  hitsChosen: v.optional(v.literal(true)),
   isInstant: v.optional(v.literal(true)),
   awaitsFailover: v.optional(v.literal(true)),
   plan: func,

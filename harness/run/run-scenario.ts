@@ -189,18 +189,18 @@ type CheckedHistory = {
 function recordOf(
   parts: RunParts,
   driven: DrivenRun,
-  { history, facts: { ownFamilies }, checked, steps, beganNs }: CheckedHistory,
+  { history, facts: { ownFamilies, requestedFaults }, checked, steps, beganNs }: CheckedHistory,
 ): RunRecord {
   const { scenario, runtime, startedAt } = parts
   const { failures = [], plans, zeroNs, isLeaderInferred } = driven
   const leaders = driven.leaders.with(plans?.leaders ?? [])
   const { hasLeader, failsOver } = leaderFactsOf(parts, parts.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts, isLeaderInferred }
-  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ownFamilies, ...seen })
+  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ...seen })
   const isStopped = driven.early.sighting !== undefined
-  const observed = driven.observations.map((each) =>
-    each.conclude({ history, faults: faultSummaries(history), checked, isStopped }),
-  )
+  const ended = { history, faults: faultSummaries(history), checked, isStopped }
+  const observed = driven.observations.map((each) => each.conclude(ended))
+  const impossibleFaults = requestedFaults.filter((name) => !parts.families.some(({ type }) => type === name))
   const results = [
     ...failureRows(failures),
     ...checked,
@@ -218,6 +218,7 @@ function recordOf(
     versions: { ...parts.versions, ...driven.versions },
     startedAt: startedAt.toISOString(),
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
+    ...(impossibleFaults.length > 0 && { impossibleFaults }),
     replay: parts.replay,
     declared: declaredBy({ ...parts, own: parts.families.filter(isUsersFamily) }, scenario),
     ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),

@@ -16,9 +16,11 @@ export type AllFamilies = {
   readonly leftOut: readonly string[]
 }
 
+/** The families that are `named` anyway are not examined. */
 export function allFamilies(
   system: System,
   { settings, nodes, beyondPromises, refusals }: Cluster & Pick<Scenario, 'nodes' | 'beyondPromises'>,
+  named: Scenario['nemeses'] = [],
 ): AllFamilies {
   const promised = promisedFaults(system, settings)
   const cluster = { nodes, hasLeader: system.leader !== undefined }
@@ -37,7 +39,8 @@ export function allFamilies(
       family.beyondPromises !== true && (system.promises.length === 0 || promised.includes(family.type))
     return isPromised || beyondPromises === true ? undefined : `beyond what ${system.name} promises`
   }
-  const examined = FAULT_FAMILIES.map((family) => ({ family, reason: reasonAgainst(family) }))
+  const others = FAULT_FAMILIES.filter(({ type }) => !named.some(({ family }) => family === type))
+  const examined = others.map((family) => ({ family, reason: reasonAgainst(family) }))
   return {
     families: examined.flatMap(({ family, reason }) => (reason === undefined ? [family] : [])),
     leftOut: examined.flatMap(({ family, reason }) => (reason === undefined ? [] : [`${family.type}: ${reason}`])),

@@ -101,8 +101,16 @@ function byTime(a: Note, b: Note): number {
   return a.timeNs - b.timeNs || Number(a.kind === 'finding') - Number(b.kind === 'finding')
 }
 
-function plain({ timeNs, kind, nodes, sentence, op, weight }: Note): InsideEvent {
-  return { timeNs, kind, nodes, sentence, wrong: weight === 'wrong', ...(op === undefined ? {} : { op }) }
+function plain({ timeNs, kind, nodes, sentence, op, weight, lacksEntry }: Note): InsideEvent {
+  return {
+    timeNs,
+    kind,
+    nodes,
+    sentence,
+    wrong: weight === 'wrong',
+    ...(op === undefined ? {} : { op }),
+    ...(lacksEntry && { lacksEntry }),
+  }
 }
 
 /**

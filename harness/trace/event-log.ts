@@ -87,19 +87,20 @@ export class EventLog {
     this.#leaders.set(term, node)
     const base = `${node} became leader of term ${term}`
     const missing = this.#missing(now)
-    const wrong =
-      rival !== undefined && rival !== node
-        ? `, though ${rival} had been elected in this term (5.2: at most one leader a term)`
-        : missing === undefined
-          ? ''
-          : missing.onlyApplied
-            ? `; its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)}`
-            : `, although its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)} (5.4: leader completeness)`
+    const hasRival = rival !== undefined && rival !== node
+    const wrong = hasRival
+      ? `, though ${rival} had been elected in this term (5.2: at most one leader a term)`
+      : missing === undefined
+        ? ''
+        : missing.onlyApplied
+          ? `; its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)}`
+          : `, although its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)} (5.4: leader completeness)`
     this.#noteOnce(`elected ${node} ${term}`, timeNs, {
       kind: 'election',
       nodes: [node],
       weight: wrong === '' ? 'context' : missing?.onlyApplied === true ? 'relevant' : 'wrong',
       moment: base,
+      ...(missing && !hasRival && { lacksEntry: true }),
       entries: missing === undefined ? [] : [missing.id],
       sentence: `${base}${voters.length === 0 ? '' : `, with the votes of ${voters.join(', ')}`}${wrong}.`,
     })

@@ -15,6 +15,7 @@ export const cut: FaultFamily = {
   needs: ['links'],
   targets: ['all'],
   minNodes: 2,
+  hitsChosen: true,
   plan: (_random, target) => ({ type: 'cut', target, parameters: { from: [], to: [], oneWay: false } }),
   apply: (applied) => [
     {

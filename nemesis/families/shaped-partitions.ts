@@ -86,6 +86,7 @@ function shaped(
     needs: ['links'],
     targets,
     minNodes,
+    hitsChosen: true,
     plan: (random, target) => ({ type, target, parameters: { order: random.integer(0, ORDERS - 1) } }),
     ...cutting((applied) => inOrder(shape(orderOf(applied)), applied.nodes)),
   }

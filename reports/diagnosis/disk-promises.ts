@@ -8,7 +8,7 @@ import { listed } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { familyIn } from './fault-sentence.ts'
 import { endOf } from './power-loss.ts'
-import { canExplain, settingSentences, type Violation } from './setting-sentences.ts'
+import { canExplain, givenUp, settingSentences, type Violation } from './setting-sentences.ts'
 
 export type DiskPromise = {
   readonly family: string
@@ -65,9 +65,8 @@ export function promiseSentences(
   // A level that the settings give up cannot explain why the level that they do promise is broken.
   const violation = { anomaly, ...faults, needsFault: isPromisedLevel }
   const ofSettings = settingSentences(record.scenario, violation, record.declared)
-  const promise = diskPromises(record, violation).find(
-    ({ guarantee }) => !ofSettings.some((sentence) => sentence.includes(`“${guarantee}”`)),
-  )
+  const named = givenUp(record.scenario, violation, declaredFor(record.scenario, record.declared))
+  const promise = diskPromises(record, violation).find(({ guarantee }) => !named || guarantee !== named.guarantee)
   return promise === undefined ? ofSettings : [...ofSettings, promise.sentence]
 }
 

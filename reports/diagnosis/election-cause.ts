@@ -56,7 +56,7 @@ function inMinority({ record, faults, claims, word }: Scene, commit: Answer<Comm
   for (const fault of faults) {
     const { summary, startNs = 0, endNs = 0 } = fault
     const isDuring = startNs < invokedNs && completedNs < endNs && summary.flapNs === undefined
-    const partition = isDuring ? partitionOf(summary, record.scenario) : undefined
+    const partition = isDuring ? partitionOf(summary, record) : undefined
     if (partition === undefined) continue
     const { nodes, drops } = partition
     const reached = nodes.filter((other) => other === node || !(drops(node, other) || drops(other, node)))
@@ -106,7 +106,7 @@ function succession(
       startNs < older.invokedNs &&
       older.completedNs < endNs &&
       summary.flapNs === undefined &&
-      partitionOf(summary, record.scenario)?.drops(older.node, newer.node),
+      partitionOf(summary, record)?.drops(older.node, newer.node),
   )
   const unreached = cut === undefined ? '' : `, when its packets did not reach ${newer.node}`
   return {

@@ -1,5 +1,7 @@
 /** Guesses which of the common mistakes of event-driven applications a run has met. Ordeal cannot see the code, so it never knows. */
+
 import type { Fate } from '../../harness/core/eventbridge.ts'
+import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { applicationOf } from '../../harness/core/results/crash-points.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { hasStandInActed } from '../eventbridge.ts'
@@ -39,7 +41,9 @@ function lossPatterns(record: RunRecord): readonly string[] {
   // An application that loses inputs between the crash points needs no crash for it.
   if (application === undefined || application.outside.lost.length > 0) return []
   const { services, links, points } = application
-  const killedAtRandom = record.faults.filter(({ type, phases }) => type === 'kill' && phases.applied !== undefined)
+  const killedAtRandom = record.faults.filter(
+    ({ type, phases }) => promisedName(type, record.ownFamilies) === 'kill' && phases.applied !== undefined,
+  )
   const suspects = services.filter(({ name, node }) =>
     points.length > 0
       ? points.some(({ killed, killedNs, lost }) => killed === name && killedNs !== undefined && lost.length > 0)

@@ -52,8 +52,7 @@ function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: En
   const held = `${entry}, which ${2 * most > of ? '' : 'only '}${most} of ${of} nodes had`
   const sinceNs = counts[0]?.timeNs ?? 0
   const election = events.find(
-    ({ kind, wrong, timeNs, sentence }) =>
-      kind === 'election' && wrong && sentence.includes(' lacks ') && sinceNs <= timeNs && timeNs <= loss.timeNs,
+    ({ lacksEntry, wrong, timeNs }) => lacksEntry && wrong && sinceNs <= timeNs && timeNs <= loss.timeNs,
   )
   if (election === undefined) return `${listed(losers)} ${loss.isDropped ? 'dropped' : 'overwrote'} ${held}.`
   return `At ${seconds(election.timeNs)} ${listed(election.nodes)} became leader without ${held}.`

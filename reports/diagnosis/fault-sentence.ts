@@ -7,13 +7,13 @@ import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { partitionOf, partitionText } from './partition.ts'
 
-type Run = Pick<RunRecord, 'scenario' | 'declared' | 'isLeaderInferred'>
+type Run = Pick<RunRecord, 'scenario' | 'declared' | 'ownFamilies' | 'isLeaderInferred'>
 
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
 export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
   const { scenario } = run
   const { type, nodes, target, chosen, beganNs, flapNs } = summary
-  const partition = partitionOf(summary, scenario)
+  const partition = partitionOf(summary, run)
   if (partition !== undefined)
     return `From ${seconds(startNs)} to ${seconds(endNs)}, ${flapNs === undefined ? '' : 'on and off, '}${partitionText(partition)}.`
   const family = familyIn(run, type)
@@ -23,7 +23,7 @@ export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, ru
     (type === 'partition' && nodes.length === scenario.nodes
       ? 'A partition cut off every node from all others'
       : undefined) ??
-    linkSentence(summary) ??
+    linkSentence(summary, run.ownFamilies) ??
     family?.sentence?.replaceAll('{was}', nodes.length > 1 ? 'were' : 'was').replaceAll('{nodes}', () => named) ??
     `The fault '${clipped(type, 40)}' hit ${isLeader ? `the ${run.isLeaderInferred ? 'inferred ' : ''}leader ` : ''}${named}`
   if (family?.isInstant === true && (beganNs ?? flapNs) === undefined)

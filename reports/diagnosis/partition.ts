@@ -1,8 +1,10 @@
 /** Works out who could not reach whom during a partition, and says so in words. */
+
+import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
-import type { FaultSummary } from '../../harness/core/results/record.ts'
-import type { Scenario } from '../../harness/core/scenario.ts'
-import { knownFamily } from '../../nemesis/index.ts'
+import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
+import { cut } from '../../nemesis/families/cut.ts'
+import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
 import { listed } from '../format.ts'
 import { clipped } from '../visible.ts'
 
@@ -15,19 +17,19 @@ export type Partition = {
 /** A link that is cut. Unless it is cut both ways, only the packets from `from` to `to` are dropped. */
 type CutLink = { readonly from: string; readonly to: string; readonly isBothWays: boolean }
 
-/** The steps of these built-in families follow from the stored parameters alone. A user's family is never called for a report. */
-const CUTTING = ['partition', 'one-way', 'cut', 'halves', 'bridge', 'majorities-ring', 'minority-third']
+/** The steps of these families follow from the stored parameters alone. A user's family is never called for a report. */
+const CUTTING = [...BUILT_IN_FAMILIES.filter(({ group }) => group === 'partition'), cut]
 
 /** Returns undefined if the fault is no partition, or if its record does not have enough to rebuild it. */
 export function partitionOf(
   { type, nodes: touched, chosen: hit = touched, parameters }: FaultSummary,
-  scenario: Pick<Scenario, 'nodes' | 'attached'>,
+  { scenario, ownFamilies }: Pick<RunRecord, 'scenario' | 'ownFamilies'>,
 ): Partition | undefined {
   const nodes = nodesOfScenario(scenario)
-  if (!CUTTING.includes(type) || parameters === undefined || !hit.every((node) => nodes.includes(node)))
-    return undefined
+  const family = CUTTING.find((each) => each.type === promisedName(type, ownFamilies))
+  if (family === undefined || parameters === undefined || !hit.every((node) => nodes.includes(node))) return undefined
   try {
-    const [step] = knownFamily(type)?.apply({ id: 0, fault: { type, target: 'all', parameters }, hit, nodes }) ?? []
+    const [step] = family.apply({ id: 0, fault: { type, target: 'all', parameters }, hit, nodes })
     if (step === undefined || !('grudge' in step)) return undefined
     const partition = { nodes, drops: (from: string, to: string) => step.grudge[to]?.includes(from) === true }
     return cutLinks(partition).length === 0 ? undefined : partition

@@ -2,6 +2,7 @@
  * Connects a violation on real nodes to a power loss. ordeal does not know which bytes held an operation, so the sentences say only what
  * was dropped after it, and never that this was the cause.
  */
+import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { sharedLosses } from '../disk-sentences.ts'
@@ -82,9 +83,10 @@ function droppedSentences(record: RunRecord, fault: FaultView): readonly string[
 function mayHaveSynced(record: RunRecord, { startNs = 0 }: FaultView, hit: readonly string[]): boolean {
   return record.faults.some(({ type, nodes, parameters, phases: { applied } }) => {
     if (applied === undefined || applied > startNs || !nodes.some((node) => hit.includes(node))) return false
-    if (type === 'disk') return parameters?.['mishap'] === 'fail-sync'
+    const name = promisedName(type, record.ownFamilies)
+    if (name === 'disk') return parameters?.['mishap'] === 'fail-sync'
     return (
-      !['power', 'full-disk', 'bit-flip'].includes(type) && familyIn(record, type)?.needs.includes('disk') !== false
+      !['power', 'full-disk', 'bit-flip'].includes(name) && familyIn(record, type)?.needs.includes('disk') !== false
     )
   })
 }

@@ -39,9 +39,10 @@ export function canExplain(
   return (explains?.onAllNodes ? onAllNodes : violation.faults).some((family) => faults.includes(family))
 }
 
-function weakerGuarantee(tested: Tested, violation: Violation | undefined, declared: Declared): readonly string[] {
+/** Returns the first guarantee that a chosen setting gives up, and that can explain the violation. */
+export function givenUp(tested: Tested, violation: Violation | undefined, declared: Declared): PromiseRow | undefined {
   const chosen = chosenSettings(tested, declared)
-  const missing = declared.promises
+  return declared.promises
     ?.filter((row) => (violation === undefined ? row.explains?.anomalies === undefined : canExplain(row, violation)))
     .find(
       ({ promised, settings, workload = tested.workload }) =>
@@ -49,6 +50,10 @@ function weakerGuarantee(tested: Tested, violation: Violation | undefined, decla
         workload === tested.workload &&
         settings.some((setting) => chosen.includes(setting)),
     )
+}
+
+function weakerGuarantee(tested: Tested, violation: Violation | undefined, declared: Declared): readonly string[] {
+  const missing = givenUp(tested, violation, declared)
   if (missing === undefined) return []
   const settings = missing.settings
     .filter((setting) => setting !== 'bug=none')

@@ -15,7 +15,7 @@ import { type FaultView, faultsText } from '../fault-view.ts'
 import { capitalized, count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking, PLAN_CHECKER, PLAN_REASON_LENGTH } from '../plan-steps.ts'
+import { hasFaults, isPlanInDoubt, isWorthShrinking, PLAN_REASON_LENGTH } from '../plan-steps.ts'
 import {
   againCommand,
   effortText,
@@ -159,7 +159,7 @@ function reasons(record: RunRecord): Content {
   const title = record.verdict === 'unknown' ? 'Why there is no verdict' : 'Notes'
   const items = all
     .slice(0, MOST_REASONS)
-    .map((reason) => clipped(reason, reason.startsWith(`${PLAN_CHECKER}: `) ? PLAN_REASON_LENGTH : 600))
+    .map((reason) => clipped(reason, isPlanInDoubt(record) ? PLAN_REASON_LENGTH : 600))
   if (rest > 0) items.push(`And ${count(rest)} more in record.json.`)
   return html`<h2 class="lead">${title}</h2>${bulletList(items, 'reasons')}`
 }

@@ -59,7 +59,7 @@ export function cause(
   ]
   const text = html`<dl class="cause">${sentences}</dl>`
   // The picture of the services already shows the cut of a crash point.
-  const partitions = record.crashPoints === undefined && partitionPictures(diagnosis.faults, record.scenario)
+  const partitions = record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)
   return lines(
     beside(text, partitions || servicesPicture(record)),
     ownPicture ?? picture(record, history, diagnosis, colour),

@@ -1,5 +1,5 @@
 /** Draws a partition as a ring of nodes. The links that work are lines, and a link that works in one direction is an arrow. */
-import type { Scenario } from '../../harness/core/scenario.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { type Partition, partitionOf, partitionText } from '../diagnosis/partition.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
@@ -14,9 +14,9 @@ const MOST_NODES = 7
 const LONGEST_NAME = 3
 
 /** Returns a picture for each of the faults that is a partition. */
-export function partitionPictures(faults: readonly FaultView[], scenario: Scenario): Content {
+export function partitionPictures(faults: readonly FaultView[], record: RunRecord): Content {
   const figures = faults.flatMap(({ summary, startNs = 0 }) => {
-    const partition = partitionOf(summary, scenario)
+    const partition = partitionOf(summary, record)
     if (partition === undefined || partition.nodes.length > MOST_NODES) return []
     return [html`<figure>${picture(partition)}<figcaption>${caption(partition, startNs)}</figcaption></figure>`]
   })

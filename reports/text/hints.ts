@@ -48,11 +48,11 @@ export function hints(record: RunRecord): readonly string[] {
 const TRIES_ENOUGH = 3
 
 /** Returns hints about the requested fault families that were never in force. */
-function faultHints({ faults, scenario, leftOut }: RunRecord): readonly string[] {
+function faultHints({ faults, scenario, impossibleFaults }: RunRecord): readonly string[] {
   const measured = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
   const missing = [...new Set(scenario.nemeses.map(({ family }) => family))].filter((family) => !measured.has(family))
   const reasonOf = (family: string): Reason => {
-    if (leftOut.some((reason) => reason.startsWith(`${family}: `))) return 'impossible'
+    if (impossibleFaults?.includes(family)) return 'impossible'
     return faults.filter(({ type }) => type === family).length >= TRIES_ENOUGH ? 'without effect' : 'too few'
   }
   const byReason = Map.groupBy(missing, reasonOf)

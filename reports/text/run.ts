@@ -23,9 +23,9 @@ import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import {
   hasFaults,
+  isPlanInDoubt,
   isWorthShrinking,
   momentsText,
-  PLAN_CHECKER,
   PLAN_REASON_LENGTH,
   stepSummary,
 } from '../plan-steps.ts'
@@ -198,8 +198,7 @@ function row(label: string, text: string, paint: Paint): string {
 }
 
 /** Formats text as a bullet item, wrapped to the width of the terminal. */
-function item(text: string): readonly string[] {
-  const length = text.startsWith(`${PLAN_CHECKER}: `) ? PLAN_REASON_LENGTH : ITEM_LENGTH
+function item(text: string, length = ITEM_LENGTH): readonly string[] {
   return wrapped(line(text, length), WIDTH - 4).map((part, i) => `${i === 0 ? '  - ' : '    '}${part}`)
 }
 
@@ -252,7 +251,7 @@ function reasonLines(record: RunRecord, paint: Paint): string[] {
   const rest = reasons.length - shown.length
   return [
     paint('bold', heading),
-    ...shown.flatMap(item),
+    ...shown.flatMap((reason) => item(reason, isPlanInDoubt(record) ? PLAN_REASON_LENGTH : ITEM_LENGTH)),
     ...(rest > 0 ? [`  - and ${counted(rest, 'more reason')}`] : []),
   ]
 }

@@ -20,7 +20,7 @@ describe('the nodes that a fault hits', () => {
           const hit = resolveTarget(target, nodes, random.pick(nodes), random)
           if (hit === undefined) continue
           const steps = family.apply({ id: 0, fault: family.plan(random, target), hit, nodes })
-          expect(nodesHit(steps, hit, nodes, family.type)).toBe(hit)
+          expect(nodesHit(steps, hit, nodes, family)).toBe(hit)
           tried++
         }
       }
@@ -66,6 +66,6 @@ describe('the nodes that a fault hits', () => {
     ],
     ['the chosen nodes if no step names one', [{ do: 'wait', ms: 1 }], ['n2'], ['n2']],
   ])("are, for a user's family, %s", (_, steps, chosen, hit) => {
-    expect(nodesHit(steps, chosen, THREE, 'own')).toEqual(hit)
+    expect(nodesHit(steps, chosen, THREE, {})).toEqual(hit)
   })
 })

@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { whyNotInjected } from '../../harness/scenario/possible-families.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
+import { partitionOf } from '../../reports/diagnosis/partition.ts'
+import { faultViews } from '../../reports/fault-view.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { ordealHere } from '../support/ordeal-command.ts'
 import { familiesOf, ran, withFiles } from '../support/plan-runs.ts'
@@ -14,6 +16,8 @@ const { group, onRealFiles, moreParameters, ...family } = faultFamily('${type}')
 export default { ...family, type: 'mine' }`
 
 const clientOpsOf = ({ history }) => history.split('\n').filter((line) => !line.includes('"process":"nemesis"'))
+const hitsOf = ({ record }) =>
+  faultViews(record).map(({ hit, summary }) => [hit, partitionOf(summary, record)?.drops('n1', 'n2')])
 const namesOf = (anomalies = []) => anomalies.map(({ name }) => name)
 
 /** Only a run with a plan has a result for the timing of its steps. */
@@ -51,6 +55,7 @@ it.each([
   expect(new Set(familiesOf(copy.record))).toEqual(new Set(['mine']))
   expect(clientOpsOf(copy)).toEqual(clientOpsOf(original))
   expect(outcomeOf(copy.record)).toEqual(outcomeOf(original.record))
+  expect(hitsOf(copy)).toEqual(hitsOf(original))
   const checked = await ordealHere(['check', copy.folder, '--json'])
   expect(outcomeOf(JSON.parse(checked.stdout))).toEqual(outcomeOf(original.record))
 })

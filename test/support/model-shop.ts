@@ -74,7 +74,13 @@ export async function searched(item, options = {}) {
       links: linksOf(await shop.cluster.traffic(), servicesOf(scenario)),
       crashPoints: withDamage(runner.search.points, []),
     })
-    return { record: withBlame(record, history), history, done: shop.done, harmed: shop.harmed, doing: [...doing] }
+    return {
+      record: withBlame(record, history, workloadNamed('eventually')),
+      history,
+      done: shop.done,
+      harmed: shop.harmed,
+      doing: [...doing],
+    }
   } finally {
     vi.useRealTimers()
   }

@@ -129,8 +129,7 @@ async function planFromOptions(
   const { scenario, system, refusals } = plan
   const names = scenario.nemeses.map(({ family, target }) => (target === 'all' ? `${family}:all` : family))
   printMessage(`fault rotation (${scenario.intensity}): ${names.join(', ')}`)
-  const isNamed = (reason: string) => scenario.nemeses.some(({ family }) => reason.startsWith(`${family}: `))
-  const leftOut = allFamilies(system, { ...scenario, refusals }).leftOut.filter((reason) => !isNamed(reason))
+  const { leftOut } = allFamilies(system, { ...scenario, refusals }, scenario.nemeses)
   if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)
   return plan
 }

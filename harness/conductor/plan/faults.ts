@@ -105,7 +105,7 @@ export class PlanFaults {
   *inject(injection: Injection): Task<ActiveFault> {
     const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs } = injection
     const steps = family.apply(applied)
-    const hit = nodesHit(steps, applied.hit, applied.nodes, family.type)
+    const hit = nodesHit(steps, applied.hit, applied.nodes, family)
     const beganNs = this.#host.nowNs()
     const fault: ActiveFault = {
       ...injection,

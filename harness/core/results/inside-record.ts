@@ -47,6 +47,8 @@ export type InsideEvent = {
   readonly op?: number
   /** True if Raft does not allow the event, or if the event explains how a client got a wrong result. */
   readonly wrong: boolean
+  /** This is set if the event is the election of a leader that lacks a committed entry. */
+  readonly lacksEntry?: true
 }
 
 export type InsideEntry = EntryId & {

@@ -142,6 +142,8 @@ export type RunRecord = {
   readonly eventBridge?: EventBridgeRecord
   /** Sentences on what was requested but left out of the run, and why. */
   readonly leftOut: readonly string[]
+  /** The requested families that were left out, because they cannot be injected here. */
+  readonly impossibleFaults?: readonly string[]
   /** The command that repeats this run. */
   readonly replay: string
   /** True if the verdict matches `--expect`. It is absent if that option was not given. */
@@ -154,6 +156,7 @@ export const CIRCUMSTANCES = [
   'declared',
   'startedAt',
   'leftOut',
+  'impossibleFaults',
   'replay',
   'leaderChanges',
   'leaders',

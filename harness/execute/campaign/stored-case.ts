@@ -85,7 +85,7 @@ export function keepCase(
   const record = { ...recordOf(planned, name, run, circumstances), scenario }
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
   const whole = {
-    ...withRecheck({ ...record, declared: declaredBy(parts, planned) }, run.history),
+    ...withRecheck({ ...record, declared: declaredBy(parts, planned) }, run.history, parts.workload),
     ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
   }
   return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }

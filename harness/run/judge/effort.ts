@@ -9,7 +9,6 @@ import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
-import { type OwnFamilies, promisedName } from '../../core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
@@ -57,7 +56,6 @@ export type Tried = {
   readonly scenario: Scenario
   readonly history: History
   readonly families: readonly FaultFamily[]
-  readonly ownFamilies?: OwnFamilies | undefined
   /** It is absent if the system cannot name its leader. */
   readonly leaders: readonly LeaderSeen[] | undefined
   readonly isLeaderInferred?: true | undefined
@@ -112,7 +110,7 @@ function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly str
     .map((word) => `the fault '${word}' was never in force. If the plan need not test it, delete it from \`drawn\``)
 }
 
-function spansOf({ history, families, ownFamilies, restarts }: Tried): readonly Span[] {
+function spansOf({ history, families, restarts }: Tried): readonly Span[] {
   return faultSummaries(history)
     .flatMap(({ beganNs, phases: { applied, verified, healed }, ...fault }) => {
       if (applied === undefined || verified === undefined) return []
@@ -120,16 +118,7 @@ function spansOf({ history, families, ownFamilies, restarts }: Tried): readonly 
       const takesNodesOut = family !== undefined && takesOut(family)
       const toNs = healed ?? applied
       const restartNs = family?.needs.includes('process') ? restarts.allStartedNs(fault.nodes, applied) : toNs
-      // A built-in partition of a shape counts only its chosen nodes as hit (contracts/nodes-hit.ts), and so does a copy of it.
-      const nodes = (promisedName(fault.type, ownFamilies) !== fault.type && fault.chosen) || fault.nodes
-      return {
-        ...fault,
-        nodes,
-        fromNs: beganNs ?? applied,
-        toNs,
-        countsUntilNs: Math.min(toNs, restartNs),
-        takesNodesOut,
-      }
+      return { ...fault, fromNs: beganNs ?? applied, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
     })
     .sort((a, b) => a.fromNs - b.fromNs)
 }

@@ -21,14 +21,17 @@ import { summarize } from './summary.ts'
  */
 export function circumstancesOf(record: RunRecord): RunCircumstances {
   const kept = CIRCUMSTANCES.filter((name) => record[name] !== undefined).map((name) => [name, record[name]])
-  const notRecovered = record.results.find(({ checker }) => checker === RECOVERY)?.reason?.replace(NOT_LIVE, '')
-  return { ...Object.fromEntries(kept), ...(notRecovered !== undefined && { notRecovered }) }
+  return Object.fromEntries(kept)
+}
+
+export function whyNotRecovered({ results }: RunRecord): string | undefined {
+  return results.find(({ checker }) => checker === RECOVERY)?.reason
 }
 
 /**
  * Returns the extra check results for a stored run that is judged again. A history that was cut off adds one with the
  * verdict unknown. Results that only the live run could produce, such as a crash or a monitor's, are copied from the old
- * record, unless the user chose only `some` checkers. A disk that died is always copied.
+ * record, unless the user chose only `some` checkers. A disk that died and a failed recovery are always copied.
  */
 export function seenByTheRun(
   checked: readonly CheckResult[],
@@ -37,9 +40,9 @@ export function seenByTheRun(
   some: boolean,
 ): readonly CheckResult[] {
   const why = whyCutOff(history, record)
-  const asked = new Set([...checked.map(({ checker }) => checker), RECOVERY, ...(why === undefined ? [] : [HISTORY])])
+  const asked = new Set([...checked.map(({ checker }) => checker), ...(why === undefined ? [] : [HISTORY])])
   const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
-    some ? checker === LOST_DISK : isMonitor || !asked.has(checker),
+    some ? checker === LOST_DISK || checker === RECOVERY : isMonitor || !asked.has(checker),
   )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
@@ -64,7 +67,6 @@ export function whyCutOff(history: History, record: RunRecord | undefined): stri
 
 const HISTORY = 'history'
 const RECOVERY = 'recovery'
-const NOT_LIVE = 'not live after the final heal: '
 
 const GIVEN_FIELDS = Object.fromEntries([...CIRCUMSTANCES, 'notRecovered'].map((name) => [name, 1]))
 
@@ -121,7 +123,7 @@ export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
  * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
  */
 export function notLive(reason: string): CheckResult {
-  return unknown(RECOVERY, `${NOT_LIVE}${reason}`)
+  return unknown(RECOVERY, `not live after the final heal: ${reason}`)
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {

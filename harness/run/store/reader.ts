@@ -6,6 +6,7 @@ import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { HistoryParser, type ParsedHistory } from '../../core/history/history-file.ts'
 import { RECORD_FORMAT, type RunRecord, type Schedule } from '../../core/results/record.ts'
 import { parseScenario, type Scenario } from '../../core/scenario.ts'
+import { withLaterFields } from './earlier-records.ts'
 import { HISTORY_FILE, isRun, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
 
 const CHUNK_BYTES = 1 << 20
@@ -84,7 +85,7 @@ export function inFile<Value>(path: string, act: () => Value): Value {
 function readRecord(path: string): RunRecord {
   const record = readJson(path)
   const format = typeof record === 'object' && record !== null && 'format' in record ? record.format : undefined
-  if (format === RECORD_FORMAT) return record as RunRecord
+  if (format === RECORD_FORMAT) return withLaterFields(record as RunRecord)
   throw new UsageError('RECORD_FORMAT', `${path}: not a record of format ${RECORD_FORMAT}`, {
     hint: 'It was written by another version of ordeal; `ordeal check` judges its history anew.',
     facts: { path },

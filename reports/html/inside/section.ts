@@ -68,7 +68,7 @@ export function insideSections(
     inside.gist !== undefined && html`<p class="sentence">${clipped(inside.gist, 800)}</p>`,
     html`<figure class="wide-only">${enlarged}</figure>`,
     eventList(marked),
-    note(notation(marked)),
+    note(notation(inside)),
     html`<figure class="whole wide-only"><h3>Over the whole run</h3>${whole}</figure>`,
   )
   return lines(summary, logSection(inside.moments.map(logsAt)), messages(inside, marked))
@@ -142,8 +142,10 @@ function eventList(marked: readonly MarkedEvent[]): Markup {
   return scrollable('Events', table(columns, marked, { class: 'events' }), 'flowing')
 }
 
-function notation(marked: readonly MarkedEvent[]): string {
-  const hasRegisters = marked.some(({ event }) => event.sentence.includes(' r/'))
+function notation({ moments }: InsideRecord): string {
+  const hasRegisters = moments.some(({ logs }) =>
+    logs.some(({ entries }) => entries.some(({ what }) => what.startsWith('r/'))),
+  )
   return `A log entry is written as (term, index) and its command.${hasRegisters ? ' r/k1=5 writes 5 to the register k1.' : ''}`
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { retryingMissed } from '../../../harness/execute/retry-missed.ts'
 import { run } from '../../../harness/run.ts'
 import { partsOfScenario } from '../../../harness/scenario/parts.ts'
@@ -36,10 +37,13 @@ describe('a simulated run of --nemesis all that lacks a family', () => {
     ['recovery', 'the system did not recover'],
     ['stats', "the fault 'members' was never in force (1 planned); the final phase was never reached"],
   ])('stays unknown if the checker %s also says: %s', async (checker, reason) => {
-    const { record } = await runAll({ seed: 3, expect: 'unknown' })
+    const { record, history } = await runAll({ seed: 3, expect: 'unknown' })
+    const firstHalf = new HistoryBuilder()
+    for (const op of [...history.ops()].slice(0, history.length / 2)) firstHalf.add(op)
     const results = [...record.results, { checker, verdict: 'unknown', reason }]
     const execute = vi.fn(async () => ({
       record: { ...record, results, expectationMet: undefined },
+      history: checker === 'stats' ? firstHalf.finish() : history,
       directory: temporaryFolder(),
     }))
     await retryingMissed(

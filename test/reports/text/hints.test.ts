@@ -12,12 +12,11 @@ const hintsOf = (changes: Partial<RunRecord>) =>
   hints({ ...record, ...changes, scenario: { ...record.scenario, nemeses: [{ family: 'kill' }, { family: 'disk' }] } })
 
 it('the hints suggest a longer run only for a fault family that was tried too few times', () => {
-  const leftOut = ["disk: containers have no port 'disk'"]
-  expect(hintsOf({ leftOut, faults: skipped('kill', 1) })).toEqual([
+  expect(hintsOf({ impossibleFaults: ['disk'], faults: skipped('kill', 1) })).toEqual([
     'Never in force: kill. Use a longer --time.',
     'Not possible here: disk (see "left out"). Name other faults in --nemesis.',
   ])
-  expect(hintsOf({ leftOut: [], faults: [...skipped('kill', 3), ...skipped('disk', 5)] })).toEqual([
+  expect(hintsOf({ faults: [...skipped('kill', 3), ...skipped('disk', 5)] })).toEqual([
     'Tried at least 3 times, and never in force: kill, disk. history.jsonl has what was measured instead.',
   ])
 })

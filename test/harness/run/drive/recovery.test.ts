@@ -12,7 +12,7 @@ import type { Op } from '../../../../harness/core/history/op.ts'
 import type { StuckNode } from '../../../../harness/core/results/liveness.ts'
 import { driveAsync } from '../../../../harness/run/drive/drive-async.ts'
 import { runProgram } from '../../../../harness/run/drive/phases.ts'
-import { circumstancesOf, judge } from '../../../../harness/run/judge/judge.ts'
+import { circumstancesOf, judge, seenByTheRun } from '../../../../harness/run/judge/judge.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { SCENARIO } from '../../../support/simulate.ts'
 
@@ -92,6 +92,10 @@ describe('a system that', () => {
       'recovery: not live after the final heal: not available within 0 s, though n3 was restarted: n3: confirms nothing',
     ])
     expect(record.liveness).not.toHaveProperty('backNs')
-    expect(judge(record.scenario, new HistoryBuilder().finish(), [VALID], circumstancesOf(record))).toEqual(record)
+    const history = new HistoryBuilder().finish()
+    for (const some of [false, true]) {
+      const results = [VALID, ...seenByTheRun([VALID], history, record, some)]
+      expect(judge(record.scenario, history, results, circumstancesOf(record))).toEqual(record)
+    }
   })
 })

@@ -31,7 +31,6 @@ describe('judging again from a record', () => {
     ['has timings', { ...CALM, timings: { imagesMs: 1, mainMs: 2 } as never }],
     ['has events from inside the nodes', { ...CALM, inside: INSIDE }],
     ['had a node run out of memory', { ...CALM, limitsReached: ['n1 had no memory'] }],
-    ['did not recover', { ...CALM, notRecovered: 'n2 does not answer' }],
   ])('a run that %s gives the same record', (_what, circumstances) => {
     const record = judged([VALID], circumstances)
     expect(circumstancesOf(record)).toEqual(circumstances)
