@@ -32,8 +32,8 @@ export type CampaignOptions = {
   readonly untilFailure?: boolean
 }
 
-/** At most this many cases of each verdict keep their files, so that no other verdict crowds out a failure. A seed repeats any other case. */
-const KEPT_MAX = 10
+/** `keep` keeps this many valid cases. A seed repeats any other. */
+const VALID_KEPT_MAX = 10
 /** Only the first this many failing seeds are printed while the campaign runs. The progress line counts the others. */
 const ANNOUNCED_MAX = 3
 
@@ -48,12 +48,11 @@ export async function runCampaign(
   observer: Observer,
 ): Promise<void> {
   const started = performance.now()
-  const kept = { valid: 0, invalid: 0, unknown: 0 }
+  let validLeft = options.keep === true ? VALID_KEPT_MAX : 0
   for await (const explored of exploreSeeds(campaign, observer.signal)) {
     const { seed, result } = explored
     const isFailing = result.verdict !== 'valid'
-    const keeps = (isFailing || options.keep === true) && kept[result.verdict] < KEPT_MAX
-    if (keeps) kept[result.verdict] += 1
+    const keeps = isFailing || validLeft-- > 0
     const { folder, cause } = keeps ? keepSeed(campaign, seed, options.out, observer) : {}
     tally.add(explored, folder, cause)
     const { record } = tally

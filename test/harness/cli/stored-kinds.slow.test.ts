@@ -132,6 +132,11 @@ describe('ordeal explore', () => {
     expect(exitCodes.sort()).toEqual([...Array(10).fill(0), 1])
   })
 
+  it('keeps more than ten failures', async () => {
+    const { stdout } = await stored(`${FAILING_CASE.replace('--seeds 1', '--seeds 11')} --json`)
+    expect(JSON.parse(stdout).failing.map(({ folder }) => typeof folder)).toEqual(Array(11).fill('string'))
+  })
+
   it('refuses a plugin that would have no effect', async () => {
     const { exitCode, stderr } = await stored(
       `explore --seeds 1 --plugin ${withFiles({ 'a.mjs': 'export default []' })('a.mjs')}`,
