@@ -47,11 +47,11 @@ const surveys = (system, formOfBug) => (out) => {
   return { figures, met: figures.held > 0 && figures.notHeld.every(isExpected) }
 }
 
-/** At least one of three attempts must refute the fact, and all three of the control must hold. */
+/** At least one attempt must refute the fact, and every attempt of the control must hold. Only a race needs several. */
 const findsBug =
-  ({ store, args, fact, bug, control }) =>
+  ({ store, args, fact, bug, control, repeat = 1 }) =>
   (out) => {
-    const command = `${args} ${storeArgs(store)} --repeat 3`
+    const command = `${args} ${storeArgs(store)} --repeat ${repeat}`
     const figures = {
       bug: guarantees(`${command} --set ${bug}`, out),
       control: guarantees(`${command} --set ${control}`, out),
@@ -60,7 +60,7 @@ const findsBug =
   }
 
 function staleInConsul(out) {
-  const figures = guarantees(`${DEPOSED_LEADER} --system consul --repeat 3`, out)
+  const figures = guarantees(`${DEPOSED_LEADER} --system consul --repeat 3 --stop-on-violation`, out)
   return { figures, met: figures.notHeld.some(({ fact }) => fact === 'deposed-leader-is-silent') }
 }
 
@@ -86,6 +86,7 @@ export const CASES = {
     fact: 'deposed-leader-is-silent',
     bug: 'reads=verify',
     control: 'reads=log',
+    repeat: 2,
   }),
   'finding-consul': staleInConsul,
   'finding-pysyncobj-rollback': findsBug({
