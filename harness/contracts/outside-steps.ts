@@ -90,7 +90,7 @@ export function elect(
   node: string,
   members: readonly string[],
   deadlineMs: number,
-): Step<Served & { readonly followers: readonly string[] }> {
+): Step<Served & { readonly followers: readonly string[]; readonly links: readonly (readonly string[])[] }> {
   return checkedStep(elect, { nodes: [node, members].flat(), deadlineMs }, function* () {
     const others = members.filter((member) => member !== node)
     if (others.length < 2) throw new NotReached('cuts can elect a node only among three or more', { triesMax: 1 })
@@ -98,10 +98,10 @@ export function elect(
     const [first, followers] = [[node, ...others.slice(0, votes)], others.slice(-votes)]
     yield* cut(onlyLinks([node, ...others], [first]))
     yield* commit(first, deadlineMs)
-    // Among an even number of members one follower has the write too, so the followers must not reach each other.
-    const star = followers.map((follower) => [node, follower])
-    yield* cut(onlyLinks([node, ...others], star))
-    return { ...(yield* commit([node, ...followers], deadlineMs)), followers }
+    // Among an even number of members one follower has the write too, and it must not reach a majority.
+    const links = [true, false].map((has) => [node, ...followers.filter((each) => first.includes(each) === has)])
+    yield* cut(onlyLinks([node, ...others], links))
+    return { ...(yield* commit([node, ...followers], deadlineMs)), followers, links }
   })
 }
 

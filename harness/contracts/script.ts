@@ -217,6 +217,8 @@ export type ScenarioForm = {
   readonly settings?: { readonly [name: string]: string }
   /** The log that the facts are about, on a system that has one for each topic or queue. */
   readonly log?: string
+  /** If set, a form by 'outside' must reach a node that no longer leads, which a client that follows the leader would avoid. */
+  readonly asksFormerLeader?: true
   /** The fault families that only this form needs, beside the scenario's `uses`. */
   readonly uses?: DirectedScenario['uses']
 }

@@ -37,7 +37,7 @@ export function collectionOf(answer: Json): readonly Json[] {
   return Array.isArray(answer[1]) ? answer[1] : answer
 }
 
-/** Checks that each read of a list or set has every acknowledged append, no element twice, and none whose removal was acknowledged. */
+/** Checks that each read of a list or set has every acknowledged element, no element twice, and none whose removal was acknowledged. */
 export function areWhole(history: History, reads: readonly NotedOperation[]): Finding {
   if (reads.length === 0) return unknown('no read was noted')
   for (const read of reads) {
@@ -49,8 +49,13 @@ export function areWhole(history: History, reads: readonly NotedOperation[]): Fi
       if (elements.has(element)) return against(`has ${element} twice, although it was sent once`)
       elements.add(element)
     }
-    const lost = acknowledgedBy(history, invocation, 'append').find(({ value }) => !elements.has(value))
-    if (lost !== undefined) return against(`lacks ${lost.value}, although its append was acknowledged`)
+    const removed = [...history.ops()].flatMap((op) =>
+      isClientOp(op) && op.f === 'remove' && op.key === invocation.key ? [op.value] : [],
+    )
+    const lost = ['append', 'add']
+      .flatMap((f) => acknowledgedBy(history, invocation, f))
+      .find(({ value }) => !elements.has(value) && !removed.includes(value))
+    if (lost !== undefined) return against(`lacks ${lost.value}, although its ${lost.f} was acknowledged`)
     const back = acknowledgedBy(history, invocation, 'remove').find(({ value }) => elements.has(value))
     if (back !== undefined) return against(`has ${back.value}, although its removal was acknowledged`)
   }

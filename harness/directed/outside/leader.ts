@@ -13,11 +13,11 @@ const ELECTIONS_MAX = 3
 /** The leader reaches only `followers`, with which it has a bare majority. The `others` are isolated. */
 export type Roles = { readonly leader: string; readonly followers: Nodes; readonly others: Nodes }
 
-export function noLeader(evidence: string): NotReached {
+export function noLeader(evidence: string, isHopeless = true): NotReached {
   return new NotReached(
     `the store seems to have no single leader, because ${evidence}. If it has one, give its definition \`leaderSeenBy\`. ` +
       'Otherwise test it with `ordeal run`',
-    { triesMax: 1, isHopeless: true },
+    { triesMax: 1, ...(isHopeless && { isHopeless }) },
   )
 }
 
@@ -37,11 +37,11 @@ export function* opening(store: Store, guess?: string): Step<Roles> {
 export function* lead(store: Store, leader: string, first: Nodes = []): Step<Roles> {
   const members = [...new Set([...first, ...store.members])]
   for (let elections = 0; elections < ELECTIONS_MAX; elections++) {
-    const { followers } = yield* steps.elect(leader, members, PATIENCE_MS)
+    const { followers, links } = yield* steps.elect(leader, members, PATIENCE_MS)
     // A follower that has caught up may win a further election. The store's own word shows that, but a guess does not.
     const { leader: named = leader, isInferred } = yield { do: 'leader' }
     if (named !== leader && isInferred !== true && followers.includes(named)) continue
-    store.links = followers.map((follower) => [leader, follower])
+    store.links = links.filter((group) => group.length > 1)
     store.leader = leader
     return { leader, followers, others: store.without(leader, ...followers) }
   }
@@ -98,7 +98,8 @@ export function* cutAndSend(
 ): Step<readonly number[]> {
   const { operations = [], impugned } = yield {
     do: 'cut',
-    grudge: steps.onlyLinks(store.members, groups),
+    // A node that clients do not call may still vote, so it must not help the leader either.
+    grudge: steps.onlyLinks([...store.members, ...store.bystanders], [...groups, store.bystanders]),
     calls: calls.map((call) => ({ ...call, client: ANY_CLIENT })),
   }
   if (impugned !== undefined) throw new NotReached(`the cut is not in force: ${impugned}`)

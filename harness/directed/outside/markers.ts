@@ -23,9 +23,15 @@ export function* search(store: Store, leader: string, followers: Nodes): Step<Se
     return { found: [], blind: "a committed value is not in the nodes' files, which may be compressed or encrypted" }
   const replicated = new Set(old.filter(({ node }) => followers.includes(node)).map(kindOf))
   const areNamedAlike = old.some((place) => place.node === leader && replicated.has(kindOf(place)))
-  const requestLogs = old
+  const unreplicated = old
     .map(kindOf)
     .filter((kind) => areNamedAlike && !replicated.has(kind) && /log|out|txt/i.test(kind))
+  // A follower never puts `DECOY` into its Raft log. But if no other kind of file is left, the store has no leader.
+  const withDecoy = all.filter(({ value, node }) => value === DECOY && node === followers.at(-1)).map(kindOf)
+  const hasOtherKind = all.some(
+    (place) => place.value === NEW && replicated.has(kindOf(place)) && !withDecoy.includes(kindOf(place)),
+  )
+  const requestLogs = [...unreplicated, ...(hasOtherKind ? withDecoy : [])]
   // Four bytes can match by chance, so only the encodings in which the store has written `OLD` count.
   const isEncodedAlike = (place: FoundValue) => old.some(({ encoding }) => encoding === place.encoding)
   const found = all.filter(

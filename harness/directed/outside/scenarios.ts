@@ -8,7 +8,10 @@ import { afterSnapshot } from './snapshot.ts'
 import { Store } from './store.ts'
 import { committedLater, leaderReturns, rollbackThenRestart, rolledBack } from './uncommitted.ts'
 
-type Form = Pick<ScenarioForm, 'summary' | 'uses'> & { readonly nodes?: number; script(store: Store): Script }
+type Form = Pick<ScenarioForm, 'summary' | 'uses' | 'asksFormerLeader'> & {
+  readonly nodes?: number
+  script(store: Store): Script
+}
 
 function scenario(
   name: string,
@@ -47,6 +50,7 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
     },
     'deposed-leader-reads': {
       summary: 'reads wait at a paused leader while the others elect another and write',
+      asksFormerLeader: true,
       script: deposedLeaderReads,
     },
     'forgotten-term': {

@@ -26,31 +26,36 @@ export function* afterSnapshot(store: Store): Step<void> {
   let element = 1
   const entry = has.list ? () => ({ f: 'append', key: 'list', value: ++element }) : store.filler
   store.note('write', yield* store.put(leader, write(NEW)))
-  if (has.set) yield* store.put(leader, { f: 'remove', key: 'set', value: 1 })
+  if (has.set) {
+    yield* store.put(leader, { f: 'remove', key: 'set', value: 1 })
+    yield* store.put(leader, { f: 'add', key: 'set', value: 3 })
+  }
   const missed = yield* store.fill([leader, ...followers], ENTRIES, ABSENCE_MS, entry)
   store.mark([leader, ...followers], 'holds')
   const changes = ['the write', ...(has.set ? ['a removal'] : []), `${missed} ${has.list ? 'appends' : 'other writes'}`]
   const untried = [...(has.list ? [] : ['append']), ...(has.set ? [] : ['remove'])]
-  const limit = untried.length === 0 ? '' : ` The client cannot ${listed(untried, 'or')}, so that is not tested.`
+  const limit =
+    untried.length === 0 ? '' : ` The client did not ${listed(untried, 'or')} when asked, so that is not tested.`
   yield* store.say(`${laggard} misses ${listed(changes)}.${limit}`, ['write-acknowledged'])
   yield* store.link(store.members)
   // The snapshot should be taken while entries are applied. A broken connection may take as long to return as it was away.
   yield* store.fill([leader, ...followers], ENTRIES, ((yield* steps.now()) - cutNs) / 1e6, entry)
   const roles = yield* lead(store, laggard, [leader])
-  const isRestored = yield* readAll(store, [laggard, ...roles.followers], has)
+  let isRestored = yield* readAll(store, [laggard, ...roles.followers], has)
   store.mark([laggard], isRestored ? 'holds' : undefined)
   yield* store.say(
     `${laggard} catches up, and is made the leader. It got a snapshot only if the store compacts its log that often, which ordeal cannot see.`,
   )
+  const willRestart = isRestored
   yield* store.link(store.members)
   // Each restart is one more chance to load a snapshot that raced with an append.
   for (let restarts = 0; isRestored && restarts < (has.list ? RESTARTS : 1); restarts++) {
     yield* store.fill(store.members, ENTRIES / RESTARTS, ABSENCE_MS / 2, entry)
     yield* store.stop('kill', store.members)
     yield* store.wake('start', store.members)
-    yield* readAll(store, store.members, has)
+    isRestored = yield* readAll(store, store.members, has)
   }
-  if (isRestored) yield* store.say('All nodes are killed after more writes, and restart from their own files.')
+  if (willRestart) yield* store.say('All nodes are killed after more writes, and restart from their own files.')
   const facts: readonly FactName[] = [
     'state-is-restored',
     ...(has.set ? (['removal-is-restored'] as const) : []),
@@ -59,9 +64,10 @@ export function* afterSnapshot(store: Store): Step<void> {
   yield* store.say('Each of these reads shows every committed change, and none twice.', facts)
 }
 
-/** Returns true if the register has the write. */
+/** Returns false at a plain violation. The script must then end, since a later step that fails would hide it. */
 function* readAll(store: Store, among: Nodes, has: Collections): Step<boolean> {
   const node = yield* store.commit(among)
+  let isRight = true
   for (const [key, fact] of [
     ['list', 'appends-apply-once'],
     ['set', 'removal-is-restored'],
@@ -70,8 +76,11 @@ function* readAll(store: Store, among: Nodes, has: Collections): Step<boolean> {
     const { operation, completion } = yield* call(store, node, { f: `read-${key}`, key, value: null }, ANSWER_MS)
     if (completion.type !== 'ok') throw new NotReached(`${node} did not answer a read of the ${key}`)
     store.note(fact, operation)
+    const elements = collectionOf(completion.value)
+    isRight &&=
+      key === 'set' ? String(elements) === '3' : elements[0] === 1 && new Set(elements).size === elements.length
   }
-  return (yield* store.get('state-is-restored', among)) === NEW
+  return (yield* store.get('state-is-restored', among)) === NEW && isRight
 }
 
 /** A client may take an unknown function for a write, so only a read shows whether it has the function. */

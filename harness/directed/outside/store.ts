@@ -34,6 +34,7 @@ export function write(value: number, key: string = steps.SCRIPT_KEY): ClientRequ
 
 export class Store {
   readonly members: Nodes
+  readonly bystanders: Nodes
   readonly abilities: ClusterAbilities | undefined
   readonly tell: ScriptContext['tell']
   /** The leader, for as long as the script can be sure of it. */
@@ -49,6 +50,7 @@ export class Store {
 
   constructor({ nodes, cluster, tell }: ScriptContext) {
     this.members = cluster?.members ?? nodes
+    this.bystanders = nodes.filter((node) => !this.members.includes(node))
     this.abilities = cluster
     this.tell = tell
     this.links = [this.members]

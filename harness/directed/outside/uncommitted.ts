@@ -36,9 +36,9 @@ function* strand(store: Store, { leader, followers }: Roles, how: Stranding): St
       { node: follower, request: write(DECOY, 'decoy'), deadlineMs: PROBE_MS },
     ],
   )
-  for (let i = 0; how.hasTail && i < TAIL_BURSTS; i++) yield* store.burst(leader, store.filler, 20)
   yield* steps.sleep(50)
   const asked = yield* steps.begin(leader, read(), PROBE_MS, ANY_CLIENT)
+  for (let i = 0; how.hasTail && i < TAIL_BURSTS; i++) yield* store.burst(leader, store.filler, 20)
   yield* steps.sleep(PROBE_MS)
   const [answer, decoyAnswer] = [yield* steps.finish(asked), yield* steps.finish(decoy)]
   const { completion } = yield { do: how.isAwaited ? 'peek' : 'await', operation: written }
@@ -48,7 +48,7 @@ function* strand(store: Store, { leader, followers }: Roles, how: Stranding): St
   const isDecoyTaken = blind === undefined ? holdersOf(DECOY, found).includes(follower) : decoyAnswer.type === 'ok'
   if (isDecoyTaken) {
     const evidence = `${follower} took a write while it was isolated`
-    throw holders.includes(leader) || completion?.type === 'ok' ? noLeader(evidence) : new NotReached(evidence)
+    throw holders.includes(leader) || completion?.type === 'ok' ? noLeader(evidence, false) : new NotReached(evidence)
   }
   const isViolated = completion?.type === 'ok' || (answer.type === 'ok' && steps.plainValue(answer.value) === NEW)
   if (!isViolated && blind !== undefined && !how.isReadLater)
@@ -91,8 +91,11 @@ export function* rolledBack(store: Store, holders: number): Step<void> {
   // A follower passes a read on, so a node shows its own state only while it leads.
   for (const node of minority) {
     const { followers } = yield* lead(store, node, rest)
-    if ((yield* store.get('write-stays-rolled-back', [node, ...followers])) === OLD) store.mark([node], 'dropped')
-    else store.mark(rest, undefined)
+    if ((yield* store.get('write-stays-rolled-back', [node, ...followers])) !== OLD) {
+      store.mark(rest, undefined)
+      break
+    }
+    store.mark([node], 'dropped')
   }
   const who = minority.length === 1 ? `${minority[0]} restarts, and is` : `${listed(minority)} restart, and each is`
   yield* store.say(`${who} made the leader. Even then, no read shows the write.`, ['write-stays-rolled-back'])

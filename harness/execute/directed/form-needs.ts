@@ -73,6 +73,12 @@ export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
       reason: `needs ${against.join('=')}, not ${settings[against[0]]}`,
       hint: 'Leave out that setting, or name another form.',
     }
+  if (form.asksFormerLeader && system.followsLeader)
+    return {
+      code: 'NOT_ON_SYSTEM',
+      reason: 'must ask a deposed leader, but the client follows the leader',
+      hint: 'Use a client that calls only its own node.',
+    }
   const nodes = nodesFor(tested, form)
   const members = nodesWithClients(nodeNames(nodes), system.roles).length
   if (form.by === 'outside' ? members < form.nodes : nodes !== form.nodes && members !== form.nodes) {

@@ -24,6 +24,7 @@ describe('the facts about reads', () => {
   it('require acknowledged appends and removals, but not those of unknown outcome', () => {
     expect(judged(areWhole, ['add', 1], ['remove', 1], ['read-set', [1]])).toBe('refuted')
     expect(judged(areWhole, ['add', 1], ['remove', 1, 'info'], ['read-set', [1]])).toBe('proved')
+    expect(judged(areWhole, ['add', 1], ['add', 2], ['remove', 1], ['read-set', []])).toBe('refuted')
     expect(judged(areWhole, ['append', 1], ['read-list', null])).toBe('refuted')
     expect(judged(areWhole, ['append', 1, 'info'], ['read-list', null])).toBe('proved')
     expect(judged(areWhole, ['append', 1], ['read-list', null, 'fail'])).toBe('unknown')

@@ -76,12 +76,16 @@ describe('the forms from outside', () => {
     const record = attempt(`${SURVIVES}:after-snapshot`, { disguise })
     expect([record.verdict, refutedIn(record)]).toEqual(['invalid', ['appends-apply-once']])
     expect(record.facts.find(({ guess }) => guess).sentence).toContain(word)
+    expect(record.sequence.steps.map(({ sentence }) => sentence).join()).not.toContain('restart')
   })
 
   it('leave out lists if the client takes an append for a write', () => {
     const disguise = answering((answer, { f }) => (f === 'read-list' ? { ...answer, value: 1 } : answer))
     const { verdict, sequence } = attempt(`${SURVIVES}:after-snapshot`, { disguise })
-    expect([verdict, sequence.steps[1].sentence]).toEqual(['valid', expect.stringContaining('cannot append or remove')])
+    expect([verdict, sequence.steps[1].sentence]).toEqual([
+      'valid',
+      expect.stringContaining('did not append or remove'),
+    ])
   })
 
   it('find the leader by its files if nothing else shows it', () => {
@@ -97,6 +101,15 @@ describe('the forms from outside', () => {
     expect(attempt(`${ROLLED_BACK}:leader-alone`, { disguise })).toMatchObject({ outcome: 'not reached', triesMax: 1 })
     for (const name of [`${SURVIVES}:holders-crash`, `${LATER}:leader-alone`])
       expect(attempt(name, { disguise })).toMatchObject({ verdict: 'valid', evidence: 'cuts' })
+  })
+
+  it('ignore a file in which every node notes what it is asked', () => {
+    const disguise = (real) => {
+      const noted = (value) =>
+        real.nodes.map((node) => ({ value, node, file: 'app.txt', offset: 0, encoding: 'record' }))
+      return { findValues: (values) => [...real.findValues(values), ...values.flatMap(noted)] }
+    }
+    expect(attempt(`${ROLLED_BACK}:leader-alone`, { disguise }).verdict).toBe('valid')
   })
 
   it('do not take a log of requests for the Raft log', () => {
@@ -116,12 +129,17 @@ describe('the forms from outside', () => {
     const disguise = (real) => ({
       ...more,
       findValues: (values) => [
-        ...real.findValues(values),
+        ...real.findValues(values).map((place) => ({ ...place, file: 'data' })),
         ...real.nodes.map((node) => ({ value: DECOY, node, file: 'data', offset: 0, encoding: 'record' })),
       ],
     })
     const record = attempt(`${ROLLED_BACK}:leader-alone`, { disguise, set: ['bug=no-conflict-truncation'] })
-    expect(record).toMatchObject({ outcome: 'not reached', isHopeless: true, triesMax: 1 })
+    expect(record).toMatchObject({
+      outcome: 'not reached',
+      triesMax: 1,
+      stopped: expect.stringContaining('no single leader'),
+    })
+    expect(record.isHopeless === true).toBe('leader' in more)
   })
 
   it.each(['L', 'F'])('are not reached if the logs show another node in the role %s', (role) => {

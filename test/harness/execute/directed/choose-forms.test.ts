@@ -37,6 +37,12 @@ describe('the forms from outside', () => {
     ).toEqual(['consul', 'zookeeper'])
   })
 
+  it('do not ask a deposed leader through a client that follows the leader', () => {
+    expect(planned(mine({ followsLeader: true }))['committed-write-survives:deposed-leader-reads']).toMatch(
+      /follows the leader/,
+    )
+  })
+
   it.each([{ by: 'outside' }, mine(), mine({ followsLeader: true })])(
     'get the nodes that each needs (%#)',
     (options) => {
