@@ -14,6 +14,8 @@ const DELAY_MS = 30
 const READ_EVERY_MS = 15
 const OPEN_READS_MAX = 3
 const PAUSES = 5
+/** A store whose links return slowly gets fewer pauses, but at least two. */
+const PAUSING_MS = 20_000
 
 export function* firstRead(store: Store): Step<void> {
   const guess = yield* likelyLeader(store)
@@ -72,6 +74,7 @@ export function* forgottenTerm(store: Store): Step<void> {
 /** A paused leader wakes up to reads, and to replies that its followers sent before they elected another. */
 export function* deposedLeaderReads(store: Store): Step<void> {
   let roles = yield* opening(store)
+  const endNs = (yield* steps.now()) + PAUSING_MS * 1e6
   let electionMs = Number.POSITIVE_INFINITY
   for (let round = 0; round < PAUSES; round++) {
     // The delay must stay well below the leader's lease, which is a part of the election timeout.
@@ -95,7 +98,7 @@ export function* deposedLeaderReads(store: Store): Step<void> {
     for (const operation of reads) if ((yield* seenBy(operation, NEW + round)) !== NEW + round) isStale = true
     for (const operation of before) yield* steps.finish(operation)
     yield* store.delay([], 0)
-    if (!isStale && round < PAUSES - 1) continue
+    if (!isStale && round < PAUSES - 1 && (round === 0 || (yield* steps.now()) < endNs)) continue
     store.show('write')
     const earlier = round === 0 ? '' : `This is a race, and this is its round ${round + 1}; the earlier rounds held. `
     store.mark(rest, rest.length === store.majority ? 'holds' : undefined)
