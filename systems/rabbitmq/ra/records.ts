@@ -28,7 +28,7 @@ const SLOT_BYTES = 32
 /**
  * Yields the records of the member `uid`. A record has two flags and the number of its writer (3 bytes), the length (2)
  * and uid of a writer that is new to this file, an Adler-32 of what follows the length (4), the length of the data (4),
- * the index (8), the term (8), and the data.
+ * the index (8), the term (8), and the data. The first flag marks the first entry after a snapshot, also of a new writer.
  */
 export function* walRecords(window: FileWindow, file: string, uid: string): Records {
   const early = headerEnding(window, file, WAL_HEADER)
@@ -40,7 +40,7 @@ export function* walRecords(window: FileWindow, file: string, uid: string): Reco
     const [flags, uidLength] = [start.readUIntBE(0, 3), start.readUInt16BE(3)]
     const isKnown = (flags & WRITER_IS_KNOWN) !== 0
     if (flags === 0 && uidLength === 0) return endAt(window, place, offset, 'clean', 'data after the last record')
-    if (!isKnown) writers.set(flags, window.bytes(offset + 5, uidLength).toString('latin1'))
+    if (!isKnown) writers.set(flags & WRITER_NUMBER, window.bytes(offset + 5, uidLength).toString('latin1'))
     const sumAt = offset + (isKnown ? 3 : 5 + uidLength)
     const head = padded(window, sumAt, 8)
     const [sum, length] = [head.readUInt32BE(0), 16 + head.readUInt32BE(4)]

@@ -185,3 +185,10 @@ describe('an Erlang term', () => {
     expect(() => decodeTerm(bytes)).toThrow(NotATerm)
   })
 })
+
+it('reads a WAL in which the first record of a writer has the truncation flag', () => {
+  const files = captured('4.3.6 young')
+  const file = Object.keys(files).find((name) => name.endsWith('.wal'))
+  const flagged = changed(files, file, (bytes) => bytes.with(5, bytes[5] | 0x80))
+  expect(shown(flagged)).toBe(shown(files))
+})
