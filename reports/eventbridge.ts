@@ -14,6 +14,7 @@ const WORDS: { readonly [what in Happening]: string } = {
   overtaken: 'overtaken',
   'dead-lettered': 'dead-lettered',
   dropped: 'dropped',
+  'no-bus': 'sent to a bus that did not exist',
   replayed: 'replayed',
 }
 

@@ -37,6 +37,7 @@ export type Happening =
   | 'overtaken'
   | 'dead-lettered'
   | 'dropped'
+  | 'no-bus'
   | 'replayed'
 
 /** One line of the journal. It says what happened to one event, or to one entry that never became an event. */
@@ -66,7 +67,7 @@ export type StandInReport = {
 
 export type Happenings = { readonly [what in Happening]?: number }
 
-export type Fate = Extract<Happening, 'failed-entry' | 'dropped' | 'dead-lettered'>
+export type Fate = Extract<Happening, 'failed-entry' | 'no-bus' | 'dropped' | 'dead-lettered'>
 
 export type EventBridgeRecord = Pick<StandInReport, 'unread' | 'published' | 'hits'> & {
   /** The number of lines of each kind in the journal. */

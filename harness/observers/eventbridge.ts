@@ -80,7 +80,7 @@ export function eventBridgeRecord(
 /** A failed entry explains no loss if it was sent again and accepted. */
 function fateOf(fields: readonly Happenings[]): Fate | undefined {
   if (fields.some((counts) => counts['failed-entry'] && !counts.accepted)) return 'failed-entry'
-  return (['dropped', 'dead-lettered'] as const).find((fate) => fields.some((counts) => counts[fate]))
+  return (['no-bus', 'dropped', 'dead-lettered'] as const).find((fate) => fields.some((counts) => counts[fate]))
 }
 
 function inputOf(history: History, anomaly: Anomaly | undefined): number | undefined {

@@ -17,6 +17,8 @@ const NO_IDEMPOTENCE =
 const OF_FATE: { readonly [fate in Fate]: string } = {
   'failed-entry':
     'Ignored failure: an entry failed in an answer with status 200. Check FailedEntryCount, and send failed entries again.',
+  'no-bus':
+    'No such bus: EventBridge answers with status 200 and drops the event. Create the bus and its rules before you publish.',
   dropped:
     'No dead-letter queue: EventBridge gave up a delivery and dropped the event. Give the target a dead-letter queue, and read it.',
   'dead-lettered':

@@ -65,6 +65,7 @@ export class Bus {
     const replayed = new Set<string>()
     for (const [i, event] of events.entries()) {
       const number = ++this.#count
+      if (routes[i] === null) this.note('no-bus', event, { why: `there is no bus ${busOf(event)}` })
       for (const route of routes[i] ?? []) {
         // moto fills an archive through a rule of this name, whose target is no queue.
         const archive = isQueue(route.target.Arn) ? undefined : route.rule.split('/Events-Archive-')[1]

@@ -20,6 +20,14 @@ export type BusEvent = {
 
 /** moto's only account. */
 const ACCOUNT = '123456789012'
+const TIME_BYTES = 14
+
+/** Counts an entry's bytes as AWS does in "Calculating PutEvents event entry size". */
+export function sizeOf({ Source, DetailType, Detail, Resources, Time }: Entry): number {
+  return (
+    Buffer.byteLength([Source, DetailType, Detail, Resources].flat().join('')) + (Time === undefined ? 0 : TIME_BYTES)
+  )
+}
 
 export function busOf({ entry }: BusEvent): string {
   return entry.EventBusName?.split('/').at(-1) ?? 'default'

@@ -7,12 +7,13 @@ import { text } from 'node:stream/consumers'
 import type { StandInReport } from '../../../harness/core/eventbridge.ts'
 import { Bus, isQueue } from './bus.ts'
 import type { Dice } from './dice.ts'
-import type { Entry } from './event.ts'
+import { type Entry, sizeOf } from './event.ts'
 import type { Answer, Headers, Target, Upstream } from './upstream.ts'
 
 /** A long poll asks moto at least this often, because nothing announces that a message has become visible again. */
 const POLL_MS = 500
 const ENTRIES_MAX = 10
+const ENTRIES_BYTES_MAX = 2 ** 20
 const WAIT_SECONDS_MAX = 20
 
 /** The two errors of an entry after which AWS says to send it again. */
@@ -92,7 +93,14 @@ class StandIn {
   async #putEvents({ headers, parameters }: Call): Promise<Answer | undefined> {
     const entries = objectsIn(parameters.Entries) ?? []
     if (entries.length === 0 || entries.length > ENTRIES_MAX) return refusal(`takes 1 to ${ENTRIES_MAX} entries`)
-    const answer = await this.#upstream.call(headers, JSON.stringify(parameters))
+    if (entries.reduce((sum, entry) => sum + sizeOf(entry), 0) > ENTRIES_BYTES_MAX)
+      return json(400, {
+        __type: 'ValidationException',
+        message: 'Total size of the entries in the request is over the limit.',
+      })
+    // moto would refuse a bus that does not exist, whereas AWS accepts the entry and drops the event.
+    const withoutBuses = entries.map(({ EventBusName: _, ...entry }) => entry)
+    const answer = await this.#upstream.call(headers, JSON.stringify({ ...parameters, Entries: withoutBuses }))
     if (answer.status !== 200) return answer
     const results: EntryResult[] = JSON.parse(answer.body).Entries
     const region = /\/([\w-]+)\/events\/aws4_request/.exec(String(headers['authorization']))?.[1] ?? ''

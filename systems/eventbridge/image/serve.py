@@ -11,6 +11,8 @@ from moto.sqs.models import Queue, SQSBackend, sqs_backends
 from werkzeug.serving import make_server
 from werkzeug.wrappers import Request, Response
 
+from arrays import readings
+
 # moto would deliver inside PutEvents, once and in order. This is also its only code that calls a target over HTTP.
 Rule.send_to_targets = lambda *_, **__: None
 # For each message that it hands out, this check goes through the whole queue nine times, so a backlog would only grow.
@@ -26,14 +28,20 @@ def visible_messages(queue):
 Queue.messages = property(visible_messages)
 
 
+def matches(pattern, event):
+    return any(pattern.matches_event(reading) for reading in readings(event, pattern.get_pattern()))
+
+
 def route(region, bus, text):
     event = json.loads(text)
     found = events_backends[ACCOUNT][region].event_buses.get(bus)
+    if found is None:
+        return None
     return [
         {"rule": rule.arn, "target": target}
-        for rule in (found.rules.values() if found else [])
+        for rule in found.rules.values()
         # moto lets a rule without a pattern match everything, but such a rule only has a schedule.
-        if rule.state != "DISABLED" and rule.event_pattern.get_pattern() and rule.event_pattern.matches_event(event)
+        if rule.state != "DISABLED" and rule.event_pattern.get_pattern() and matches(rule.event_pattern, event)
         for target in rule.targets
     ]
 

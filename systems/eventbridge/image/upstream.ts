@@ -31,8 +31,8 @@ export type Queue = { readonly name: string; readonly messages: number; readonly
 export type Upstream = {
   /** Makes a call of AWS's API. PutEvents only checks its entries and gives them ids. */
   call(headers: Headers, body: string): Promise<Answer>
-  /** Returns, for each event, the targets of the rules that it matches. */
-  route(events: readonly { region: string; bus: string; text: string }[]): Promise<readonly (readonly Route[])[]>
+  /** Returns, for each event, the targets of the rules that it matches, or null if its bus does not exist. */
+  route(events: readonly { region: string; bus: string; text: string }[]): Promise<readonly (readonly Route[] | null)[]>
   /** Puts the messages into their queues, in order. Returns null for each that was taken, and otherwise the reason. */
   send(messages: readonly Message[]): Promise<readonly (string | null)[]>
   queues(): Promise<readonly Queue[]>

@@ -27,10 +27,13 @@ function fakeMoto(routes) {
     async call(headers, body) {
       const operation = headers['x-amz-target'].split('.')[1]
       calls.push({ operation, ...JSON.parse(body) })
+      if (body.includes('"EventBusName":"missing"')) return { status: 400, headers: {}, body: '{}' }
       return { status: 200, headers: {}, body: JSON.stringify(answers[operation]?.(JSON.parse(body)) ?? {}) }
     },
     route: async (events) =>
-      events.map(({ text }) => routes.filter((each) => each !== ARCHIVE || !text.includes('replay-name'))),
+      events.map(({ bus, text }) =>
+        bus === 'missing' ? null : routes.filter((each) => each !== ARCHIVE || !text.includes('replay-name')),
+      ),
     send: async (messages) =>
       messages.map((message) => (queues[message.queue.split(':').at(-1)]?.push(message) ? null : 'no such queue')),
     queues: async () =>
@@ -100,6 +103,23 @@ describe('the stand-in for EventBridge', () => {
     const failed = async (seed) => (await (await started({ 'failed-entries': 0.5 }, [], seed)).put(TEN)).Entries
     expect(await failed('1')).toEqual(await failed('1'))
     expect(await failed('1')).not.toEqual(await failed('2'))
+  })
+
+  it('accepts an entry for a bus that does not exist, and drops only that event', async () => {
+    const { put, numbers, settled } = await started({})
+    const answer = await put([1, 2], (n) => (n === 1 ? { EventBusName: 'missing' } : {}))
+    expect(answer).toMatchObject({ status: 200, FailedEntryCount: 0 })
+    expect(await settled('no-bus')).toMatchObject([{ id: 'id-1', why: 'there is no bus missing' }])
+    expect(numbers()).toEqual([2])
+  })
+
+  it('refuses a whole request whose entries together have more than 1 MiB', async () => {
+    const { put, numbers } = await started({})
+    // The source and the detail have 8 bytes, and each letter has 2.
+    const half = (more) => () => ({ Resources: ['é'.repeat(2 ** 18 - 4), more] })
+    expect(await put([1, 2], half('x'))).toMatchObject({ status: 400, __type: 'ValidationException' })
+    expect(await put([3, 4], half(''))).toMatchObject({ status: 200 })
+    expect(numbers()).toEqual([3, 4])
   })
 
   it('keeps the error of an entry that is invalid', async () => {
