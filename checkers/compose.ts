@@ -13,7 +13,7 @@ import {
 } from '../harness/contracts/checker.ts'
 import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
-import { type CheckResult, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
+import { type CheckResult, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 import { unknownIfRecheckDisagrees } from './checker-recheck.ts'
 import { checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
@@ -86,7 +86,8 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
   try {
     const applies = checker.applies(run)
     if (applies !== true) return { ...nothing, verdict: 'not-applicable', reason: applies }
-    return withMeanings(checker, unknownIfRecheckDisagrees(checker, checker.check(history, run, budget), history, run))
+    const result = expectedToJudge(checker.check(history, run, budget))
+    return withMeanings(checker, unknownIfRecheckDisagrees(checker, result, history, run))
   } catch (error) {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     return { ...nothing, verdict: 'unknown', reason: `the checker itself failed: ${message}` }

@@ -39,7 +39,10 @@ const HOLDS: Readonly<Record<string, string>> = {
 }
 
 /** Returns one or two sentences that state the verdict and explain the guarantee. In a run without a verdict, nothing is said to have held. */
-export function guaranteeText({ checker, verdict, anomalies, reason }: CheckResult, ofRun?: Verdict): string {
+export function guaranteeText(
+  { checker, verdict, anomalies, reason, isSkipped }: CheckResult,
+  ofRun?: Verdict,
+): string {
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 6)
   const holds = Object.hasOwn(HOLDS, checker) ? HOLDS[checker] : undefined
   const why = reason === undefined ? '' : `: ${reason}`
@@ -52,6 +55,6 @@ export function guaranteeText({ checker, verdict, anomalies, reason }: CheckResu
     case 'unknown':
       return `Inconclusive${why}.${holds === undefined ? '' : ` Checked: ${holds}.`}`
     case 'not-applicable':
-      return `Does not apply to this run${why}.`
+      return `${isSkipped ? 'Could not judge' : 'Does not apply to'} this run${why}.`
   }
 }

@@ -57,6 +57,16 @@ export function withMonitorsCounted(results: readonly CheckResult[]): readonly C
   return first === undefined ? shown : [...shown, { ...first, checker: counted(valid.length, 'Raft monitor') }]
 }
 
+/** Names the checks that should have judged the run but could not, in one text for each reason. */
+export function skippedChecks({ results }: Pick<RunRecord, 'results'>): readonly string[] {
+  const skipped = results.filter(({ isSkipped }) => isSkipped)
+  return [...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, same]) => {
+    const areMonitors = same.every(({ isMonitor }) => isMonitor)
+    const names = areMonitors ? counted(same.length, 'Raft monitor') : listed(same.map(({ checker }) => checker))
+    return reason === undefined ? names : `${names} (${reason})`
+  })
+}
+
 /** Returns the results that are about the system. `stats` says only that the test was not empty, which is no guarantee. */
 export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly CheckResult[] {
   return checksOf(record).filter(({ checker }) => checker !== 'stats')

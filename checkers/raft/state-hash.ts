@@ -13,7 +13,12 @@ export const stateHash: Checker = {
   name: NAME,
   summary: 'white-box: all members end in the same state, by their own digests',
   anomalies: STATE_ANOMALIES,
-  applies: ({ inside }) => (inside?.raft.stateHashes?.length ?? 0) > 1 || 'there are no digests of states to compare',
+  applies: ({ inside }) => {
+    // A system that has digests stores a list of them, even if too few of its nodes gave one.
+    const { stateHashes, members = [] } = inside?.raft ?? {}
+    const isDue = stateHashes !== undefined && Math.max(stateHashes.length, members.length) > 1
+    return isDue || 'there are no digests of states to compare'
+  },
   check(_history, { inside }) {
     const { status, sentence } = statesAgree(inside?.raft ?? { members: [], atRest: false })
     const stats = { members: inside?.raft.stateHashes?.length ?? 0 }

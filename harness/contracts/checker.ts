@@ -68,6 +68,8 @@ export type InsideEvidence = {
   readonly raft: RaftEvidence
   /** The logs of a system that has one for each topic or queue, by name. */
   readonly logs?: ReadonlyMap<string, RaftEvidence>
+  /** This says why `logs` is empty, if the nodes' files could not be read. */
+  readonly problem?: string
   /** Returns the write that the system logs for a client's request, or undefined if it logs none. */
   readonly logged: (request: ClientRequest) => LoggedWrite | undefined
 }

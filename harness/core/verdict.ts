@@ -81,6 +81,8 @@ export type CheckResult = {
   readonly isMonitor?: true
   /** 'not-applicable' does not count towards the run's verdict. */
   readonly verdict: Verdict | 'not-applicable'
+  /** This is set if a checker that is not applicable should have judged the run, but could not. Reports say so beside the verdict. */
+  readonly isSkipped?: true
   readonly reason?: string
   readonly anomalies: readonly Anomaly[]
   /** Anomalies that the checked guarantee allows. They do not count towards the verdict. */
@@ -98,6 +100,11 @@ const SEVERITY: Record<Verdict, number> = { valid: 0, unknown: 1, invalid: 2 }
 export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.length === 0) return 'unknown'
   return verdicts.reduce((worst, verdict) => (SEVERITY[verdict] > SEVERITY[worst] ? verdict : worst))
+}
+
+/** Marks the result of a checker that was expected to judge, if it did not. */
+export function expectedToJudge(result: CheckResult): CheckResult {
+  return result.verdict === 'not-applicable' ? { ...result, isSkipped: true } : result
 }
 
 /** Builds the result of a checker that cannot reach a verdict. It has a reason, but no anomalies and no statistics. */

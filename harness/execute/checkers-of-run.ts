@@ -10,7 +10,7 @@ export const BROKER_CHECKER = 'broker-logs'
 
 /** Returns the workload's checkers, and also the white-box checkers if the run has evidence from inside the nodes. */
 export function checkersOf({ checkers }: Workload, { inside }: RunFacts): readonly string[] {
-  if (inside === undefined || inside.logs?.size === 0) return checkers
+  if (inside === undefined || (inside.logs?.size === 0 && inside.problem === undefined)) return checkers
   return [...checkers, ...(inside.logs === undefined ? WHITE_BOX_CHECKERS : [BROKER_CHECKER])]
 }
 

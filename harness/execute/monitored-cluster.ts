@@ -49,7 +49,8 @@ export function startMonitored(
     results: () =>
       monitor.rows().map((row) => ({
         ...row,
-        ...(whyStopped !== undefined && row.verdict !== 'invalid' && { verdict: 'not-applicable', reason: whyStopped }),
+        ...(whyStopped !== undefined &&
+          row.verdict !== 'invalid' && { verdict: 'not-applicable', isSkipped: true, reason: whyStopped }),
         isMonitor: true,
       })),
     findings: () => monitor.findings,

@@ -10,6 +10,7 @@ import type { System } from '../contracts/system.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
+import { expectedToJudge } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
 import { insideFacts } from '../run/judge/inside.ts'
 import { circumstancesOf, judge, seenByTheRun, whyNotRecovered } from '../run/judge/judge.ts'
@@ -44,7 +45,8 @@ export function judgeAgain(
     ownFamilies,
     ...insideFacts(run.directory, scenario, reader, history, ownFamilies),
   }
-  const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
+  const composed = compose(only ?? checkersOf(workload, facts), history, facts, budget)
+  const checked = only === undefined ? composed : composed.map(expectedToJudge)
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
   if (record !== undefined)
     return withBlame(judge(scenario, history, results, circumstancesOf(record)), history, workload)

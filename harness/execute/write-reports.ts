@@ -1,6 +1,7 @@
 /** Writes reports and the index of runs. A file that cannot be written causes a warning, and never changes a verdict. */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { skippedChecks } from '../../reports/run-sentences.ts'
 import { type FailedReport, writeReports } from '../../reports/write.ts'
 import { writeIndex } from '../../reports/write-index.ts'
 import { displayPath } from './display-path.ts'
@@ -26,4 +27,10 @@ export function indexRuns(root: string, observer: Observer): void {
 export function warnOfUnwritten(directory: string, failed: readonly FailedReport[], { onMessage }: Observer): void {
   for (const { file, message } of failed)
     onMessage?.(`warning: ${displayPath(join(directory, file))} was not written: ${message}`)
+}
+
+/** A test that passes prints no report, so it must name its skipped checks in another way. */
+export function warnOfSkippedChecks({ record }: FinishedRun, { onMessage }: Observer): void {
+  const { system, seed } = record.scenario
+  for (const text of skippedChecks(record)) onMessage?.(`warning: ${system}, seed ${seed}, was not judged by ${text}`)
 }

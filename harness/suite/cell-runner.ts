@@ -31,7 +31,7 @@ import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
 import { executeKeepingViolation, finalIfRecorded } from '../execute/recorded-before-error.ts'
 import { getImages } from '../execute/with-images.ts'
-import { warnOfUnwritten } from '../execute/write-reports.ts'
+import { warnOfSkippedChecks, warnOfUnwritten } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
@@ -111,6 +111,7 @@ export async function runAsCell(
     ),
     ...fingerprintOf(plan.system, [directory]),
   }
+  if (run.status === 'passed') warnOfSkippedChecks(finished, observer)
   if (keeps(run.status)) return { ...run, folder: withReports(finished, observer) }
   rmSync(directory, { recursive: true, force: true })
   return run

@@ -7,7 +7,7 @@ import { systemNamed } from '../../systems/index.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { executeRun } from '../execute/execute-run.ts'
-import { writeRunReports } from '../execute/write-reports.ts'
+import { warnOfSkippedChecks, writeRunReports } from '../execute/write-reports.ts'
 import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
@@ -68,6 +68,7 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
       const { record, history, directory } = finished
       const hasPassed = record.expectationMet ?? record.verdict === 'valid'
       if (!hasPassed) throw failure(scenarioText(record, history, displayPath(directory)))
+      warnOfSkippedChecks(finished, observerOfTest(signal))
     })
   })
 }

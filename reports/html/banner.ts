@@ -24,6 +24,7 @@ import {
   reasonsOf,
   runFacts,
   shrinkCommand,
+  skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
@@ -74,7 +75,7 @@ export function banner(
     diagnosis === undefined
       ? [beside(html`<p class="lead">${meaning(record)}</p>`, servicesPicture(record)), backlog]
       : cause(record, history, diagnosis, colour, backlog),
-    [warnings(record), reasons(record), eventBridge(record)],
+    [skipped(record), warnings(record), reasons(record), eventBridge(record)],
     guarantees(record),
     confirmationList(record),
     [expectation(record), stopped(record)],
@@ -142,6 +143,10 @@ function expectation(record: RunRecord): Content {
   return record.expectationMet
     ? html`<p class="lead"><b>As expected</b>: the run was asked to end with <code>${text}</code>, and did.</p>`
     : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${text}</code>.</p>`
+}
+
+function skipped(record: RunRecord): Content {
+  return skippedChecks(record).map((text) => html`<p class="lead"><b>Not judged:</b> ${clipped(text, 600)}.</p>`)
 }
 
 function warnings({ warnings: all = [] }: RunRecord): Content {

@@ -42,6 +42,7 @@ import {
   reasonsOf,
   runFacts,
   shrinkCommand,
+  skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,
   withMonitorsCounted,
@@ -123,6 +124,7 @@ function verboseLines(
     ...reasonLines(record, paint),
     ...confirmationRows(record).flatMap(([label, text]) => rows(label, text, paint)),
     ...(diagnosis === undefined ? figureLines(record, paint) : []),
+    ...skippedChecks(record).flatMap((text) => rows('not judged', text, paint, 600)),
     ...[...effectRows(record), ...eventBridgeRows(record), ...leadershipRows(record)].flatMap(({ label, text }) =>
       rows(label, text, paint),
     ),

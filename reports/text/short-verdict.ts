@@ -25,6 +25,7 @@ import {
   leaderChangesText,
   outcomeText,
   reasonsOf,
+  skippedChecks,
   stoppedLines,
   withMonitorsCounted,
 } from '../run-sentences.ts'
@@ -48,6 +49,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...eventBridgeRows(record),
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
+    ...skippedChecks(record).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),

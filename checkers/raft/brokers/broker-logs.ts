@@ -45,7 +45,7 @@ export const brokerLogs: Checker = {
   twin: recheckBrokerLogs,
   check(history, run, budget) {
     if (run.inside?.logs === undefined) return unknown(NAME, NO_LOGS)
-    const { logged } = run.inside
+    const { logged, problem } = run.inside
     const logs = new Map([...run.inside.logs].map(([name, log]) => [name, withGapsAsProblems(log)]))
     const writers = [...writersOf(history, logged).values()].flatMap((same) => (same.length === 1 ? same : []))
     const sendsTo = Map.groupBy(writers, ({ write }) => write.key)
@@ -63,7 +63,7 @@ export const brokerLogs: Checker = {
       return why === undefined ? [] : [`'${key}': ${why}`]
     })
     // Without whole logs this checker does not apply, so that the other checkers alone decide the run's verdict.
-    const reason = sends === 0 ? 'no operation is known to write to these logs' : gap
+    const reason = problem ?? (sends === 0 ? 'no operation is known to write to these logs' : gap)
     return reason === undefined ? { ...result, verdict: 'valid' } : { ...result, verdict: 'not-applicable', reason }
   },
 }

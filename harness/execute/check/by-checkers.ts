@@ -39,8 +39,8 @@ export function byCheckers({ source, options, budget }: Check): CheckedFile & { 
   const findings = findingsOf(record, history, nameOf)
   // Why a checker does not apply matters only if the user named it, or if none applies. Unknown ones are among the reasons.
   const isAsked = options.checker !== undefined || applied.length === 0
-  const results = record.results.filter(({ verdict }) =>
-    verdict === 'not-applicable' ? isAsked : verdict !== 'unknown',
+  const results = record.results.filter(({ verdict, isSkipped }) =>
+    verdict === 'not-applicable' ? isAsked || isSkipped : verdict !== 'unknown',
   )
   return {
     path: source.path,

@@ -4,7 +4,7 @@ import type { RunFacts } from '../../contracts/checker.ts'
 import type { History } from '../../core/history/history.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import { type EvidenceReader, readEveryLog, readEvidence } from '../store/evidence.ts'
+import { type EvidenceReader, readEveryLog, readEvidence, whyNoLogs } from '../store/evidence.ts'
 import { withoutDamage } from './damaged-logs.ts'
 import { faultSummaries } from './summary.ts'
 
@@ -26,10 +26,12 @@ export function insideFacts(
   const faults = faultSummaries(history)
   const every = readEveryLog(directory, names, reader)
   const logs = every && new Map([...every].map(([name, log]) => [name, withoutDamage(log, faults, own)]))
+  const problem = logs?.size === 0 ? whyNoLogs(directory, names, reader) : undefined
   return {
     inside: {
       raft: withoutDamage(raft, faults, own),
       ...(logs && { logs }),
+      ...(problem !== undefined && { problem }),
       logged: (request) => reader.logged(request),
     },
   }

@@ -57,7 +57,8 @@ export async function collectEvidence(
       leftOut.push(`${what}: ${error instanceof Error ? error.message : String(error)}`)
       return undefined
     })
-  const stateHashes = await orNothing('digests of states', () => hashesAtRest(cluster))
+  // Evidence that is missing is stored as missing, so that the checkers that need it say that they were skipped.
+  const stateHashes = (await orNothing('digests of states', () => hashesAtRest(cluster))) ?? (cluster.stateHashes && [])
   const trace = await orNothing('trace of messages', cluster.messages?.trace.bind(cluster.messages))
   const packages = await orNothing('list of packages', cluster.packages?.bind(cluster))
   if (packages !== undefined) store.writeText(PACKAGES, packages)
@@ -67,14 +68,14 @@ export async function collectEvidence(
     saveRaftLogs === undefined ? undefined : () => saveRaftLogs.call(cluster, store.path(FOLDER)),
   )
   if (trace !== undefined) store.writeText(TRACE, JSON.stringify(since(trace, startNs)))
-  if (problems === undefined && stateHashes === undefined) return leftOut
+  if (saveRaftLogs === undefined && stateHashes === undefined) return leftOut
   const about: About = {
     atRest: clientsClosed && problems !== undefined,
-    problems: problems ?? {},
+    problems: problems ?? Object.fromEntries(cluster.nodes.map((node) => [node, 'it was not copied'])),
     ...(stateHashes === undefined ? {} : { stateHashes }),
   }
   store.writeJson(ABOUT, about as unknown as Json)
-  return [...leftOut, ...Object.entries(about.problems).map(([node, why]) => `Raft log of ${node}: ${why}`)]
+  return [...leftOut, ...Object.entries(problems ?? {}).map(([node, why]) => `Raft log of ${node}: ${why}`)]
 }
 
 /** Nodes that are still applying entries are polled at this interval, at most REST_LOOKS times. */
@@ -166,7 +167,7 @@ export function readEveryLog(
   const folders = nodes.map((node) => join(directory, FOLDER, node)).filter((folder) => existsSync(folder))
   const logs = new Map<string, RaftEvidence>()
   let room = EVENTS_MAX
-  for (const name of new Set(folders.flatMap((folder) => logsIn(folder, reader)))) {
+  for (const name of new Set(folders.flatMap((folder) => logsIn(folder, reader).names))) {
     const log = readEvidence(directory, nodes, reader, name, room)
     if (log === undefined) continue
     room = log.members.reduce(roomAfter, room)
@@ -175,13 +176,27 @@ export function readEveryLog(
   return logs
 }
 
+/** Returns why a broker's files name no log, or undefined if they were read and it has none, as with classic queues. */
+export function whyNoLogs(directory: string, nodes: readonly string[], reader: EvidenceReader): string | undefined {
+  const { problems } = JSON.parse(readFileSync(join(directory, ABOUT), 'utf8')) as About
+  const [why] = nodes.flatMap((node) => {
+    const folder = join(directory, FOLDER, node)
+    const problem = problems[node] ?? (existsSync(folder) ? logsIn(folder, reader).problem : undefined)
+    return problem === undefined ? [] : `the files of ${node} could not be read: ${problem}`
+  })
+  return why
+}
+
 /** A folder that cannot be listed names no logs. Reading the other nodes' logs from it then reports its problem. */
-function logsIn(folder: string, reader: EvidenceReader): readonly string[] {
+function logsIn(
+  folder: string,
+  reader: EvidenceReader,
+): { readonly names: readonly string[]; readonly problem?: string } {
   try {
-    return reader.logs?.(folder) ?? []
+    return { names: reader.logs?.(folder) ?? [] }
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error
-    return []
+    return { names: [], problem: error.message }
   }
 }
 
