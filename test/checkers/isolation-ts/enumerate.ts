@@ -41,6 +41,10 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
     ]),
   )
   const dirty = committed.flatMap((txn) => reads.get(txn) ?? [])
+  const shownWriters = dirty.map((read) => appendersIn(history, read))
+  const isFollowed = (txn) =>
+    shownWriters.some((all) => all.some((each, at) => each === txn && (all[at + 1] ?? txn) !== txn))
+  const hasCommitted = (txn) => txn.status !== 'unknown' || isFollowed(txn)
   /**
    * Returns the ways in which the isolation level lets `txn` commit right after the transactions in `placed`, or an
    * empty list if it cannot. Each way is the set of transactions that `txn` then causally depends on, which matters
@@ -52,12 +56,12 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
     const own = reads.get(txn) ?? []
     if (!before.every((other) => order.includes(other))) return []
     if (level === 'read-uncommitted')
-      return dirty.every((read) => mayAppendAfter(order, txn, read, dirty)) ? [new Set()] : []
+      return dirty.every((read) => mayAppendAfter(order, txn, read, dirty, hasCommitted)) ? [new Set()] : []
     if (STRONG.includes(level)) return hasSnapshot(order, txn, own, before, level) ? [new Set()] : []
     return weakWays(placed, own, inSession(txn), level)
   }
   const completes = (placed: readonly Placed[], rest: History): boolean =>
-    rest.every(({ status }) => status === 'unknown') ||
+    rest.every(({ status }) => status === 'unknown' && level !== 'read-uncommitted') ||
     rest.some((txn) =>
       ways(placed, txn).some((ancestors) =>
         completes(
@@ -66,10 +70,21 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
         ),
       ),
     )
-  if (level === 'read-uncommitted') return dirty.every((read) => wasWritten(history, read)) && completes([], committed)
+  if (level === 'read-uncommitted')
+    return (
+      dirty.every((read) => wasWritten(history, read)) &&
+      completes([], [...new Set([...committed, ...shownWriters.flat()])])
+    )
   return completes(
     [],
     history.filter(({ status }) => status !== 'aborted'),
+  )
+}
+
+/** Returns the writer of each element of a list that was read, unless it aborted. */
+function appendersIn(history: History, { f, key, value }: Read): History {
+  return (f === 'append' ? (value ?? []) : []).flatMap((element) =>
+    history.filter(({ ops, status }) => status !== 'aborted' && written(ops, key).includes(element)),
   )
 }
 
@@ -163,12 +178,19 @@ function wasWritten(history: History, read: Read): boolean {
 
 /**
  * Returns false if this read of a list shows an element that `txn` appended before an element of a transaction in
- * `order`, or if such a transaction appended an element that none of `reads` shows. Then `txn` cannot commit after them.
+ * `order`, or if one that has committed appended an element that none of `reads` shows. Then `txn` cannot commit after them.
  */
-function mayAppendAfter(order: History, txn: Transaction, { f, key, value }: Read, reads: readonly Read[]): boolean {
+function mayAppendAfter(
+  order: History,
+  txn: Transaction,
+  { f, key, value }: Read,
+  reads: readonly Read[],
+  hasCommitted,
+): boolean {
   const list = f === 'append' ? ((value ?? []) as unknown[]) : []
   const first = list.findIndex((element) => written(txn.ops, key).includes(element))
   const shown = reads.flatMap((read) => (read.key === key ? read.value : []))
-  const isLater = (element: unknown) => list.slice(first).includes(element) || !shown.includes(element)
-  return first === -1 || !order.some(({ ops }) => written(ops, key).some(isLater))
+  const isLater = (other) => (element) =>
+    list.slice(first).includes(element) || (hasCommitted(other) && !shown.includes(element))
+  return first === -1 || !order.some((other) => written(other.ops, key).some(isLater(other)))
 }

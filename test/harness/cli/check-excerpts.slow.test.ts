@@ -158,7 +158,7 @@ describe('the answer of ordeal check', () => {
     ]
     const level = ['--isolation', 'strict-serializable']
     expect(await ofOps(ops, ...level)).toEqual(says(1, "--initial '5'"))
-    expect(await ofOps(ops, ...level, '--initial', '5')).toEqual(says(0, 'VALID'))
+    expect(await ofOps([...ops, ...inTurn([':txn [[:w 9 1]]'])], ...level, '--initial', '5')).toEqual(says(0, 'VALID'))
     expect((await ofOps([ops[0], ops[2], ops[1], ops[3]], ...level))[1]).not.toContain('--initial')
   })
 
@@ -168,10 +168,15 @@ describe('the answer of ordeal check', () => {
     expect(await ofOps([...add, ...read])).toEqual(says(1, 'aborted-read'))
   })
 
-  it('says why read-uncommitted allows a write cycle through a transaction of unknown outcome', async () => {
+  it('finds a write cycle through a transaction of unknown outcome, unless a rollback explains it', async () => {
     const append = (value) => `:txn [[:append 1 ${value}] [:append 2 ${value}]]`
     const ops = [`1 :invoke ${append(2)}`, ...inTurn([append(1)], [':txn [[:r 1 [1 2]] [:r 2 [2 1]]]'])]
-    expect(await ofOps(ops, '--isolation', 'read-uncommitted')).toEqual(says(0, 'T1 may have aborted'))
+    expect(await ofOps(ops, '--isolation', 'read-uncommitted')).toEqual(says(1, 'G0'))
+    const reading = (reads) =>
+      ofOps([...ops.slice(0, 3), ...inTurn([`:txn [${reads}]`])], '--isolation', 'read-uncommitted')
+    expect(await reading('[:r 1 [2 1]] [:r 2 [1]]')).toEqual(says(1, 'G0'))
+    expect(await reading('[:r 1 [1 2]] [:r 2 [2]]')).toEqual(says(1, 'G0'))
+    expect(await reading('[:r 1 [2]] [:r 2 [1]]')).toEqual(says(0, 'T1 may have aborted'))
     expect(await ofOps([...ops, `1 :ok ${append(2)}`], '--isolation', 'read-uncommitted')).toEqual(says(1, 'G0'))
   })
 

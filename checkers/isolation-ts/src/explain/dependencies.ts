@@ -49,8 +49,9 @@ export function dependenciesOf(
   meter: Meter,
 ): readonly Dependency[] {
   meter.spend(part.history.length * part.opCount)
-  const { committed } = part.columns
-  if (witness === undefined) return [...appendOrder(part, committed), ...clientOrder(part, committed, guarantee)]
+  const { committed, unknown } = part.columns
+  if (witness === undefined)
+    return [...appendOrder(part, committed), ...clientOrder(part, [...committed, ...unknown], guarantee)]
   const choosesOrder = isAtLeast(guarantee.level, 'monotonic-read-committed')
   const aborted = choosesOrder ? [...part.history.keys()].filter((txn) => !witness.order.includes(txn)) : []
   const observation = observe(part, new Map(aborted.map((txn) => [txn, false])))

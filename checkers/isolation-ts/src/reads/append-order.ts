@@ -1,14 +1,18 @@
 /**
- * Derives the order of committed appends at read uncommitted, where reads may contradict each other. A read orders the
+ * Derives the order of appends at read uncommitted, where reads may contradict each other. A read orders the
  * appends that it shows. A list grows only at its end, so an append that no read shows follows all that some read shows
  * (Kingsbury and Alvaro, "Elle", VLDB 2020).
+ *
+ * The shown appends of a transaction of unknown outcome count too. A dirty read proves no commit, so its other appends may
+ * have been rolled back. They count only once another transaction has appended behind it, which it may do only after a commit.
  */
 import type { KeyName, ReadValue, Scalar } from '../history.ts'
-import { COMMITTED, LIST } from '../indexed/columns.ts'
+import { ABORTED, COMMITTED, LIST } from '../indexed/columns.ts'
 import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
+import { NO_WRITE } from '../indexed/writes.ts'
 import { elementsOf } from './read.ts'
 
-/** Two committed transactions, of which `from` appended to the list before `to` did. */
+/** Two transactions, of which `from` appended to the list before `to` did. */
 export type WriterPair = {
   readonly from: number
   readonly to: number
@@ -21,6 +25,8 @@ export class AppendOrder {
   readonly #indexed: IndexedHistory
   /** For each write, 1 if a read shows it. */
   readonly #isShown: Uint8Array
+  /** The transactions of unknown outcome that a read shows, each with true if it shows another writer behind them. */
+  readonly unknown = new Map<number, boolean>()
   /** For each list, the writers with which a read ends, each with its element, and those that another writer follows. */
   readonly #ends = new Map<number, { readonly last: Map<number, Scalar>; readonly followed: Set<number> }>()
 
@@ -29,7 +35,7 @@ export class AppendOrder {
     this.#isShown = new Uint8Array(indexed.opCount + 1)
   }
 
-  /** Records a read, and returns the pairs of committed writers that follow each other in it. */
+  /** Records a read, and returns the pairs of writers that follow each other in it. */
   read(key: Key, value: ReadValue): readonly WriterPair[] {
     const pairs: WriterPair[] = []
     if (key.kind !== 'list') return pairs
@@ -41,10 +47,12 @@ export class AppendOrder {
     for (const element of elementsOf(value) ?? []) {
       const write = writes.find(key.id, element)
       const to = writes.txn(write)
-      if (columns.statuses[to] !== COMMITTED) continue
+      if (write === NO_WRITE || columns.statuses[to] === ABORTED) continue
+      if (columns.statuses[to] !== COMMITTED && !this.unknown.has(to)) this.unknown.set(to, false)
       this.#isShown[write] = 1
       if (from !== undefined && from !== to) {
         pairs.push({ from, to, key: key.name, elements: [before, element] })
+        if (columns.statuses[from] !== COMMITTED) this.unknown.set(from, true)
         ends.followed.add(from)
         ends.last.delete(from)
       }
@@ -64,7 +72,7 @@ export class AppendOrder {
     const { kinds, keys, txns, statuses } = columns
     for (let row = kinds.indexOf(LIST); row !== -1; row = kinds.indexOf(LIST, row + 1)) {
       const to = txns[row] as number
-      if (this.#isShown[row] === 1 || statuses[to] !== COMMITTED) continue
+      if (this.#isShown[row] === 1 || (statuses[to] !== COMMITTED && this.unknown.get(to) !== true)) continue
       const [, key, element] = columns.operation(row)
       for (const [from, before] of this.#ends.get(keys[row] as number)?.last ?? [])
         if (from !== to) yield { from, to, key, elements: [before, element as Scalar], isUnread: true }

@@ -1,6 +1,7 @@
 /**
  * Replays read uncommitted. A read may return what any transaction wrote, but a list must show committed writers in
- * commit order, and the appends that no read shows must come last.
+ * commit order, and the appends that no read shows must come last. A writer of unknown outcome needs a place if a list
+ * shows it, and its other appends may be missing unless a list shows another writer behind it.
  */
 import {
   type History,
@@ -38,6 +39,10 @@ export class DirtyReads {
   readonly #written = new Map<number, Written>()
   /** For each list, the elements that committed transactions read, each with the commit position of one reader. */
   readonly #shown = new Map<number, Map<Scalar, number>>()
+  /** For each list, the elements that transactions of unknown outcome appended. */
+  readonly #unsure = new Map<number, Set<Scalar>>()
+  /** The commit positions of the writers behind which a list shows another writer. */
+  readonly #followed = new Set<number>()
 
   /**
    * Collects all writes of the history. `places` gives each transaction's position in the commit order, or -1 if it did
@@ -64,8 +69,13 @@ export class DirtyReads {
     for (const [key, shown] of this.#shown) {
       const places = this.#written.get(key)?.places ?? new Map<Scalar, number>()
       let firstUnread = Number.POSITIVE_INFINITY
-      for (const [element, place] of places)
-        if (place !== -1 && !shown.has(element)) firstUnread = Math.min(firstUnread, place)
+      for (const [element, place] of places) {
+        const isUnsure = this.#unsure.get(key)?.has(element) === true
+        const reader = shown.get(element)
+        if (isUnsure && place === -1 && reader !== undefined) return reader
+        const isDue = isUnsure ? this.#followed.has(place) : place !== -1
+        if (isDue && reader === undefined) firstUnread = Math.min(firstUnread, place)
+      }
       for (const [element, reader] of shown) if (Number(places.get(element)) > firstUnread) return reader
     }
     return -1
@@ -75,9 +85,13 @@ export class DirtyReads {
     const shown = this.#shown.get(key) ?? new Map<Scalar, number>()
     this.#shown.set(key, shown)
     for (const element of list) shown.set(element, reader)
+    if (!this.#unsure.has(key)) return
+    const places = this.#written.get(key)?.places
+    const writers = list.map((element) => places?.get(element) ?? -1).filter((place) => place !== -1)
+    for (const place of writers) if (place !== writers.at(-1)) this.#followed.add(place)
   }
 
-  #writeAll({ ops }: Transaction, txn: number): void {
+  #writeAll({ ops, status }: Transaction, txn: number): void {
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       if (op[0] === 'r') continue
@@ -85,6 +99,8 @@ export class DirtyReads {
       if (key === this.#values.length) this.#values.push(op[0] === 'w' ? [initialOf(this.#initial, op[1])] : [])
       if (op[0] === 'w') this.#values[key]?.push(op[2])
       else this.#write(this.#places[txn] as number, key, op[0], op[2])
+      if (status === 'unknown' && op[0] === 'append')
+        this.#unsure.set(key, (this.#unsure.get(key) ?? new Set<Scalar>()).add(op[2]))
     }
   }
 
@@ -96,7 +112,7 @@ export class DirtyReads {
   }
 
   #hasWrongRead({ ops, status }: Transaction, txn: number): boolean {
-    if (this.#places[txn] === -1) return false
+    if (this.#places[txn] === -1 || status === 'unknown') return false
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       const value = op[2]
@@ -105,7 +121,7 @@ export class DirtyReads {
       const values = this.#values[key] ?? []
       if (values.length <= SCANNED_MAX && values.includes(value)) continue
       if (!this.#canRead(key, values, initialOf(this.#initial, op[1]), value)) return true
-      if (status !== 'unknown' && Array.isArray(value) && this.#written.get(key)?.f === 'append')
+      if (Array.isArray(value) && this.#written.get(key)?.f === 'append')
         this.#show(key, value, this.#places[txn] as number)
     }
     return false

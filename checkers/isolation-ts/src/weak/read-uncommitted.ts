@@ -1,6 +1,6 @@
 /**
- * Decides Adya's PL-1: the writes of committed transactions form no cycle (G0). Only lists show an order of writes. A
- * read may return what any transaction wrote, so it does not prove that a transaction of unknown outcome committed.
+ * Decides Adya's PL-1: writes form no cycle (G0). Only lists show an order of writes, and a read may return what any
+ * transaction wrote. As in Elle, a transaction of unknown outcome takes part if a read shows one of its appends.
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, refutedBy } from '../decision.ts'
@@ -16,7 +16,8 @@ import { addedTo, elementsOf, fitsUnwritten, garbageOf, type Problem } from '../
 export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Decision {
   const { columns, writes, initialCodes } = indexed
   const { kinds, keys, codes, txns, statuses } = columns
-  const events = new Events(indexed, columns.committed, guarantee, meter)
+  const possible = [...columns.committed, ...columns.unknown].sort((a, b) => a - b)
+  const events = new Events(indexed, possible, guarantee, meter)
   const appends = new AppendOrder(indexed)
   /**
    * Returns the next read that needs the full validity check, or -1. It skips reads of registers that return an initial
@@ -42,7 +43,8 @@ export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guaran
   for (const { from, to } of appends.unread()) events.graph.add(from, to)
   if (guarantee.realTime) events.addRealTime()
   const order = events.order()
-  return isRefutation(order) ? order : events.witness(order)
+  if (isRefutation(order)) return order
+  return { order: events.witness(order).order.filter((txn) => statuses[txn] === COMMITTED || appends.unknown.has(txn)) }
 }
 
 function problemOf({ writes }: IndexedHistory, key: Key, read: ReadValue): Problem | undefined {
