@@ -19,6 +19,7 @@ import {
   nemesisInText,
   operationsInText,
   type ParsedText,
+  problemWith,
   SHIPPED_MODELS,
   type ShippedModel,
   shortened,
@@ -29,6 +30,8 @@ import {
 import { checkHistoryInWorkers, readHistoryText } from 'porcupine-ts/workers'
 import { EnvironmentError, UsageError } from '../harness/core/errors.ts'
 import { unknownName } from '../harness/core/nearest.ts'
+import { countsOf } from './files/workload.ts'
+import { noWriteReason, showsWrite } from './no-writes.ts'
 
 export { showProgress } from 'porcupine-ts/workers'
 export { type CheckedHistory, type NemesisEvent, nemesisInText, shortened }
@@ -104,7 +107,8 @@ export function reading<Read>(path: string, act: () => Read): Read {
   }
 }
 
-export type FileOperations = ParsedText
+/** `answersFrom` names another file of the same test, if that has supplied missing answers. */
+export type FileOperations = ParsedText & { readonly answersFrom?: string }
 
 /**
  * Parses the operations of a file without applying a model. Throws UsageError HISTORY_MALFORMED with the line number.
@@ -125,8 +129,24 @@ export async function checkAgainstModel(
   workers: number | undefined,
 ): Promise<CheckedHistory> {
   const options = { model, initial, steps, memory, timeLimit, validate }
-  if (workers !== undefined) return checkHistoryInWorkers(read, { ...options, workers })
-  return checkHistory(read, modelOf(model), historyOptions(options))
+  const checked =
+    workers === undefined
+      ? checkHistory(read, modelOf(model), historyOptions(options))
+      : await checkHistoryInWorkers(read, { ...options, workers })
+  if (checked.verdict !== 'linearizable' || hasWrite(read, options)) return checked
+  const { order: _, validated: __, ...figures } = checked
+  return { ...figures, verdict: 'undecided', budget: 'none', reason: noWriteReason(countsOf(read)) }
+}
+
+/** Nearly every file has an acknowledged write among this many operations, which saves translating all of it again. */
+const FIRST_OPERATIONS = 1_000
+
+function hasWrite(read: FileOperations, options: CommandOptions): boolean {
+  const shipped = modelOf(options.model)
+  const isIn = (some: FileOperations) => showsWrite(historyIn(some, shipped, historyOptions(options)))
+  const first = { ...read, operations: read.operations.slice(0, FIRST_OPERATIONS), failed: [] }
+  const isSampled = read.operations.length > FIRST_OPERATIONS && options.initial === undefined
+  return (isSampled && problemWith(first, shipped) === undefined && isIn(first)) || isIn(read)
 }
 
 /** Returns true if the model can read the text of a history. */

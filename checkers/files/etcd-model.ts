@@ -4,7 +4,7 @@
  */
 import { ILLEGAL, type Model } from 'porcupine-ts'
 
-type Range = { readonly start: string; readonly end: string; readonly limit: number }
+type Range = { readonly start: string; readonly end: string; readonly limit: number; readonly isKeysOnly: boolean }
 
 export type Step =
   | ({ readonly type: 'range' } & Range)
@@ -22,6 +22,9 @@ export type EtcdRequest =
       readonly failure: readonly Step[]
     }
   | { readonly type: 'grant' | 'revoke'; readonly lease: string }
+
+/** This stands for each value in the answer to a read of keys only. Real values are quoted, so none equals it. */
+export const NOT_READ = '?'
 
 /** Older reports have no versions, which is the version 0. */
 export type Entry = {
@@ -105,7 +108,7 @@ function shows(result: StepResult | undefined, entries: readonly Entry[], { star
     const entry = due[at]
     return (
       key === entry?.key &&
-      value === entry.value &&
+      (value === NOT_READ || value === entry.value) &&
       revision === entry.revision &&
       (version === 0 || version === entry.version)
     )

@@ -4,7 +4,8 @@
  */
 import { checkOperations, JsonReader, MalformedHistory, type Operation, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
-import { ETCD, type EtcdRequest, type EtcdResponse, type Step, type StepResult } from './etcd-model.ts'
+import { noWriteReason } from '../no-writes.ts'
+import { ETCD, type EtcdRequest, type EtcdResponse, NOT_READ, type Step, type StepResult } from './etcd-model.ts'
 import { etcdAnswering, revisionGoingBack, withUnreadValuesAlike } from './etcd-revisions.ts'
 import { type CountedVerdict, RAN_OUT, verdictOf } from './workload.ts'
 
@@ -16,11 +17,15 @@ type Fields = { readonly [name: string]: Value }
 /** A violation shows this many of the operations before it. */
 const SHOWN = 4
 const START_CHARACTERS = 1 << 12
+/** etcd stores Porcupine's operations, so only the requests tell its files from those of Porcupine's other users. */
+const REQUEST = /"(?:Range|Txn|LeaseGrant|LeaseRevoke)"\s*:|"Type"\s*:\s*"(?:compact|defragment)"/
 
 /** Returns true if a text begins as an operations.json does. */
 export function isEtcdReport(text: string): boolean {
   const start = text.slice(0, START_CHARACTERS)
-  return /^[\s[]*\{/.test(start) && /"ClientI[dD]"\s*:/.test(start) && /"Input"\s*:\s*\{/.test(start)
+  return (
+    /^[\s[]*\{/.test(start) && /"ClientI[dD]"\s*:/.test(start) && /"Input"\s*:\s*\{/.test(start) && REQUEST.test(start)
+  )
 }
 
 /**
@@ -35,7 +40,7 @@ export function judgeEtcdReport(files: readonly ReportFile[], isWhole: boolean, 
   const notes = [
     `Not judged: watches, and ${all.length - operations.length} reads of old revisions, compactions and defragmentations.`,
   ]
-  const without = (reason: string) => ({ ...verdictOf([], reason, notes), counts })
+  const without = (reason: string | undefined) => ({ ...verdictOf([], reason, notes), counts })
   if (answered === 0) return without('no operation was answered')
   const writes = operations.filter(({ input, output }) => ETCD.isReadOnly?.(input, output) !== true).length
   if (operations.some(({ output }) => (output?.revision ?? 0) > writes + 1)) {
@@ -64,7 +69,10 @@ export function judgeEtcdReport(files: readonly ReportFile[], isWhole: boolean, 
   const outcome = checkOperations(etcdAnswering(operations), withUnreadValuesAlike(operations), budget)
   if (outcome.type === 'undecided')
     return without(`the search reached its limit; ${RAN_OUT[outcome.budget]} gives it more`)
-  if (outcome.type === 'linearizable') return { ...verdictOf([], undefined, notes), counts }
+  if (outcome.type === 'linearizable') {
+    const hasChanged = operations.some(({ output }) => (output?.revision ?? 0) > ETCD.init.revision)
+    return without(hasChanged ? undefined : noWriteReason(counts))
+  }
   const shown = [...outcome.deepest.slice(-SHOWN), outcome.failed].map((index) => operations[index] as Recorded)
   const sentence = `no order explains the answer in ${shown.at(-1)?.place}`
   return invalid(
@@ -83,14 +91,14 @@ function operationsIn({ name, text }: ReportFile): readonly (Recorded | undefine
       if (input === undefined || output === undefined || typeof call !== 'number')
         throw new MalformedHistory(line, 'not an operation with Input, Call, Output and Return')
       const request = requestOf(fieldsOf(input), line)
-      const { Error: error, ClientError: refusal } = fieldsOf(output)
+      const { Error: error, ClientError: refusal, Persisted: isPersisted } = fieldsOf(output)
       if (request === undefined) return undefined
       const begun = { input: request, call, place: `${name} line ${line}`.trim() }
-      if (textOf(error) !== '' || textOf(refusal) !== '') return begun
+      if (textOf(error) !== '' || textOf(refusal) !== '' || isPersisted === true) return begun
       if (typeof end !== 'number' || end < call)
         throw new MalformedHistory(line, 'its Return is not a time after its Call')
       // Times are whole nanoseconds, and an operation must take some time.
-      return { ...begun, output: responseOf(fieldsOf(output)), return: end + 0.5 }
+      return { ...begun, output: responseOf(fieldsOf(output), request), return: end + 0.5 }
     })
   } catch (error) {
     throw error instanceof MalformedHistory && name !== ''
@@ -127,34 +135,43 @@ function stepOf({ Type: type, Range: range, Put: put, Delete: deletion }: Fields
   if (type === 'range-operation' && range !== undefined) return rangeOf(fieldsOf(range), line)
   if (type === 'delete-operation' && deletion !== undefined)
     return { type: 'delete', key: textOf(fieldsOf(deletion)['Key']) }
-  if (type !== 'put-operation' || put === undefined) throw otherLayout(line)
+  if (type !== 'put-operation' || put === undefined) throw notKnown(line, 'the layout')
   const { Key: key, Value: value, LeaseID: lease = 0 } = fieldsOf(put)
   return { type: 'put', key: textOf(key), value: storedOf(value), lease: lease === 0 ? undefined : textOf(lease) }
 }
 
-function rangeOf({ Start: start, End: end, Limit: limit, Revision: _, ...others }: Fields, line: number): Step {
+function rangeOf(
+  { Start: start, End: end, Limit: limit, KeysOnly: keysOnly, Revision: _, ...others }: Fields,
+  line: number,
+): Step {
   // An option that is not known here could change what the answer must be.
-  if (Object.values(others).some(Boolean)) throw otherLayout(line)
-  return { type: 'range', start: textOf(start), end: textOf(end), limit: numberOf(limit) }
+  const option = Object.keys(others).find((name) => others[name])
+  if (option !== undefined) throw notKnown(line, `the option ${option}`)
+  return {
+    type: 'range',
+    start: textOf(start),
+    end: textOf(end),
+    limit: numberOf(limit),
+    isKeysOnly: keysOnly === true,
+  }
 }
 
-function otherLayout(line: number): MalformedHistory {
-  return new MalformedHistory(
-    line,
-    "this request has a layout or an option that is not known; etcd's own validation reads it",
-  )
+function notKnown(line: number, what: string): MalformedHistory {
+  return new MalformedHistory(line, `${what} of this request is not known; etcd's own validation reads it`)
 }
 
-function responseOf({ Revision: revision, Range: range = null, Txn: txn }: Fields): EtcdResponse {
+function responseOf({ Revision: revision, Range: range = null, Txn: txn }: Fields, request: EtcdRequest): EtcdResponse {
   const { Failure: failure, Results: results } = fieldsOf(txn)
   const steps = range === null ? listOf(results) : [fieldsOf(range)]
-  return { revision: numberOf(revision), hasFailed: failure === true, results: steps.map(resultOf) }
+  const hasFailed = failure === true
+  const asked = request.type === 'txn' ? request[hasFailed ? 'failure' : 'success'] : []
+  return { revision: numberOf(revision), hasFailed, results: steps.map((each, nth) => resultOf(each, asked[nth])) }
 }
 
-function resultOf({ KVs: found, Count: count, Deleted: deleted }: Fields): StepResult {
+function resultOf({ KVs: found, Count: count, Deleted: deleted }: Fields, step: Step | undefined): StepResult {
   const entries = listOf(found).map(({ Key: key, Value: value, ModRevision: revision, Version: version }) => ({
     key: textOf(key),
-    value: storedOf(value),
+    value: step?.type === 'range' && step.isKeysOnly ? NOT_READ : storedOf(value),
     revision: numberOf(revision),
     version: numberOf(version),
   }))

@@ -3,7 +3,7 @@
  * tried at every point.
  */
 import { ILLEGAL, type Operation } from 'porcupine-ts'
-import { type Entry, ETCD, type EtcdRequest, type EtcdResponse, type Step } from './etcd-model.ts'
+import { type Entry, ETCD, type EtcdRequest, type EtcdResponse, NOT_READ, type Step } from './etcd-model.ts'
 
 type EtcdOperation = Operation<EtcdRequest, EtcdResponse>
 
@@ -46,7 +46,9 @@ function entriesShown(operations: readonly EtcdOperation[]): readonly Entry[] {
 /** Returns the model, narrowed so that a failed write takes only a revision at which no answer contradicts it. */
 export function etcdAnswering(operations: readonly EtcdOperation[]): typeof ETCD {
   const shown = entriesShown(operations)
-  const shownAt = new Map(shown.map((entry) => [entry.revision, entry]))
+  const shownAt = new Map<number, Entry>()
+  for (const entry of shown)
+    if (entry.value !== NOT_READ || !shownAt.has(entry.revision)) shownAt.set(entry.revision, entry)
   const nameOf = ({ key, value }: Pick<Entry, 'key' | 'value'>) => `${value} ${key}`
   const revisionOf = new Map(shown.map((entry) => [nameOf(entry), entry.revision]))
   const puts = operations.flatMap(({ input }) => (input.type === 'txn' ? [...input.success, ...input.failure] : []))
@@ -62,14 +64,13 @@ export function etcdAnswering(operations: readonly EtcdOperation[]): typeof ETCD
       if (next === ILLEGAL || response !== undefined || next === state) return next
       // No answer needs a failed grant, whose lease nobody learned, or a failed revocation that deleted nothing.
       if (next.revision === state.revision) return request.type === 'grant' && request.lease !== '0' ? next : ILLEGAL
-      const written = next.entries.filter(({ revision }) => revision === next.revision).map(nameOf)
+      const written = next.entries.filter(({ revision }) => revision === next.revision)
       const due = shownAt.get(next.revision)
-      const isElsewhere = written.some(
-        (name) => tries.get(name)?.length === 1 && (revisionOf.get(name) ?? next.revision) !== next.revision,
-      )
-      return taken.has(next.revision) || isElsewhere || (due !== undefined && !written.includes(nameOf(due)))
-        ? ILLEGAL
-        : next
+      const isElsewhere = written
+        .map(nameOf)
+        .some((name) => tries.get(name)?.length === 1 && (revisionOf.get(name) ?? next.revision) !== next.revision)
+      const isDue = ({ key, value }: Entry) => key === due?.key && (due.value === NOT_READ || value === due.value)
+      return taken.has(next.revision) || isElsewhere || (due !== undefined && !written.some(isDue)) ? ILLEGAL : next
     },
   }
 }

@@ -25,6 +25,7 @@ const SAMPLE_OPERATIONS = 1_000
 /** What a file shows about itself. `candidates` holds the options that would read it, and may be empty. */
 export type Shown =
   | { readonly type: 'transactions' }
+  | { readonly type: 'reads' }
   | { readonly type: 'workload'; readonly workload: FileWorkload }
   | { readonly type: 'model'; readonly model: string }
   | { readonly type: 'foreign'; readonly functions: readonly string[] }
@@ -38,6 +39,7 @@ export function shownBy(paired: PairedOperations, isModelWanted: boolean): Shown
     const isKafka = all.some(({ asked }) => stepsOf(asked).some(([kind]) => kind === 'send' || kind === 'poll'))
     if (isKafka) return { type: 'workload', workload: KAFKA_FILES }
     if (all.some(isTransaction)) return { type: 'transactions' }
+    if (all.every(isEmptyRead)) return { type: 'reads' }
     const workload = workloadOf(paired)
     if (workload !== undefined) return { type: 'workload', workload }
   }
@@ -94,6 +96,11 @@ function workloadOf(paired: PairedOperations): FileWorkload | undefined {
   const operations = fileOperations(paired, true)
   if (has('broadcast') || operations.some(({ f, answered }) => f !== 'add' && Array.isArray(answered))) return SET_FILES
   return operations.some((each) => isFinalRead({ ...each, outcome: 'ok' })) ? COUNTER_FILES : undefined
+}
+
+/** Such reads alone do not show what the object is, and a fresh one explains them. */
+function isEmptyRead({ invocation: { f }, answered }: PairedOperation): boolean {
+  return /^(?:read|final-read|get)$/.test(f) && (Array.isArray(answered) ? answered.length === 0 : !answered)
 }
 
 function isTransaction({ invocation: { f }, asked }: PairedOperation): boolean {

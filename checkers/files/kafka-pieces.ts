@@ -7,6 +7,7 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import { judgeSteps } from '../log/judge-steps.ts'
 import { NONE, type StepOperation } from '../log/steps.ts'
 import { CommitHabit, KAFKA_FILES, notesOn, stepOperationOf, stepsIn } from './kafka.ts'
+import { lacksPollAnswer } from './poll-answers.ts'
 import { type CountedVerdict, type FileOperation, Numbering, verdictOf } from './workload.ts'
 
 type Event = PairedOperation['invocation']
@@ -28,6 +29,7 @@ export function judgePieces(pieces: Iterable<Uint8Array>, budget: Budget): Count
       if (commitsPolls !== habit.commitsPolls) throw irregular()
       for (let nth = 0; nth < batch.length; nth++) {
         const each = batch[nth] as FileOperation
+        if (lacksPollAnswer(each.recorded)) throw irregular()
         counts[each.outcome]++
         functions.add(each.f)
         yield stepOperationOf(each, steps[nth] ?? NONE, commitsPolls, each.call, each.end)

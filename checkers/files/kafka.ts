@@ -17,6 +17,7 @@ import {
   type Step,
   type StepOperation,
 } from '../log/steps.ts'
+import { lacksPollAnswer } from './poll-answers.ts'
 import {
   type FileOperation,
   type FileVerdict,
@@ -31,6 +32,7 @@ const STEPS = 'a list of [:send key value] and [:poll {key [[offset value] ...]}
 /** This is less than the distance between any two positions of events. */
 const TICK = 1 / 64
 const COMMIT: Step = ['commit']
+const GIVE_FOLDER = "Maelstrom writes them to history.txt, so give the test's folder with both files."
 
 export const KAFKA_FILES: FileWorkload = {
   name: logChecker.name,
@@ -57,7 +59,9 @@ function judge(given: readonly FileOperation[], budget: Budget): FileVerdict {
     }))
   const disputed = findings.find((finding) => !rechecked.has(placeOf(finding)))
   const dispute = disputed && `the checker found ${disputed.name}, but the recheck does not; please report this`
+  const unanswered = given.filter(({ recorded }) => lacksPollAnswer(recorded)).length
   const notes = [
+    ...(unanswered === 0 ? [] : [`Polls that are ok, but whose answers the file lacks: ${unanswered}. ${GIVE_FOLDER}`]),
     ...notesOn(new Set(operations.map(({ f }) => f)), figures),
     ...(dispute && anomalies.length > 0 ? [`Left out: ${dispute}.`] : []),
   ]

@@ -82,11 +82,16 @@ export function countsOf({ operations, failed }: PairedOperations): OpCounts {
 export function notesOnReading({
   isByTime,
   tornLine,
+  answersFrom,
 }: {
   isByTime?: boolean
   tornLine?: number | undefined
+  answersFrom?: string
 }): string[] {
   return [
+    ...(answersFrom === undefined
+      ? []
+      : [`The answers of some polls were missing, and are taken from ${answersFrom}.`]),
     ...(isByTime ? ['The lines are not in the order of their times; the times were used.'] : []),
     ...(tornLine === undefined ? [] : [`Line ${tornLine}, the last one, was cut short and is left out.`]),
   ]

@@ -12,6 +12,8 @@ import {
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { guaranteeNamed, ISOLATION_NAMES, type IsolationName, isolationName } from '../../harness/core/isolation.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
+import { noWriteReason } from '../no-writes.ts'
+import { outcomeCounts, showsChange } from './outcomes.ts'
 
 /**
  * The budget is given in steps of the linearizability search, and is multiplied by this factor for isolation-ts, whose
@@ -80,6 +82,11 @@ export function judgeTransactions(
   const stages = new Stages(new IsolationChecker(history, initial), budget, waiting)
   const { checker } = stages
   const outcome = stages.decide(asked)
+  if (outcome.verdict === 'kept' && !showsChange(history, initial)) {
+    waiting?.onVerdict?.('unknown')
+    const reason = noWriteReason(outcomeCounts(history))
+    return { verdict: 'unknown', reason, anomalies: [], strongestKept: [], undecided: [] }
+  }
   const verdict = ({ kept: 'valid', violated: 'invalid', undecided: 'unknown' } as const)[outcome.verdict]
   waiting?.onVerdict?.(verdict)
   if (outcome.verdict === 'undecided') {

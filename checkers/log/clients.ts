@@ -37,7 +37,7 @@ type Turn = {
 export class Clients {
   readonly logs = new Map<string, StepLog>()
   readonly operations = new Operations()
-  /** The last end of an operation of unknown outcome whose polls were not recorded. */
+  /** The last end of an operation that may have polled records, but does not say which. */
   lastBlindPoll = -1
   /** This has a log under its number too, so that a send need not turn that into a name. */
   readonly #byKey = new Map<string | number, StepLog>()
@@ -53,10 +53,10 @@ export class Clients {
       // An assign, a subscribe or a crash has steps if it lists rebalances, which befell the consumer as it was before.
       if (steps.length > 0 && f !== 'crash') this.#run(operation, client, hasPoll)
       if (outcome !== 'fail' && KEY_FUNCTIONS.includes(f)) this.#choose(operation, client)
-      if (outcome !== 'info') continue
       // A send of unknown outcome may arrive after later ones, so those count as another producer's.
-      client.producer = -invocation - 1
-      if (steps.some(isBlindPoll)) this.lastBlindPoll = Math.max(this.lastBlindPoll, operation.completion)
+      if (outcome === 'info') client.producer = -invocation - 1
+      if (hasPoll && outcome !== 'fail' && steps.some(isBlindPoll))
+        this.lastBlindPoll = Math.max(this.lastBlindPoll, operation.completion)
     }
   }
 
@@ -152,7 +152,7 @@ export class Clients {
     const { outcome, steps, invocation } = turn.operation
     if (given !== undefined) for (const [key, offset] of Object.entries(given)) this.#commitKey(turn, key, offset)
     else {
-      if (outcome === 'info' && steps.some(isBlindPoll)) this.operations.blindCommits.push(invocation)
+      if (outcome !== 'fail' && steps.some(isBlindPoll)) this.operations.blindCommits.push(invocation)
       turn.polled.forEach((first, { name, polls }) => {
         let highest = 0
         for (let poll = first; poll < polls.next.length; poll++) highest = Math.max(highest, polls.next.get(poll))
@@ -204,7 +204,10 @@ function positionIn({ polls: { next, by } }: StepLog): Position {
 
 /** Moves the consumer past what it polled. After any outcome but ok, a client goes back to where it was. */
 function advance({ operation, client, polled, moved }: Turn): void {
-  if (client.replay !== undefined) client.replay.emptyPoll = polled.size === 0 ? operation.invocation : NO
+  const isBlind = operation.steps.some(isBlindPoll)
+  if (client.replay !== undefined) client.replay.emptyPoll = polled.size === 0 && !isBlind ? operation.invocation : NO
+  // The missing answer may have had any record, so a later empty poll proves nothing either.
+  if (isBlind) client.replay = undefined
   if (moved === true) return
   for (const log of polled.keys()) {
     const hold = client.holds.get(log.name) ?? holdOf()
@@ -233,6 +236,11 @@ const UNMOVED: ReadonlyMap<string, unknown> = new Map()
 function rebalance(by: StepOperation, { holds }: Client): Turn['moved'] {
   let moved: Map<string, { readonly kind: Rebalance; readonly isFirst: boolean }> | undefined
   for (const step of by.steps) {
+    // A successful poll whose answer is missing may have moved the consumer to any place.
+    if (by.outcome === 'ok' && isBlindPoll(step)) {
+      holds.clear()
+      return true
+    }
     if (step[0] === 'send' || step[0] === 'poll' || step[0] === 'commit') continue
     if (step[0] === 'abort' || step[0] === 'abandon') continue
     if (!step[1]) {

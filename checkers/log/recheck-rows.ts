@@ -100,10 +100,15 @@ function readConsumer(own: readonly Call[], rows: Rows): void {
     }
     const before = rows.read.length
     readCall(call, entries, isMember, rows)
+    if (hidesAnswer(call)) replay = undefined
     if (replay !== undefined && outcome === 'ok' && call.steps.some(([kind]) => kind === 'poll'))
       replay.isDry = rows.read.length === before
   }
   endReplay()
+}
+
+function hidesAnswer({ outcome, steps }: Call): boolean {
+  return outcome === 'ok' && steps.some(([kind, answer]) => kind === 'poll' && !answer)
 }
 
 function afterChoice({ f, keys }: Call, entries: Entries, wasMember: boolean): Entries {
@@ -120,7 +125,7 @@ function readCall(call: Call, entries: Entries, isMember: boolean, rows: Rows): 
   const { steps, outcome } = call
   const answers = steps.flatMap(([kind, answer]) => (kind === 'poll' ? [(answer ?? {}) as Answer] : []))
   const events = steps.filter(([kind]) => /^(?:assigned|revoked|lost|rebalanced)$/.test(kind as string))
-  const isAllMoved = events.some(([, keys]) => !Array.isArray(keys))
+  const isAllMoved = hidesAnswer(call) || events.some(([, keys]) => !Array.isArray(keys))
   if (isAllMoved) entries.clear()
   const moved = isAllMoved ? [] : events.flatMap(([kind, keys]) => (keys as unknown[]).map((key) => ({ kind, key })))
   const movesOf = Map.groupBy(moved, ({ key }) => String(key))

@@ -38,7 +38,7 @@ export function recheckSteps(calls: readonly Call[]): readonly RecheckFinding[] 
   for (const [writer, { completion }] of pairs) seenAt.set(writer, Math.min(completion, seenAt.get(writer) ?? Infinity))
   const lacks = ({ steps }: Call, name: string) => steps.some(([kind, answer]) => kind === name && !answer)
 
-  const unanswered = calls.filter((call) => call.outcome === 'info' && lacks(call, 'poll'))
+  const unanswered = calls.filter((call) => call.outcome !== 'fail' && lacks(call, 'poll'))
   const blind = unanswered.filter((call) => lacks(call, 'commit'))
   const facts = { seenAt, blind, blindUntil: unanswered.reduce((last, call) => Math.max(last, call.completion), -1) }
   const fates = new Map(logs.flatMap((log) => fatesIn(log, facts)))

@@ -5,7 +5,7 @@ import { expect } from 'vitest'
 import { ednOf } from './jepsen-text.ts'
 import { ordealHere, temporaryFolder } from './ordeal-command.ts'
 
-export function folderOf(files: { readonly [name: string]: string }): string {
+export function folderOf(files: { readonly [name: string]: string | Buffer }): string {
   const folder = temporaryFolder()
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
@@ -19,7 +19,7 @@ export async function checked(path: string, ...args: string[]): Promise<[exitCod
   return [exitCode, stdout + stderr]
 }
 
-export const ofText = (name: string, text: string, ...args: string[]) =>
+export const ofText = (name: string, text: string | Buffer, ...args: string[]) =>
   checked(join(folderOf({ [name]: text }), name), ...args)
 export const ofOps = (ops: readonly string[], ...args: string[]) => ofText('h.edn', ednOf(ops), ...args)
 export const says = (exitCode: number, text: string) => [exitCode, expect.stringContaining(text)]

@@ -2,8 +2,9 @@
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { binaryKindOf, SIGNATURE_BYTES } from '../src/formats/binary-kind.ts'
-import { decodeHistory } from '../src/formats/decode.ts'
-import { MalformedHistory } from '../src/history/recorded-event.ts'
+import { decodeHistory, NOT_UTF_8 } from '../src/formats/decode.ts'
+import { eventsInText } from '../src/formats/read-text.ts'
+import { MalformedHistory, type RecordedEvent } from '../src/history/recorded-event.ts'
 
 /** Larger files are rejected, because a JavaScript string cannot hold much more than this. */
 const BYTES_MAX = 500 * 2 ** 20
@@ -21,7 +22,28 @@ export function readHistoryText(path: string, contents?: Uint8Array): string {
   const stored = contents ?? readFileSync(path)
   const bytes = stored[0] === 0x1f && stored[1] === 0x8b ? unpacked(stored) : stored
   refuseBinary(bytes, path)
-  return withoutFence(decodeHistory(bytes))
+  try {
+    return withoutFence(decodeHistory(bytes))
+  } catch (error) {
+    if (error instanceof MalformedHistory && error.reason === NOT_UTF_8) return withOddMessages(bytes, error)
+    throw error
+  }
+}
+
+/**
+ * On Windows, Java writes messages and errors in a code page. Their bytes do no harm, but those in a key or value are
+ * refused, since two different ones could be decoded alike.
+ */
+function withOddMessages(bytes: Uint8Array, refusal: MalformedHistory): string {
+  const text = withoutFence(new TextDecoder().decode(bytes))
+  let odd: RecordedEvent | undefined
+  try {
+    odd = eventsInText(text).events.find((event) => JSON.stringify(event).includes('\uFFFD'))
+  } catch (error) {
+    throw error instanceof MalformedHistory ? refusal : error
+  }
+  if (odd !== undefined) throw new MalformedHistory(odd.line, NOT_UTF_8)
+  return text
 }
 
 /** A history that was copied from a bug report may still be a Markdown block. Its lines keep their numbers. */

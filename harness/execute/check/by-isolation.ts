@@ -5,6 +5,7 @@ import { adviceFor, withoutOutsideValues } from '../../../checkers/isolation/adv
 import { anomalyName } from '../../../checkers/isolation/anomalies.ts'
 import { type Judgement, type Survey, surveyTransactions } from '../../../checkers/isolation/judge.ts'
 import { levelNotes } from '../../../checkers/isolation/level-names.ts'
+import { OUTCOMES, outcomeCounts } from '../../../checkers/isolation/outcomes.ts'
 import { judgeRecorded, type RecordedFile } from '../../../checkers/isolation/recorded-orders.ts'
 import type { CheckedFile, Finding } from '../../../reports/checked-file.ts'
 import { capitalized } from '../../../reports/format.ts'
@@ -25,7 +26,6 @@ const EXCERPT_STEPS = 100_000
 /** A longer line is searched for long keys, which keep KEY_END characters at each end. */
 const LINE_MAX = 400
 const KEY_END = 30
-const OUTCOMES = { committed: 'ok', aborted: 'fail', unknown: 'info' } as const
 
 /** Without a level the verdict is unknown, since no file shows a promise. */
 export function byIsolation(check: Check): CheckedFile {
@@ -58,8 +58,7 @@ function judged({ source, options, budget, onVerdict }: Check, guarantee: Guaran
   source.release()
   const { history, initial } = file
   const level = guarantee === undefined ? null : isolationName(guarantee)
-  const counts = { ok: 0, fail: 0, info: 0 }
-  for (const { status = 'committed' } of history) counts[OUTCOMES[status]]++
+  const counts = outcomeCounts(history)
   const head = { path: source.path, level, checked: level ? levelText(level) : 'every isolation level', counts }
   const waiting = {
     onVerdict: (verdict: Verdict) => onVerdict({ ...head, verdict }),
@@ -158,7 +157,7 @@ function title(anomaly: Anomaly): string {
 function allowanceOf(history: History, anomaly: Anomaly): readonly string[] {
   const unsure = anomaly.cycle.find(({ from }) => history[from]?.status === 'unknown')
   if (anomaly.name !== 'G0' || unsure === undefined) return []
-  return [`${nameOf(history, unsure.from)} may have aborted, and only committed transactions make a G0.`]
+  return [`${nameOf(history, unsure.from)} may have aborted, which would explain why no read shows its other appends.`]
 }
 
 function findingOf(file: TransactionFile, anomaly: Anomaly, verdict: Verdict, level: string | null): Finding {

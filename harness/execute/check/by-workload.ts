@@ -4,9 +4,16 @@ import { judgeEtcdReport } from '../../../checkers/files/etcd-report.ts'
 import { judgeFile } from '../../../checkers/files/judge-file.ts'
 import { KAFKA_FILES } from '../../../checkers/files/kafka.ts'
 import { judgePieces } from '../../../checkers/files/kafka-pieces.ts'
-import { type CountedVerdict, countsOf, type FileWorkload, notesOnReading } from '../../../checkers/files/workload.ts'
+import {
+  type CountedVerdict,
+  countsOf,
+  type FileWorkload,
+  notesOnReading,
+  verdictOf,
+} from '../../../checkers/files/workload.ts'
 import { readFileText, shortened } from '../../../checkers/history-file.ts'
 import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
+import { noWriteReason } from '../../../checkers/no-writes.ts'
 import { type CheckedFile, nameAt } from '../../../reports/checked-file.ts'
 import { UsageError } from '../../core/errors.ts'
 import { type Check, type CheckOptions, namesOtherChecker, withinTime } from './check-options.ts'
@@ -24,6 +31,16 @@ export function byWorkload({ source, options, budget }: Check, workload: FileWor
   const judged = judgeFile(workload, read, budget)
   const whole = { ...judged, counts: countsOf(read), notes: [...judged.notes, ...notesOnReading(read)] }
   return resultOf(source.path, workload.name, `Checked: ${workload.promise}.`, whole)
+}
+
+/** Answers for a file that has no operations, or only reads that found nothing. */
+export function withoutWrites({ source }: Check): CheckedFile {
+  const read = source.operations()
+  const counts = countsOf(read)
+  const reason = Object.values(counts).some(Boolean) ? noWriteReason(counts) : 'the file has no operations of clients'
+  const judged = verdictOf([], reason, notesOnReading(read))
+  const opening = 'The test may have ended early.'
+  return resultOf(source.path, 'no guarantee', opening, { ...judged, counts })
 }
 
 /** Returns undefined unless the file is a Kafka history that can be judged in pieces. */

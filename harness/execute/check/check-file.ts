@@ -1,7 +1,7 @@
 /** Chooses the judge of a history that belongs to no run, from the options and otherwise from what the file shows. */
 import { realpathSync, statSync } from 'node:fs'
 import { constants, gunzipSync } from 'node:zlib'
-import { refuse, shortened } from '../../../checkers/history-file.ts'
+import { formatOfFile, refuse, shortened } from '../../../checkers/history-file.ts'
 import { MODELS } from '../../../checkers/linearizability/models/index.ts'
 import type { CheckedFile } from '../../../reports/checked-file.ts'
 import { UsageError } from '../../core/errors.ts'
@@ -12,6 +12,13 @@ import { START_BYTES } from './history-source.ts'
 
 /** The first step of a transaction on lists or registers. A file of them can be too large to parse twice. */
 const FIRST_STEP = /(?::value\s|"value"\s*:|:txn\s)\s*\[\s*\[\s*"?:?(?:append|r|w)"?[\s,]/
+/** In a log only an op counts, since Jepsen also prints its generator, and that of its kafka test begins with appends. */
+const FIRST_LOGGED_STEP = /:(?:invoke|ok)(?:\s|\\t)+:txn(?:\s|\\t)+\[\s*\[\s*"?:?(?:append|r|w)"?[\s,]/
+/** The fields of Porcupine's types Operation and Event, as Go writes them to JSON. */
+const PORCUPINE_FIELDS = [
+  [/"input"\s*:/i, /"call(?:_?time)?"\s*:/i],
+  [/"client_?id"\s*:/i, /"kind"\s*:/i, /"id"\s*:/i],
+]
 const MAY_LAG =
   " Maelstrom's counters may lag until their final reads. If this is one, give its history.edn, which marks them."
 
@@ -20,10 +27,27 @@ const workloads = () => import('./by-workload.ts')
 const byIsolation = async (check: Check) => (await import('./by-isolation.ts')).byIsolation(check)
 
 export async function checkFile(check: Check): Promise<CheckedFile> {
-  const result = await asNamed(check).catch((error: unknown) => refuse(check.source.path, error))
+  const result = await asNamed(check).catch((error: unknown) => refuseFile(check, error))
   // The judge of transactions has already announced its verdict, because its explanation can take much longer.
   if (result.level === undefined) check.onVerdict(result)
   return result
+}
+
+async function refuseFile({ source }: Check, error: unknown): Promise<never> {
+  const start = isMalformed(error) && source.etcdFiles.length === 0 ? plainStartOf(source.start) : ''
+  const isOfPorcupine = PORCUPINE_FIELDS.some((fields) => fields.every((field) => field.test(start)))
+  if (!isOfPorcupine || /"f"\s*:|:invoke\b/.test(start) || (await workloads()).isEtcdReport(start))
+    refuse(source.path, error)
+  throw new UsageError(
+    'HISTORY_MALFORMED',
+    `${source.path}: this is a history of Porcupine as JSON, and only your model in Go knows what its inputs and outputs mean`,
+    {
+      hint:
+        'Write one line for each call, and one with "type":"ok" and the output for each return. Then add a model, such as --model kv.\n' +
+        'A call looks like {"process":0,"type":"invoke","f":"put","key":"a","value":"x","time":1}',
+      facts: { path: source.path },
+    },
+  )
 }
 
 async function asNamed(check: Check): Promise<CheckedFile> {
@@ -52,7 +76,7 @@ function trustsConfig({ given, options }: Check): boolean {
 async function asShown(check: Check): Promise<CheckedFile> {
   const { source, options } = check
   const { checker = [] } = options
-  if (checker.length === 0 && FIRST_STEP.test(plainStartOf(source.start))) return byIsolation(check)
+  if (checker.length === 0 && showsTransaction(plainStartOf(source.start))) return byIsolation(check)
   const { byEtcdModel, byKafkaPieces, byWorkload, FILE_WORKLOADS, isEtcdReport, takes } = await workloads()
   const named = checker.length === 1 ? FILE_WORKLOADS.find(({ name }) => name === checker[0]) : undefined
   if (named === undefined && namesOtherChecker(options)) return asObject(check)
@@ -69,7 +93,7 @@ async function asShown(check: Check): Promise<CheckedFile> {
 
 async function asOperationsShow(check: Check, isModelWanted: boolean): Promise<CheckedFile> {
   const { source, options } = check
-  const { byWorkload, shownBy } = await workloads()
+  const { byWorkload, shownBy, withoutWrites } = await workloads()
   const shown = shownBy(source.operations(), isModelWanted)
   if (shown.type === 'transactions') return byIsolation(check)
   if (shown.type === 'workload') return chosen(byWorkload(check, shown.workload))
@@ -87,7 +111,8 @@ async function asOperationsShow(check: Check, isModelWanted: boolean): Promise<C
       '`ordeal list models NAME` shows the functions of each --model. Rename yours to fit, or write a model with `ordeal new model`.',
     )
   }
-  if (shown.candidates.length === 0) return asObject(check)
+  if (shown.type === 'reads' || shown.candidates.length === 0)
+    return isForAllCheckers(check) ? asObject(check) : withoutWrites(check)
   const hint = `Add one of: ${shown.candidates.join(', ')}`
   try {
     if (isForAllCheckers(check)) return { ...(await asObject(check)), choice: `The file fits several models. ${hint}` }
@@ -136,10 +161,15 @@ function plainStartOf(start: Buffer): string {
   }
 }
 
+function showsTransaction(text: string): boolean {
+  const start = text.slice(0, START_BYTES)
+  return formatOfFile(start) === 'jepsen-log' ? FIRST_LOGGED_STEP.test(text) : FIRST_STEP.test(start)
+}
+
 async function isOfTransactions(text: string): Promise<boolean> {
   const { isDbcopText, textFormatOf } = await import('isolation-ts')
   const start = text.slice(0, START_BYTES)
-  return FIRST_STEP.test(start) || textFormatOf(start) !== undefined || isDbcopText(text)
+  return showsTransaction(text) || textFormatOf(start) !== undefined || isDbcopText(text)
 }
 
 /** If the very first line of what looks like ordeal's own format is wrong, the reader of that format says why. */

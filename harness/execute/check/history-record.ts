@@ -6,11 +6,15 @@
 import { basename } from 'node:path'
 import { compose } from '../../../checkers/compose.ts'
 import { CHECKERS, modelNamed } from '../../../checkers/index.ts'
+import { findModel } from '../../../checkers/linearizability/models/index.ts'
+import { splitHistory } from '../../../checkers/linearizability/split-history.ts'
+import { noWriteReason, showsWrite } from '../../../checkers/no-writes.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
+import type { CheckResult } from '../../core/verdict.ts'
 import { judge } from '../../run/judge/judge.ts'
 
 export function recordOfHistory(
@@ -23,12 +27,26 @@ export function recordOfHistory(
 ): RunRecord {
   if (model !== undefined) modelNamed(model)
   const facts = { schema: {}, requestedFaults: [], expectsFinalPhase: false, ...(model === undefined ? {} : { model }) }
-  return judge(placeholderScenario(path, history, model), history, compose(only, history, facts, budget), {
+  const results = compose(only, history, facts, budget).map((result) => unknownWithoutWrite(result, history))
+  return judge(placeholderScenario(path, history, model), history, results, {
     versions: {},
     startedAt: 'unknown',
     leftOut,
     replay: `ordeal check ${quoted(path)}${model === undefined ? '' : ` --model ${model}`}`,
   })
+}
+
+/** In a run, `stats` asks that every function of the workload succeeded. A file names no workload, so the model must tell. */
+function unknownWithoutWrite(result: CheckResult, history: History): CheckResult {
+  const { model: name } = result.stats
+  const historyModel = typeof name === 'string' ? findModel(name) : undefined
+  if (result.verdict !== 'valid' || historyModel === undefined) return result
+  const { model } = historyModel
+  const split = splitHistory(history, historyModel, new Set())
+  if (split.type !== 'keys' || split.keys.some(({ operations }) => showsWrite({ model, operations }))) return result
+  const counts = { ok: 0, fail: 0, info: 0 }
+  for (const { outcome } of history.operations()) counts[outcome]++
+  return { ...result, verdict: 'unknown', reason: noWriteReason(counts) }
 }
 
 /** Every record needs a scenario, so this function makes a placeholder for a history that belongs to no run. */

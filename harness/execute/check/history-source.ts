@@ -1,5 +1,7 @@
 /** Gives the contents of a history file to its judge and to its page, and decides which fast reader may try it. */
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
+import { basename } from 'node:path'
+import { lacksPollAnswer, withPollAnswers } from '../../../checkers/files/poll-answers.ts'
 import {
   type FileOperations,
   formatOfFile,
@@ -8,9 +10,16 @@ import {
   reading,
 } from '../../../checkers/history-file.ts'
 import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
+import { UsageError } from '../../core/errors.ts'
 
 /** `path` names the history in the answer, and `file` is read. They differ for a folder of transactions. */
-export type HistoryPlace = { readonly path: string; readonly file?: string; readonly etcdFiles?: readonly string[] }
+export type HistoryPlace = {
+  readonly path: string
+  readonly file?: string
+  readonly etcdFiles?: readonly string[]
+  /** The other files in which a Jepsen test recorded the same history. */
+  readonly siblings?: readonly string[]
+}
 
 /** This much of the start of a file is enough to detect its format. */
 export const START_BYTES = 1 << 16
@@ -32,14 +41,19 @@ export class HistorySource {
   readonly start: Buffer
   /** The bytes stay in memory if a page will show them, or if they came from a pipe. */
   readonly #held: Buffer | undefined
+  readonly #siblings: readonly string[]
   #text: string | undefined
   #operations: FileOperations | undefined
 
-  constructor({ path, file = path, etcdFiles = [] }: HistoryPlace, options: { format?: string; report?: string }) {
+  constructor(
+    { path, file = path, etcdFiles = [], siblings = [] }: HistoryPlace,
+    options: { format?: string; report?: string },
+  ) {
     const stats = reading(file, () => statSync(file))
     this.path = path
     this.file = file
     this.etcdFiles = etcdFiles
+    this.#siblings = siblings
     this.format = options.format ?? 'auto'
     this.isFolder = stats.isDirectory()
     const isHeld = stats.isFIFO() || (stats.isFile() && options.report !== undefined && stats.size <= DRAWN_BYTES_MAX)
@@ -82,7 +96,7 @@ export class HistorySource {
 
   /** Returns what the general reader finds. Throws UsageError HISTORY_MALFORMED. */
   operations(): FileOperations {
-    this.#operations ??= readFileOperations(this.file, this.text(), this.format)
+    this.#operations ??= completed(readFileOperations(this.file, this.text(), this.format), this.#siblings)
     return this.#operations
   }
 
@@ -92,6 +106,20 @@ export class HistorySource {
     this.#text = undefined
     this.#operations = undefined
   }
+}
+
+function completed(read: FileOperations, siblings: readonly string[]): FileOperations {
+  if (siblings.length === 0 || !read.operations.some(lacksPollAnswer)) return read
+  for (const file of siblings) {
+    try {
+      const operations = withPollAnswers(read.operations, readFileOperations(file, readFileText(file)).operations)
+      if (operations !== undefined) return { ...read, operations, answersFrom: basename(file) }
+    } catch (error) {
+      // A malformed sibling supplies nothing, and the judge then says that answers are missing.
+      if (!(error instanceof UsageError)) throw error
+    }
+  }
+  return read
 }
 
 export function readerOf(bytes: Buffer): ReadBytes {

@@ -30,13 +30,20 @@ export function findHistory(path: string, options: CheckOptions): HistoryPlace &
   const etcdFiles = reading(path, () => etcdFilesAt(path))
   if (etcdFiles.length > 0 || !isFolder) return { path, etcdFiles }
   const [ofJepsen, ...others] = reading(path, () => jepsenFilesIn(path))
-  if (others.length > 0)
-    throw new UsageError('NOT_A_RUN', `${path} holds ${others.length + 1} tests, and no link latest chooses one`, {
-      hint: `Give the folder of one, such as ${dirname(others.at(-1) ?? '')}`,
-    })
-  if (ofJepsen !== undefined) return { path: ofJepsen }
+  if (others.length > 0) throw severalTests(path, others.map(dirname), 'tests, and no link latest chooses one')
+  if (ofJepsen !== undefined)
+    return { path: ofJepsen, siblings: historiesIn(dirname(ofJepsen)).filter((each) => each !== ofJepsen) }
   const file = FILES_IN_FOLDER.map((name) => join(path, name)).find(existsSync) ?? path
+  const [report, ...more] = file === path ? reading(path, () => etcdReportsBelow(path)) : []
+  if (more.length > 0) throw severalTests(path, more, "reports of etcd's robustness tests")
+  if (report !== undefined) return findHistory(report, options)
   return { path, file, mayBeStored: !(namesNoJudge(options) && isFolderOfTransactions(path)) }
+}
+
+function severalTests(path: string, afterFirst: readonly string[], what: string): UsageError {
+  return new UsageError('NOT_A_RUN', `${path} holds ${afterFirst.length + 1} ${what}`, {
+    hint: `Give the folder of one, such as ${afterFirst.at(-1)}`,
+  })
 }
 
 /**
@@ -60,8 +67,12 @@ function jepsenFilesIn(folder: string): readonly string[] {
 
 /** A test that crashed while it saved its files leaves empty ones. */
 function historyIn(folder: string): string | undefined {
-  const files = JEPSEN_FILES.map((name) => join(folder, name)).filter(existsSync)
+  const files = historiesIn(folder)
   return files.find((file) => statSync(file).size > 0) ?? files[0]
+}
+
+function historiesIn(folder: string): readonly string[] {
+  return JEPSEN_FILES.map((name) => join(folder, name)).filter(existsSync)
 }
 
 /** Links are left out, since `latest` and `current` repeat a test. */
@@ -83,6 +94,14 @@ function etcdFilesAt(path: string): readonly string[] {
     .sort()
     .map((name) => join(report, name, ETCD_FILE))
     .filter(existsSync)
+}
+
+/** etcd writes each report to RESULTS/TEST/TIME. */
+function etcdReportsBelow(folder: string, depth = 2): readonly string[] {
+  return foldersIn(folder).flatMap((each) => {
+    const hasClients = ['client-1', 'client-2'].some((name) => existsSync(join(each, name)))
+    return hasClients ? [each] : depth > 1 ? etcdReportsBelow(each, depth - 1) : []
+  })
 }
 
 /** etcd numbers its clients from 1, and makes a folder for each. So a gap shows that some were left out. */

@@ -183,6 +183,8 @@ describe('ordeal check of a file', () => {
     const lines = [
       '{"process":0,"type":"invoke","f":"read","value":null}',
       '{"process":0,"type":"ok","f":"read","value":5}',
+      '{"process":0,"type":"invoke","f":"write","value":6}',
+      '{"process":0,"type":"ok","f":"write","value":6}',
     ]
     const args = ['check', fileOf(lines, 'h.jsonl'), '--model', 'register']
     expect((await ordealHere(args)).exitCode).toBe(1)

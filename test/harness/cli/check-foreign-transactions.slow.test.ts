@@ -139,9 +139,9 @@ describe('a history that leaves something out', () => {
 
 describe('the advice for a value that nobody wrote', () => {
   it.each([
-    ['one value', txns('[[:r 1 7] [:r 2 7]]')],
+    ['one value', txns('[[:r 1 7] [:r 2 7] [:w 3 1]]')],
     ['several values', txns('[[:r :a 7] [:r :b "x"] [:r :c nil]]', '[[:w :a 1]]', '[[:r :a 1]]')],
-    ['keys that start at 0', 'r(1,7,0,0)\nr(2,0,0,0)\n'],
+    ['keys that start at 0', 'r(1,7,0,0)\nr(2,0,0,0)\nw(3,1,0,0)\n'],
   ])('makes a history of registers valid: %s', async (_, file) => {
     const [, initial = ''] = /--initial '(.*)'/.exec((await check(file, 'serializable')).text) ?? []
     expect((await check(file, 'serializable', '--initial', initial)).exitCode).toBe(0)

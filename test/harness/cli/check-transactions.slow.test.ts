@@ -118,6 +118,7 @@ describe('ordeal check --isolation', () => {
       ['read', 'nil', '[10 0]'],
       '[7 3]',
       'no-order',
+      5,
     ],
     ['writes whose value stands in the answer', [['write', 'nil', '3']], ['read', 'nil', '3'], 'nil', 'stale-read'],
     [
@@ -127,13 +128,16 @@ describe('ordeal check --isolation', () => {
       '[8 [[:r 1 1]]]',
       'garbage-read',
     ],
-  ])('reads this kind of Jepsen history and finds its anomaly: %s', async (_, before, read, wrong, anomaly) => {
-    expect((await check(edn(...before, read))).exitCode).toBe(0)
-    expect(await check(edn(...before, [read[0], read[1], wrong]))).toMatchObject({
-      exitCode: 1,
-      stdout: expect.stringContaining(`Found: ${anomaly}`),
-    })
-  })
+  ])(
+    'reads this kind of Jepsen history and finds its anomaly: %s',
+    async (_, before, read, wrong, anomaly, exitCode = 0) => {
+      expect((await check(edn(...before, read))).exitCode).toBe(exitCode)
+      expect(await check(edn(...before, [read[0], read[1], wrong]))).toMatchObject({
+        exitCode: 1,
+        stdout: expect.stringContaining(`Found: ${anomaly}`),
+      })
+    },
+  )
 
   it('asks for --initial if the initial balances of a bank history are unknown', async () => {
     const files = edn(TRANSFER, ['read', 'nil', '{0 7, 1 3}'])

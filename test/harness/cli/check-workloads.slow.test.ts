@@ -284,7 +284,7 @@ describe('a report of the robustness tests of etcd', () => {
   it('is recognized after jq has sorted its fields, and names a malformed file once', async () => {
     const { Input, ClientId, ...others } = JSON.parse(get(30, 1))
     const sorted = JSON.stringify([{ ...others, ClientId, Input }])
-    expect(await ofText('ops.json', sorted)).toEqual(says(0, "etcd's robustness tests"))
+    expect(await ofText('ops.json', sorted)).toEqual(says(5, "etcd's robustness tests"))
     expect((await ofText('ops.json', `${sorted.slice(0, -1)},7]`))[1].match(/ops\.json/g)).toHaveLength(1)
   })
 

@@ -8,6 +8,8 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be'
 
 const NEWLINE = 10
 
+export const NOT_UTF_8 = 'not UTF-8; save the file as UTF-8 (of a Windows code page: iconv -f CP1252 -t UTF-8)'
+
 /** Decodes a history file. Throws MalformedHistory, with the line number if that can be determined. */
 export function decodeHistory(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
@@ -16,10 +18,7 @@ export function decodeHistory(bytes: Uint8Array): string {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
     if (encoding !== 'utf-8') throw new MalformedHistory(undefined, `the file is not ${encoding} throughout`)
-    throw new MalformedHistory(
-      lineOfFault(bytes),
-      'not UTF-8; save the file as UTF-8 (of a Windows code page: iconv -f CP1252 -t UTF-8)',
-    )
+    throw new MalformedHistory(lineOfFault(bytes), NOT_UTF_8)
   }
 }
 

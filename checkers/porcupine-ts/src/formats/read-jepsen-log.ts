@@ -25,6 +25,8 @@ import { isType, isTypeBegun, processOf } from './op-of-map.ts'
 const LOGGER = /\bjepsen\.(?:util|print)\b:?(?:\s+-(?=\s))?\s*/
 const LOGGER_OF_2014 = /^\s*INFO\s+jepsen\.util\s+-\s/
 const LOG_START = /^\s*(?:(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\b|\[?\d{4}-\d\d-\d\d[T ]\d\d:|\{")/
+/** Matches a message of Jepsen or Maelstrom. A test that fails while it starts logs only these. */
+const MESSAGE = /\b(?:INFO|WARN|ERROR)\b.{0,200}\b(?:jepsen|maelstrom)\.[a-z]/
 const DATE = /^(?:\w+\s+)?\[?(\d{4}-\d\d-\d\d)[T ]([\d:]{8})(?:[.,](\d{1,3}))?/
 
 const TYPED = /\s:(?:invoke|ok|fail|info)\s/
@@ -32,6 +34,12 @@ const TYPED = /\s:(?:invoke|ok|fail|info)\s/
 const PREFIX = /^.*(?:\t|[:\]]\s+|\s-\s+)/
 /** Matches a line that looks like an op, even a malformed one. */
 const OP_WORDS = /^\s*\S*\d\s+:?(?:invoke|ok|fail|info)\s|\t:?(?:invoke|ok|fail|info)\t|\S\t:\w+\t:\w/
+/**
+ * An error may go on for several lines with any text. Only a line that begins like an op ends it, and after an op with
+ * tabs, a number and a word such as "fail" are not enough for that.
+ */
+const OP_AFTER_TABS = /\t:?(?:invoke|ok|fail|info)\t|\S\t:\w+\t:\w|^\s*\d+\s+(?::\w+\s+:\w|:(?:invoke|ok|fail|info)\s)/
+const NAMED_OP = /^(?!\s*:type\s)\s*:?[^\s:{[(][^{[(]{0,200}\s:(?:invoke|ok|fail|info)\s+:/
 
 const NEMESIS_OP = /^\s*:?nemesis\s+:\S+\s+:?(\S+)(.*)$/s
 
@@ -50,14 +58,24 @@ const STALL_MS = 1000
 
 /** Returns true if a text that fits no other format looks like a Jepsen log. */
 export function isJepsenLog(text: string): boolean {
-  return LOGGER.test(text) || OP_WORDS.test(text) || TYPED.test(text)
+  return LOGGER.test(text) || OP_WORDS.test(text) || TYPED.test(text) || MESSAGE.test(text)
+}
+
+function hasPrefixes(text: string): boolean {
+  return LOGGER.test(text) || LOG_START.test(text) || MESSAGE.test(text)
+}
+
+/** `failed` is the latest op, if that had an error. */
+function continuesError(words: string, failed: string | undefined): boolean {
+  if (failed === undefined || OP_AFTER_TABS.test(words) || NAMED_OP.test(words)) return false
+  return failed.includes('\t') || !(OP_WORDS.test(words) || TYPED.test(words.replace(/:type\s+\S+/g, '')))
 }
 
 export function readJepsenLog(text: string): readonly RecordedEvent[] {
   const events: RecordedEvent[] = []
-  const isLog = LOGGER.test(text) || LOG_START.test(text)
+  const isLog = hasPrefixes(text)
   let time: RecordedEvent['time']
-  let hadError = false
+  let failed: string | undefined
   let nextTest: number | undefined
   let hasEnded = false
   let recovered: number | undefined
@@ -65,18 +83,21 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
     const { message, ms } = line.startsWith('{"') ? loggedAsJson(line) : { message: line, ms: clockOf(line) }
     if (!Number.isNaN(ms)) time = ms // A line without a date gets that of the previous dated line.
     const words = (isLog ? withoutPrefix(message) : message).trimEnd()
-    const op = opIn(words, nth + 1)
+    const isErrorText: boolean = continuesError(words, failed)
+    const op: ReturnType<typeof opIn> = isErrorText ? undefined : opIn(words, nth + 1)
     if (op === undefined) {
       if (events.length > 0 && TEST_BEGINS.test(message)) nextTest ??= nth + 1
       if (RECOVERY.test(message)) recovered = events.length
       hasEnded ||= events.length > 0 && TEST_ENDS.test(message)
-      if (words === '' || ((isLog || hadError) && !OP_WORDS.test(words))) continue
+      if (words === '' || isErrorText || (isLog && !OP_WORDS.test(words))) continue
       throw new MalformedHistory(nth + 1, `not understood as PROCESS :type :f value: ${excerpt(words)}`)
     }
-    hadError = op.hasError
+    // An error that begins with a line break leaves only its tab on the op's line.
+    failed = op.hasError || (message.endsWith('\t') && op.event?.type !== 'invoke') ? words : undefined
     if (op.event === undefined) continue
     if (op.event.type === 'invoke' && (hasEnded || nextTest !== undefined)) throw secondTest(nextTest ?? nth + 1)
-    const event = op.event.type === 'fail' && !hadError && LOGGER_OF_2014.test(line) ? failedIn2014(op.event) : op.event
+    const event =
+      op.event.type === 'fail' && !op.hasError && LOGGER_OF_2014.test(line) ? failedIn2014(op.event) : op.event
     events.push(time === undefined ? event : { ...event, time })
   }
   if (recovered !== undefined) markFinalReads(events, recovered)
@@ -88,7 +109,7 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
 
 /** Returns the ops that `readJepsenLog` skips. */
 export function nemesisInLog(text: string): readonly NemesisEvent[] {
-  const isLog = LOGGER.test(text) || LOG_START.test(text)
+  const isLog = hasPrefixes(text)
   let time: number | undefined
   return text.split('\n').flatMap((line, nth) => {
     const { message, ms } = line.startsWith('{"') ? loggedAsJson(line) : { message: line, ms: clockOf(line) }
@@ -149,8 +170,9 @@ function mayBeCut(text: string, events: readonly RecordedEvent[]): boolean {
 /** Strips the logger's prefix from a log line, and leaves only the op if the line has one. */
 function withoutPrefix(message: string): string {
   const logger = LOGGER.exec(message)
-  if (logger !== null) return message.slice(logger.index + logger[0].length)
   const typed = message.search(TYPED)
+  // After the op's type, the logger's name is part of an error.
+  if (logger !== null && (typed === -1 || logger.index < typed)) return message.slice(logger.index + logger[0].length)
   const process = message.slice(0, Math.max(typed, 0)).replace(PREFIX, '')
   const isOp = message.charAt(typed) === '\t' || /^(?:\S*\d|:nemesis)$/.test(process)
   if (typed !== -1 && isOp) return process + message.slice(typed)
@@ -164,7 +186,7 @@ const CUT_MAX = 1_000_000
 
 /** Returns true if a last line without a newline is a truncated op, one that ends before or within its value. */
 export function isCutOp(line: string, before: string): boolean {
-  const words = LOGGER.test(before) || LOG_START.test(before) ? withoutPrefix(line) : line
+  const words = hasPrefixes(before) ? withoutPrefix(line) : line
   if (words.trim() === '') return false
   const found = words.length > CUT_MAX ? null : CUT.exec(words)
   if (found !== null) {
