@@ -126,6 +126,8 @@ export type SimRaft = {
   details?(settings: Settings): RaftDetails
 }
 
+export type MonitoredRaft = Pick<SimRaft, 'view' | 'describe' | 'typeOf' | 'words' | 'details'>
+
 /** The timing parameters of Raft, in microseconds of the node's own clock. */
 export type SimRaftTiming = {
   /** The shortest election timeout. Each actual timeout is drawn between this value and twice this value. */
@@ -160,6 +162,8 @@ export type SimSystem = SystemFacts & {
    */
   ready?(states: ReadonlyMap<string, unknown>): boolean
   readonly raft?: SimRaft
+  /** Gives runs the monitors of Raft's safety, but not the other features of `raft`, such as faults on single messages. */
+  readonly monitored?: MonitoredRaft
   /** Returns a node's state as JSON, for evidence and tests. */
   describe(state: unknown): Json
 }

@@ -175,6 +175,8 @@ export const scenarioSchema = v.strictObject({
   monitors: v.optional(v.literal(true)),
   /** If set, the main phase ends at the first violation that is detected during the run. */
   stopOnViolation: v.optional(v.literal(true)),
+  /** If set, a violation that only a monitor has seen ends it too. */
+  stopOnMonitors: v.optional(v.literal(true)),
   /**
    * The timeout after which the harness records an operation's outcome as unknown, whatever the client library does.
    */

@@ -6,7 +6,7 @@ import { BufferedObserver } from '../campaign/buffered-observer.ts'
 import { together } from '../campaign/observers.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { PortStep } from '../contracts/ports.ts'
-import type { SimRaft } from '../contracts/sim-system.ts'
+import type { MonitoredRaft } from '../contracts/sim-system.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -23,7 +23,7 @@ export type MonitoredCluster = {
  * such rule, because they draw only the faults that the system promises to tolerate.
  */
 export function startMonitored(
-  raft: SimRaft,
+  raft: MonitoredRaft,
   settings: Settings,
   start: (observe: SimObserver) => ObservableSimCluster,
   others: readonly SimObserver[] = [],
@@ -37,8 +37,9 @@ export function startMonitored(
     whyStopped ??= `${node} restarted on a disk that had lied or was damaged, and Raft assumes stable storage`
     buffer.attach({ step() {}, sent() {}, started() {}, ended() {} })
   }
+  // A system may change its states in place, so the monitors must see the start as it happens. A trial start gives them time 0.
+  buffer.attach(watchCluster(raft, monitor, start({}).startUs))
   const cluster = start(together([{ started }, buffer, ...others]))
-  buffer.attach(watchCluster(raft, monitor, cluster.startUs))
   const perform = (step: PortStep): void => {
     if (step.port === 'disk' && (step.do === 'lie' || step.do === 'flip'))
       for (const node of step.nodes) damaged.add(node)
@@ -53,6 +54,6 @@ export function startMonitored(
           row.verdict !== 'invalid' && { verdict: 'not-applicable', isSkipped: true, reason: whyStopped }),
         isMonitor: true,
       })),
-    findings: () => monitor.findings,
+    findings: () => (monitor.foundCount === 0 ? [] : monitor.findings),
   }
 }

@@ -3,18 +3,16 @@
  * in the verdict, and all the rest only explains it.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { watchOf } from '../../checkers/compose.ts'
 import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
 import { focusFinding } from '../campaign/record-inside.ts'
-import type { InsideEvidence } from '../contracts/checker.ts'
-import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
+import type { InsideEvidence, Watch } from '../contracts/checker.ts'
+import type { MonitoredRaft, SimSystem } from '../contracts/sim-system.ts'
 import type { System } from '../contracts/system.ts'
 import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { withInside } from '../run/judge/judge.ts'
-import { factsOfRun } from '../run/judge/run-facts.ts'
 import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run-scenario.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -28,7 +26,8 @@ const AFTER_VIOLATION_NS = 200e6
 
 export function runTraced(system: System, parts: RunParts): Promise<RunResult> {
   if (system.runtime === 'containers') return runWithLogs(parts)
-  return system.raft === undefined ? runScenario(parts) : runWithRecorders(system, system.raft, parts)
+  const shown = system.raft ?? system.monitored
+  return shown === undefined ? runScenario(parts) : runWithRecorders(system, shown, parts)
 }
 
 async function runWithLogs(parts: RunParts): Promise<RunResult> {
@@ -44,34 +43,44 @@ async function runWithLogs(parts: RunParts): Promise<RunResult> {
   return { record: { ...record, ...(finalLogs && { finalLogs }) }, history }
 }
 
-async function runWithRecorders(system: SimSystem, raft: SimRaft, parts: RunParts): Promise<RunResult> {
+async function runWithRecorders(system: SimSystem, shown: MonitoredRaft, parts: RunParts): Promise<RunResult> {
   const { nodes, settings, seed } = parts.scenario
   const start = (observe: SimObserver) => tryToStart(system, { nodes, settings, seed, keepTrace: false, observe })
-  const roles = new RoleRecorder(raft, nodeNames(nodes))
+  const roles = new RoleRecorder(shown, nodeNames(nodes))
   let monitored: MonitoredCluster | undefined
   let originUs = 0
   const create = () => {
-    monitored = parts.scenario.monitors && startMonitored(raft, settings, start, [roles])
+    monitored = parts.scenario.monitors && startMonitored(shown, settings, start, [roles])
     const cluster = monitored?.cluster ?? start(roles)
     originUs = cluster.startUs
     return cluster
   }
+  let lastWatched = -1
+  const note: Watch['note'] = (op) => {
+    lastWatched = op.index
+    const finding = parts.scenario.stopOnMonitors && monitored?.findings()[0]
+    return parts.watch?.note(op) ?? (finding && { op: op.index, timeNs: op.time, sentence: finding.sentence })
+  }
   const run = await runScenario({
     ...parts,
+    ...(parts.watch && { watch: { note } }),
     runtime: { kind: 'sim', hasLeader: parts.runtime.hasLeader, create },
     check: async (recorded, facts) => [...(await parts.check(recorded, facts)), ...(monitored?.results() ?? [])],
   })
   const { history } = run
   const record: RunRecord = { ...run.record, nodeRoles: roles.finish(originUs, run.record.durationNs) }
+  const { raft } = system
+  if (record.verdict !== 'invalid' || raft === undefined) return { record, history }
   // A long run has many findings, so the recording follows a monitor only to the one that leads the report.
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const findings = monitored?.findings().filter(({ sentence }) => sentence === lead?.sentence) ?? []
   const focus = focusOfRecord(record, history, findings.map(focusFinding), raft)
-  if (record.verdict !== 'invalid' || focus === undefined) return { record, history }
+  if (focus === undefined) return { record, history }
   const recorder = new InsideRecorder(raft, focus, originUs)
   const cluster = start(recorder)
   const isEnough = () => cluster.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
-  if (await repeats(parts, run, cluster, isEnough))
+  const watch: Watch = { note: ({ index }) => (index === lastWatched ? record.stopped : undefined) }
+  if (await repeats({ ...parts, watch }, run, cluster, isEnough))
     return { record: withInside(record, recorder.finish(cluster.nowNs())), history }
   const leftOut = [...record.leftOut, 'events inside the nodes: the run did not repeat exactly']
   return { record: { ...record, leftOut }, history }
@@ -87,16 +96,14 @@ async function repeats(
   cluster: ObservableSimCluster,
   isEnough: () => boolean,
 ): Promise<boolean> {
-  const { workload, signal } = parts
-  const watch = parts.watch && watchOf(workload.checkers, factsOfRun(parts))
   let isSame = true
   const compare = ({ index, time, value }: Op) => {
     isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)
   }
-  for (const _ of repeatInSimulator({ ...parts, ...(watch && { watch }) }, cluster, compare)) {
+  for (const _ of repeatInSimulator(parts, cluster, compare)) {
     if (!isSame || isEnough()) break
     await nextTurn()
-    signal?.throwIfAborted()
+    parts.signal?.throwIfAborted()
   }
   return isSame
 }

@@ -152,9 +152,23 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     ...length,
     deadlineMs: duration('deadline', options.deadline ?? DEFAULTS.deadline),
     seed: options.seed === undefined ? randomSeed : integer('seed', options.seed, 0, SEED_MAX),
-    ...(system.runtime === 'sim' && system.raft && { monitors: true }),
-    ...(options.stopOnViolation === true ? { stopOnViolation: true } : {}),
-    ...(options.expect === undefined ? {} : { expect: expectationOf(options.expect) }),
+    ...judgingOf(options, system),
+  }
+}
+
+function judgingOf(
+  options: ScenarioOptions,
+  system: System,
+): Pick<Scenario, 'monitors' | 'stopOnViolation' | 'stopOnMonitors' | 'expect'> {
+  const hasMonitors = system.runtime === 'sim' && (system.raft ?? system.monitored) !== undefined
+  const stops = options.stopOnViolation === true
+  const expect = options.expect === undefined ? undefined : expectationOf(options.expect)
+  return {
+    ...(hasMonitors && { monitors: true }),
+    ...(stops && { stopOnViolation: true }),
+    // A monitor often sees a mistake long before it leads to the expected anomaly.
+    ...(stops && hasMonitors && expect?.anomaly === undefined && { stopOnMonitors: true }),
+    ...(expect && { expect }),
   }
 }
 

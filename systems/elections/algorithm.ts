@@ -2,7 +2,13 @@
  * Defines the interface of the simulated election algorithms. index.ts lists them, and system.ts turns each into a
  * system under test.
  */
-import type { DiskImage, SimEffect, SimEvent, SimNodeContext } from '../../harness/contracts/sim-system.ts'
+import type {
+  DiskImage,
+  MonitoredRaft,
+  SimEffect,
+  SimEvent,
+  SimNodeContext,
+} from '../../harness/contracts/sim-system.ts'
 import type { Claim, Commit, ElectionFacts } from '../../harness/core/election.ts'
 import type { Roles } from '../../harness/core/roles.ts'
 import { ELECTION_TIMEOUT_US_MIN } from '../raft-kv/timing.ts'
@@ -57,6 +63,8 @@ export type Algorithm<State extends NodeState = NodeState, Message = { readonly 
   /** Returns the node's next state and must be deterministic. A message that a node sends to itself arrives at once. */
   step(state: State, event: ElectionEvent<Message>, turn: Turn<Rules>): State
   claim(state: State, nowUs: number): Claim
+  /** Its `view` receives the whole `ElectionNode`. */
+  readonly monitored?: MonitoredRaft
 }
 
 /** Returns a `send` function that is typed for one algorithm's messages. */

@@ -6,12 +6,15 @@ import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { SimEvent } from '../../harness/contracts/sim-system.ts'
 import { ackOnLeaderWrite } from '../raft-kv/bugs/ack-on-leader-write.ts'
 import { voteWithoutLogCheck } from '../raft-kv/bugs/vote-without-log-check.ts'
+import { detailsOf } from '../raft-kv/details.ts'
+import { RAFT_KV_INSIDE } from '../raft-kv/inspect.ts'
 import { featuresOf, raftKvOptions } from '../raft-kv/options.ts'
 import type { Message } from '../raft-kv/raft/messages.ts'
 import { RAFT_RULES, type Rules } from '../raft-kv/raft/rules.ts'
 import type { RaftState } from '../raft-kv/raft/state.ts'
 import { emptyState, raftStep } from '../raft-kv/raft/step.ts'
 import { type Algorithm, answerCommit, type Turn } from './algorithm.ts'
+import type { ElectionNode } from './node.ts'
 
 type State = {
   /** This field stays unused because raft-kv writes its own files. */
@@ -22,7 +25,8 @@ type State = {
 }
 
 /** Retries are off, because with them a deposed leader would forward its commit to its successor. */
-const features = featuresOf(resolveSettings(raftKvOptions([]), { retries: 'off', snapshots: '1000' }))
+const settings = resolveSettings(raftKvOptions([]), { retries: 'off', snapshots: '1000' })
+const features = featuresOf(settings)
 
 export const raft: Algorithm<State, Message, Rules> = {
   name: 'raft-election',
@@ -60,6 +64,11 @@ export const raft: Algorithm<State, Message, Rules> = {
     )
   },
   claim: ({ node }) => ({ token: node.role.type === 'leader' ? node.term : null }),
+  monitored: {
+    ...RAFT_KV_INSIDE,
+    view: (node) => RAFT_KV_INSIDE.view(((node as ElectionNode).state as State).node),
+    details: () => ({ ...detailsOf(settings), isRead: () => false }),
+  },
 }
 
 function forward(state: State, event: SimEvent, turn: Turn<Rules>): State {

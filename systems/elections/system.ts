@@ -15,7 +15,7 @@ const OUTCOMES: readonly OutcomeRow[] = [
 ]
 
 export function electionSystem(algorithm: Algorithm): SimSystem {
-  const { name, summary, facts, roles, defects } = algorithm
+  const { name, summary, facts, roles, defects, monitored } = algorithm
   const bugs = Object.keys(defects)
   const variants = new Map(bugs.map((bug) => [bug, { ...algorithm.rules, ...defects[bug]?.rules }]))
   const tokenOf = (node: unknown) => {
@@ -38,6 +38,7 @@ export function electionSystem(algorithm: Algorithm): SimSystem {
     outcomes: OUTCOMES,
     nodes: { min: roles?.length ?? 1, max: roles?.length ?? 9 },
     ...(roles && { roles }),
+    ...(monitored && { monitored }),
     usual: { workload: 'leadership', nodes: 5 },
     election: () => ({ ...facts, electsWithinMs: ELECTS_WITHIN_MS, isBoundExact: true }),
     bugs,

@@ -109,7 +109,7 @@ function addOutcome(command: Command): void {
   command
     .optionsGroup('Verdict and files:')
     .option('--expect <verdict>', 'exit 0 only for this: valid, unknown, invalid[:ANOMALY]')
-    .option('--stop-on-violation', 'stop at the first linearizability violation')
+    .option('--stop-on-violation', 'stop once linearizability or a Raft monitor fails')
     .option('--confirm <times>', 're-run an invalid scenario this many times, on fresh clusters (default: 0)')
     .option('--name <name>', 'name of the folder of the run')
     .option('--out <folder>', 'where runs are kept', 'runs')

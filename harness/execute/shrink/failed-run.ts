@@ -127,7 +127,7 @@ function stopsAt({ name }: FoundAnomaly, record: RunRecord, { system, workload }
 
 /** The plan goes through its text, so that each try runs exactly what the user will get. */
 function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stops: boolean): PreparedRun {
-  const { storedSchedule, untilPlansEnd, expect, ...rest } = withoutRandomFaults(stored.scenario)
+  const { storedSchedule, untilPlansEnd, expect, stopOnMonitors, ...rest } = withoutRandomFaults(stored.scenario)
   const { familyFiles = [] } = stored
   const request = { name: NAME, from: SHRUNK_FILE, ...(familyFiles.length > 0 && { families: [...familyFiles] }) }
   const scenario = { ...rest, plans: [request], timeMs: (plan.timeNs as number) / 1e6 }

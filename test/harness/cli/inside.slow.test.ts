@@ -16,7 +16,7 @@ async function ran(command: string) {
 }
 
 describe('the account of what happened inside a simulated run', () => {
-  it.each([POWER_FAILS, `${POWER_FAILS} --stop-on-violation`])(
+  it.each([POWER_FAILS, `${POWER_FAILS} --stop-on-violation --expect invalid:stale-read`])(
     'names the fault and the log entry: %s',
     async (command) => {
       const { text, page } = await ran(command)

@@ -43,6 +43,25 @@ describe('a defect that no client sees', () => {
     expect(textOf(out, 'latest/history.jsonl')).toBe(textOf(directory, 'history.jsonl'))
   })
 
+  it('ends a run that stops at violations, unless a named anomaly is expected', async () => {
+    const options = { ...UNSYNCED, nemesis: 'none', time: '2s', stopOnViolation: true }
+    const { record } = await runOf(options)
+    expect([record.verdict, record.leftOut]).toEqual(['invalid', []])
+    expect(record.stopped.sentence).toContain('n2 committed')
+    expect(record.durationNs).toBeLessThan(2e9)
+    expect((await runOf({ ...options, expect: 'invalid:stale-read' })).record.stopped).toBeUndefined()
+  })
+
+  it.each([
+    ['none', []],
+    ['small-quorum', ['election-quorum']],
+  ])('is looked for in raft-election with bug=%s', async (bug, broken) => {
+    const { record } = await runOf({ system: 'raft-election', settings: { bug }, nemesis: 'none', time: '2s' })
+    expect(monitorsOf(record)[0].verdict).toBe('valid')
+    expect(brokenIn(record)).toEqual(expect.arrayContaining(broken))
+    expect(record.verdict).toBe(broken.length === 0 ? 'valid' : 'invalid')
+  })
+
   it('shrinks to a run without faults, since it needs none', async () => {
     const { directory } = await runOf(UNSYNCED)
     const out = temporaryFolder()
