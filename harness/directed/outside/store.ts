@@ -1,5 +1,5 @@
 /** The store under test, as a form from outside sees it. It remembers what the script did to the nodes, for the pictures of the report. */
-import type { ClientRequest } from '../../contracts/client.ts'
+import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import { ANY_CLIENT, type ClusterAbilities, NotReached, type ScriptContext } from '../../contracts/script.ts'
 import type { Served, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -143,11 +143,13 @@ export class Store {
     return steps.plainValue(completion.value)
   }
 
-  /** Sends several requests at once, and waits for their outcomes. */
-  *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<void> {
+  /** Sends several requests at once, and returns their outcomes. */
+  *burst(node: string, request: () => ClientRequest, deadlineMs: number = ANSWER_MS): Step<readonly Completion[]> {
     const begun: number[] = []
     for (let i = 0; i < AT_ONCE; i++) begun.push(yield* steps.begin(node, request(), deadlineMs, ANY_CLIENT))
-    for (const operation of begun) yield* steps.finish(operation)
+    const outcomes: Completion[] = []
+    for (const operation of begun) outcomes.push(yield* steps.finish(operation))
+    return outcomes
   }
 
   /**

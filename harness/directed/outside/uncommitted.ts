@@ -38,7 +38,7 @@ function* strand(store: Store, { leader, followers }: Roles, how: Stranding): St
   )
   yield* steps.sleep(50)
   const asked = yield* steps.begin(leader, read(), PROBE_MS, ANY_CLIENT)
-  for (let i = 0; how.hasTail && i < TAIL_BURSTS; i++) yield* store.burst(leader, store.filler, 20)
+  if (how.hasTail) yield* appendTail(store, leader)
   yield* steps.sleep(PROBE_MS)
   const [answer, decoyAnswer] = [yield* steps.finish(asked), yield* steps.finish(decoy)]
   const { completion } = yield { do: how.isAwaited ? 'peek' : 'await', operation: written }
@@ -67,6 +67,12 @@ function* strand(store: Store, { leader, followers }: Roles, how: Stranding): St
     isPlaced ? { found } : {},
   )
   return isViolated ? undefined : minority
+}
+
+/** Each of these writes costs a new client. The tail ends when those no longer start in time, since more would only load the host. */
+function* appendTail(store: Store, leader: string): Step<void> {
+  for (let i = 0; i < TAIL_BURSTS; i++)
+    if ((yield* store.burst(leader, store.filler, 20)).every(({ error }) => error?.code === 'deadline')) return
 }
 
 /** After this, no client, queue or socket can send the write again. Only the logs have it. */
