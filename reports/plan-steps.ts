@@ -38,6 +38,10 @@ export function latenessNs({ did, plannedNs, waitedNs = 0, beganNs }: StepRecord
   return did === 'trigger' ? 0 : Math.max(0, beganNs - plannedNs - waitedNs)
 }
 
+function overdueNs({ overdue }: StepRecord): number {
+  return overdue?.byNs ?? 0
+}
+
 export function latenessText(lateNs: number): string {
   return lateNs < ON_TIME_NS ? 'on time' : `${duration(lateNs)} late`
 }
@@ -84,6 +88,9 @@ export function stepSummary(record: RunRecord): string | undefined {
     return number === 0 ? [] : [counted(number, kind === 'inject' ? 'fault' : kind)]
   })
   const [worst] = lateSteps(steps)
+  const [oldest] = steps.filter((step) => overdueNs(step) > 0).sort((a, b) => overdueNs(b) - overdueNs(a))
+  if (oldest !== undefined && (worst === undefined || overdueNs(oldest) > latenessNs(worst)))
+    return `${listed(kinds)}; a step was reached ${latenessText(overdueNs(oldest))} for its event (${placeOf(oldest)})`
   if (worst !== undefined)
     return `${listed(kinds)}; began at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
   return `${listed(kinds)}${steps.every(({ did }) => did === 'trigger') ? '' : `; ${steps.length === 1 ? 'it' : 'all'} began on time`}`

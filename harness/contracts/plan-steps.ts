@@ -1,12 +1,13 @@
 /** The types of what a plan's steps take. docs/reference/plans.md describes them, and the reader in core/plan/ checks them again. */
 import type { CallMoment, FileCall } from '../core/faults/disk-faults.ts'
+import { type TimeUnit } from '../core/duration.ts'
 import type { Json } from '../core/json.ts'
 import type { MESSAGE_BOUNDS, MESSAGE_FLAGS, OPERATION_TYPES, TRIGGER_WORDS } from '../core/plan/grammar.ts'
 import type { NODE_WORDS, StepOutcome } from '../core/plan/step.ts'
 import type { MessagePattern, MessageType } from '../core/raft/message.ts'
 
-/** A time with its unit, such as '200ms' or '1.5s'. An offset may have a sign, as in '+30s'. */
-export type Time = `${number}${'ns' | 'us' | 'ms' | 's' | 'm' | 'h' | 'd'}` | 0
+/** A time with its unit, such as '200ms', '1.5s' or '1m30s'. An offset may have a sign, as in '+30s'. */
+export type Time = `${number}${TimeUnit}` | `${number}${'d' | 'h' | 'm' | 's'}${string}${'h' | 'm' | 's'}` | 0
 export type Percent = `${number}%` | 0
 
 /** A word such as 'leader', the name of a node or of a role, a name that `as` gave, the result of an earlier verb, or a list of these. */

@@ -70,7 +70,7 @@ export type Verbs = {
   restartStorm(nodes: Nodes, options?: Options<'restart-storm'>): Verb
   /** Kills and restarts one server after another. The last kill stays until it is healed. */
   rollingRestart(nodes: Nodes, options?: Options<'rolling-restart'>): Verb
-  /** Cuts the nodes, as a group, off from the others. By default it cuts both directions. */
+  /** Cuts the nodes, as a group, off from the others. By default it cuts both directions. Lists in a list are sides. */
   partition(nodes: Nodes, options?: Options<'partition'>): Verb
   /** Cuts the network in two halves, with these nodes in the smaller one. */
   halves(nodes: Nodes, options?: Options<'halves'>): Verb

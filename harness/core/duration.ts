@@ -1,14 +1,26 @@
-/** Parses and formats durations as users type them: '500ms', '60s', '2m', '1h'. */
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
+/** Parses and formats durations as users type them in options, settings and plans: '500ms', '5sec', '2m', '1m30s'. */
+import { parseAmount, type Units } from './amount.ts'
+
+const SPELLINGS = [
+  [1, ['ns']],
+  [1e3, ['us', 'µs', 'μs']], // Keyboards give either the micro sign or the Greek letter.
+  [1e6, ['ms', 'msec', 'millis', 'millisecond', 'milliseconds']],
+  [1e9, ['s', 'sec', 'secs', 'second', 'seconds']],
+  [60e9, ['m', 'min', 'mins', 'minute', 'minutes']],
+  [3_600e9, ['h', 'hr', 'hrs', 'hour', 'hours']],
+  [86_400e9, ['d', 'day', 'days']],
+] as const
+
+export type TimeUnit = (typeof SPELLINGS)[number][1][number]
+
+export const NANOSECONDS: Units = Object.fromEntries(SPELLINGS.flatMap(([ns, units]) => units.map((unit) => [unit, ns])))
 
 /** Node fires a timer at once if its delay is longer than this. */
 export const TIMER_MAX_MS = 2 ** 31 - 1
 
-/** Returns the duration in whole milliseconds, or undefined if the text is malformed or rounds to zero. */
+/** Returns the duration in whole milliseconds, or undefined if the text is malformed, has a sign or rounds to zero. */
 export function parseDurationMs(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text)
-  if (match === null) return undefined
-  const ms = Math.round(Number(match[1]) * (UNIT_MS[match[2] as string] as number))
+  const ms = /^[+-]/.test(text) ? 0 : (parseAmount(text, NANOSECONDS, 1e6)?.number ?? 0)
   return Number.isSafeInteger(ms) && ms >= 1 ? ms : undefined
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { basename } from 'node:path'
+import { overdueWarnings } from '../core/plan/overdue.ts'
 import { compose, watchOf } from '../../checkers/compose.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { isLocal } from '../contracts/system.ts'
@@ -107,7 +108,7 @@ async function runOn(
       ? watchOf(workload.checkers, factsOfRun(run), system.runtime !== 'sim')
       : undefined
   const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
-  const warnings = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
+  const known = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
   const store = RunStore.create(out, scenario, new Date())
   const { directory } = store
   const familyFiles = keepFiles(store, plan)
@@ -142,6 +143,7 @@ async function runOn(
     signal,
   }).finally(() => keepPlanDigest(store))
   const judged = withRecheck(withBlame(record, history, plan.workload), history, plan.workload)
+  const warnings = [...known, ...overdueWarnings(record.steps)]
   return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
 }
 

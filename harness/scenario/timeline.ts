@@ -1,4 +1,5 @@
 import type { PlannedFault } from '../core/faults/fault.ts'
+import { overdueWarnings } from '../core/plan/overdue.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { rehearsePlans } from './check-plans.ts'
@@ -18,6 +19,7 @@ export type Timeline = {
   /** True if a step repeats until the run ends. */
   readonly isEndless: boolean
   readonly leftOut: readonly string[]
+  readonly warnings: readonly string[]
 }
 
 export function timelineOf(run: PreparedRun): Timeline {
@@ -31,7 +33,7 @@ export function timelineOf(run: PreparedRun): Timeline {
     ...(place && { place }),
   }))
   const timeline = [...planned, ...random.flatMap(momentsOf)].filter(({ atNs }) => atNs <= scenario.timeMs * 1e6)
-  return { scenario, timeline: timeline.sort((a, b) => a.atNs - b.atNs), isEndless, leftOut }
+  return { scenario, timeline: timeline.sort((a, b) => a.atNs - b.atNs), isEndless, leftOut, warnings: overdueWarnings(steps, true) }
 }
 
 function momentsOf({ atNs, durationNs, fault: { type, target, role = target }, nodes = [] }: PlannedFault): Moment[] {

@@ -8,6 +8,8 @@ import { tableLines } from './table.ts'
 const HEAD = ['planned', 'began', 'late']
 /** If not all steps fit, this many of the latest ones are shown before the first ones. */
 const MOST_LATE = 3
+/** A fault that took this long to inject may have struck well after the time in the table. */
+const SLOW_NS = 1e9
 
 /**
  * Returns at most `height` lines of `width` characters, or none if not even one step fits. The last line counts the steps that were
@@ -51,10 +53,14 @@ function tableOf(steps: readonly StepRecord[], width: number): readonly string[]
     `${head}  step`,
     ...steps.flatMap((step, i) => {
       const what = withNodes(stepTitle(step), clipped(step.nodes.join(', '), 80))
-      const text = visibleLine([`${placeOf(step)} ${what}`, ...stepNotes(step)].join('; '))
+      const text = visibleLine([`${placeOf(step)} ${what}`, ...stepNotes(step), ...slowness(step)].join('; '))
       return wrapped(text, room).map(
         (part, k) => `${(k === 0 ? (starts[i] ?? '') : '').padEnd(head.length)}  ${clipped(part, room)}`,
       )
     }),
   ]
+}
+
+function slowness({ did, beganNs, doneNs }: StepRecord): readonly string[] {
+  return did === 'inject' && doneNs - beganNs >= SLOW_NS ? [`took until ${seconds(doneNs)}`] : []
 }

@@ -6,7 +6,8 @@ import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../../harness/core/faults/disk-faults.ts'
 import * as grammar from '../../harness/core/plan/grammar.ts'
 import { parameterKeys } from '../../harness/core/plan/parameters.ts'
-import { NANOSECONDS, type Units } from '../../harness/core/plan/quantity.ts'
+import type { Units } from '../../harness/core/amount.ts'
+import { NANOSECONDS } from '../../harness/core/duration.ts'
 import { IT, NODE_WORDS } from '../../harness/core/plan/step.ts'
 import { MESSAGE_TYPES } from '../../harness/core/raft/message.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
@@ -37,7 +38,7 @@ const [TIME, NODES, NAMES] = [ref('time'), ref('nodes'), ref('names')]
 const WHERE = { nodes: NAMES, node: NAMES }
 
 function quantity(units: Units, signs: string, example: string): Schema {
-  const pattern = `^[${signs}]?(\\d+|\\d*\\.\\d+) ?(${Object.keys(units).join('|')})$`
+  const pattern = `^[${signs}]?((\\d+|\\d*\\.\\d+) ?(${Object.keys(units).join('|')}) ?)+$`
   return anyOf(
     { type: 'string', pattern, examples: [example], patternErrorMessage: `Give a unit, as in ${example}.` },
     { const: 0 },
@@ -168,7 +169,7 @@ function stepSchema(): Schema {
     }),
   }
   const timing = described(grammar.TIMING_KEYS, {
-    at: TIME,
+    at: { allOf: [TIME, { not: { type: 'string', pattern: '^[+]' } }] },
     when: triggerSchema(),
     after: TIME,
     within: TIME,

@@ -82,6 +82,7 @@ export const VALID_STEPS = [
 /** Each step that both refuse, with a part of the reader's message or hint. */
 export const WRONG_STEPS = [
   ['{ kil: n1 }', "Did you mean 'kill'?"],
+  ['{ at: +10s, heal: all }', 'write `after: 10s`'],
   ['{ sleep: 1s }', "Did you mean 'wait'?"],
   ['{ kill:n1 }', "Did you mean 'kill: n1'?"],
   ['{ kill: n1, n2 }', 'put a list in brackets'],
@@ -104,7 +105,7 @@ export const WRONG_STEPS = [
   ['{ kill: {} }', "'kill' needs nodes"],
   ['{ kill: n1 n2 }', 'Put several nodes in brackets'],
   ['{ kill: n1, for: 3 }', 'Add a unit, as in 3s or 3ms.'],
-  ['{ kill: n1, for: 3sec }', 'The units are'],
+  ['{ kill: n1, for: 3sek }', 'The units are'],
   ['{ kill: n1, at: -1s }', 'a time that is not negative'],
   ['{ kill: n1, times: 0 }', 'at least 1, or forever'],
   ['{ kill: n1, times: "2" }', 'Remove the quotes.'],
@@ -134,7 +135,7 @@ export const SUBTLY_WRONG_STEPS = [
   ['{ kill: n1, every: 0s }', 'a time above zero'],
   ['{ kill: n1, times: forever, during: 1s }', "'during' cannot go with"],
   ['{ wait: 1s, as: x }', 'this step has none'],
-  ['{ wait: 999d }', 'a time such as'],
+  ['{ wait: 999d }', 'at most 104 days'],
   ['{ skew: n1, by: 1500us }', 'a whole number for offsetMs'],
   ['{ packet: n1, delay: 1ms, delayUs: 5 }', "gives 'delay' twice"],
   ['{ when: { log: /a(/ } }', 'Unterminated group'],

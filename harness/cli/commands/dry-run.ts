@@ -40,7 +40,7 @@ function previewOf(task: Repetition): readonly [data: object, text: string] {
   return [{ plan }, `${title}\n\nIts script chooses the faults while it runs.\nNothing was started.\n`]
 }
 
-function timelineText({ scenario, timeline, leftOut, isEndless }: Timeline): string {
+function timelineText({ scenario, timeline, leftOut, isEndless, warnings }: Timeline): string {
   const { name, seed, timeMs, untilPlansEnd, plans } = scenario
   const time = formatDurationMs(timeMs)
   const length = untilPlansEnd
@@ -61,6 +61,7 @@ function timelineText({ scenario, timeline, leftOut, isEndless }: Timeline): str
       ? ['Random faults may wait for a failover or a recovery, which postpones the later ones.']
       : []),
     ...leftOut.map((reason) => `left out: ${inPlainWords(reason)}`),
+    ...warnings.map((warning) => `warning: ${warning}`),
     'Nothing was started.',
   ]
   const faults =

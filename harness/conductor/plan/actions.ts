@@ -51,7 +51,7 @@ export type Due = { readonly step: PlanStep; readonly scope: Scope; readonly due
 
 type ScopedContext = ChoiceContext & { readonly names: Scope }
 
-type Chosen = {
+export type Chosen = {
   readonly sides: readonly (readonly string[])[]
   readonly leader: string | undefined
   readonly waitedNs: number
@@ -75,6 +75,11 @@ function runEnded({ action }: PlanStep): RunEnded {
   return new RunEnded(`the run ended before '${actionText(action)}'`, 'Give a longer `--time`, or none.')
 }
 
+/** A rehearsal cannot know which nodes a name will stand for. */
+export function isUnknowable({ isRehearsal }: Stage, choices: readonly NodeChoice[], scope: Scope): boolean {
+  return isRehearsal && choices.flat().some((choice) => typeof choice === 'string' && scope.get(choice) !== undefined)
+}
+
 /** Waits until each choice can be met, and returns with the turn to act. */
 export function* choose(
   stage: Stage,
@@ -84,6 +89,7 @@ export function* choose(
 ): Task<Chosen> {
   const { host, bell, isOver } = stage
   const { withinNs = WITHIN_NS } = step
+  const hasSides = step.action.do === 'cut' || 'hasSides' in step.action
   let firstNs: number | undefined
   for (;;) {
     if (!isOver()) yield { ask: 'turn' }
@@ -92,10 +98,8 @@ export function* choose(
     firstNs ??= askedNs
     const leader = yield* leaderFor(stage, choices, scope)
     const sides = chooseEach(choices, { ...contextOf(stage, scope, leader), spared })
-    // The two sides of a cut need two nodes between them. A rehearsal cannot know which nodes a name will stand for.
-    const isUnknowable =
-      stage.isRehearsal && choices.some((choice) => typeof choice === 'string' && scope.get(choice) !== undefined)
-    if (sides !== undefined && (sides.length === 1 || new Set(sides.flat()).size > 1 || isUnknowable))
+    // The two sides of a cut need two nodes between them.
+    if (sides !== undefined && (!hasSides || new Set(sides.flat()).size > 1 || isUnknowable(stage, choices, scope)))
       return { sides, leader, waitedNs: askedNs - firstNs }
     const isTimeUp = host.nowNs() >= firstNs + withinNs
     if (!needsLeader(choices, scope) || (stage.isRehearsal && isTimeUp))
@@ -111,8 +115,11 @@ export function* choose(
   }
 }
 
-/** Returns when the fault is in force. It returns undefined for a fault that the run which wrote the plan had skipped. */
-export function* inject(stage: Stage, action: FaultAction, due: Due, text?: string): Task<ActiveFault | undefined> {
+/**
+ * Returns when the fault is in force. It returns undefined for a fault that the run which wrote the plan had skipped. A caller that has
+ * chosen the nodes passes them in `chosen`.
+ */
+export function* inject(stage: Stage, action: FaultAction, due: Due, text?: string, chosen?: Chosen): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type = action.do === 'cut' ? 'cut' : action.family
   if (faults.active.length >= ACTIVE_MAX)
@@ -125,12 +132,12 @@ export function* inject(stage: Stage, action: FaultAction, due: Due, text?: stri
       "`ordeal list nemeses` lists them. If only some runs of a plan reach this step, name it in the plan's option `uses`.",
     )
   const spared = sparedBy(family, host.nodes, stage.roles)
-  const { sides, leader, waitedNs } = yield* choose(
+  const { sides, leader, waitedNs } = chosen ?? (yield* choose(
     stage,
     action.do === 'cut' ? [action.from, action.to] : [action.nodes],
     due,
     spared,
-  )
+  ))
   const hit = host.nodes.filter((node) => sides.flat().includes(node))
   if (hit.some((node) => spared.includes(node)))
     throw new Mistake(`${type} cannot hit the stand-in for EventBridge`, WHY_SPARED)
@@ -156,6 +163,7 @@ export function* inject(stage: Stage, action: FaultAction, due: Due, text?: stri
     origin,
     text: text ?? (action.do === 'cut' ? cutText(action, sides) : actionText(action)),
     family,
+    ...(due.step.action.do === 'fault' && { writtenAs: due.step.action.family }),
     label,
     applied,
     plannedNs: due.dueNs,
@@ -202,8 +210,15 @@ function tryFamily(ask: () => unknown): void {
   }
 }
 
-/** Keeps the fault in force, or flaps it, until its time is over, and then heals it. */
-export function* last({ faults, bell, isOver, isRehearsal }: Stage, fault: ActiveFault, forNs: number): Task {
+/** Keeps the faults of one step in force, or flaps them, until their time is over, and then heals them. */
+export function* last(stage: Stage, [first, ...others]: readonly ActiveFault[], forNs: number): Task {
+  const beside = new Group(stage.host)
+  for (const fault of others) beside.spawn(lastOne(stage, fault, forNs))
+  if (first !== undefined) yield* lastOne(stage, first, forNs)
+  if (others.length > 0) yield* beside.join()
+}
+
+function* lastOne({ faults, bell, isOver, isRehearsal }: Stage, fault: ActiveFault, forNs: number): Task {
   const endNs = fault.beganNs + forNs
   if (fault.flapNs !== undefined && !isRehearsal) yield* faults.flap(fault, fault.flapNs, endNs, isOver)
   yield* bell.until(() => isOver() || isEnding(fault), endNs)
@@ -248,6 +263,6 @@ function faultsMeant(
   if (named.length > 0) return own.filter(({ label }) => named.includes(label.fault))
   if (what === 'all') return own
   if (context.names.get(what) === undefined && stage.family(what) !== undefined)
-    return own.filter(({ label }) => label.family === what)
+    return own.filter(({ label, writtenAs = label.family }) => writtenAs === what)
   return on(candidatesOf(what, context))
 }

@@ -26,6 +26,8 @@ export type Injection = {
   readonly origin: Origin
   readonly text: string
   readonly family: FaultFamily
+  /** The family that the step names, by which `heal` finds the fault. The sides of a partition are separated by cuts. */
+  readonly writtenAs?: string
   readonly label: FaultLabel
   readonly applied: AppliedFault
   readonly plannedNs: number

@@ -4,6 +4,8 @@
  * the reason has been noted in the log.
  */
 import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
+import { overdueOf } from '../../core/plan/overdue.ts'
+import { injectAll } from './sides.ts'
 import {
   type Body,
   IT,
@@ -18,7 +20,7 @@ import {
 } from '../../core/plan/step.ts'
 import { actionText, triggerText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
-import { choose, contextOf, type Due, heal, inject, last, type Stage } from './actions.ts'
+import { choose, contextOf, type Due, heal, last, type Stage } from './actions.ts'
 import { elect } from './elect.ts'
 import { FileTrap } from './file-traps.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
@@ -186,7 +188,7 @@ export class Interpreter {
     for (let count = 0; count < this.#roundsOf(step) && !rounds.hasFailed; count++) {
       const untilNs = count < needed ? Math.min(lastNs, host.nowNs() + withinNs) : lastNs
       const trap = trigger.on === 'file' ? new FileTrap(this.#trapCount++) : undefined
-      const event = yield* this.#nextEvent(step, trigger, scope, untilNs, trap)
+      const event = yield* this.#nextEvent(step, trigger, scope, { reachedNs, untilNs }, trap)
       if (event === undefined && trap !== undefined) yield* trap.release()
       if (event === undefined && count >= needed) break
       if (event === undefined) {
@@ -219,7 +221,7 @@ export class Interpreter {
     step: PlanStep,
     trigger: Trigger,
     scope: Scope,
-    untilNs: number,
+    { reachedNs, untilNs }: { readonly reachedNs: number; readonly untilNs: number },
     trap?: FileTrap,
   ): Task<Fired | undefined> {
     const { host, bell, isOver } = this.#stage
@@ -228,7 +230,7 @@ export class Interpreter {
       throw new Mistake('a trigger cannot follow a leader or a follower', 'Name the node first with `choose` and `as`.')
     const nodes = words?.flatMap((word) => candidatesOf(word, contextOf(this.#stage, scope)))
     const sinceNs = scope.plan.isAimed === true ? host.nowNs() : (step.atNs ?? scope.sinceNs)
-    const wanted = { trigger, used: scope.used, sinceNs, nodes, trap: trap?.number }
+    const wanted = { trigger, used: scope.used, sinceNs, nodes, trap: trap?.number, afterNs: step.afterNs }
     if (trigger.on === 'file' && trap !== undefined && !isOver() && host.nowNs() < untilNs)
       yield* trap.set(trigger, nodes ?? host.nodes)
     let event: Fired | undefined
@@ -245,6 +247,7 @@ export class Interpreter {
       text: event.text ?? triggerText(trigger),
       nodes: event.node === '' ? [] : [event.node],
       ...times,
+      ...overdueOf(event.earliestNs ?? event.timeNs, reachedNs, step.afterNs),
     })
     return event
   }
@@ -274,14 +277,14 @@ export class Interpreter {
       case 'steps':
         return yield* this.#group(action.bodies, due)
       default: {
-        const fault = yield* inject(stage, action, due)
+        const injected = yield* injectAll(stage, action, due)
         if (scope.trap !== undefined) yield* scope.trap.release()
-        const [nodes, faults] = fault === undefined ? [[], []] : [fault.applied.hit, [fault.label.fault]]
+        const [nodes, faults] = [injected[0]?.applied.hit ?? [], injected.map(({ label }) => label.fault)]
         scope.noteInjected({ nodes, faults })
         const outcome = this.#named(due, nodes, faults)
-        if (fault === undefined || action.forNs === undefined) return outcome
-        if (lasting === undefined) yield* last(stage, fault, action.forNs)
-        else lasting.spawn(last(stage, fault, action.forNs))
+        if (injected.length === 0 || action.forNs === undefined) return outcome
+        if (lasting === undefined) yield* last(stage, injected, action.forNs)
+        else lasting.spawn(last(stage, injected, action.forNs))
         return outcome
       }
     }

@@ -3,6 +3,7 @@
  * before a real cluster starts, in TypeScript plans too. It also tells the run which faults and triggers to prepare.
  */
 import type { FaultFamily } from '../../contracts/nemesis.ts'
+import { ImaginaryEvents } from './imaginary-events.ts'
 import type { Rehearsal } from '../../contracts/rehearsal.ts'
 import { HarnessError, UsageError } from '../../core/errors.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
@@ -31,15 +32,21 @@ export type RehearsalSetting = {
 export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting): Rehearsal {
   const cluster = new ImaginaryCluster(setting.nodes, setting.roles)
   const families = new Set(plans.flatMap(({ uses = [] }) => uses))
+  const events = new ImaginaryEvents()
   const host = new SimHost(cluster, (family, { phase, nodes }) => {
+    if (phase !== 'applied' && phase !== 'healed') return
+    events.noteFault(phase, STOPPING.test(family) ? nodes : [], cluster.nowNs())
+    const mayElect = DEPOSING.test(family) || family === 'cut'
+    if (phase === 'applied' && mayElect && nodes.includes(cluster.leading)) events.noteElection(cluster.nowNs())
     if (phase === 'applied' && DEPOSING.test(family)) cluster.depose(nodes)
   })
   const triggers = new Map<string, Trigger>()
   const rehearsed: EventSource = {
     arm: (trigger) => void triggers.set(JSON.stringify(trigger), trigger),
-    next: ({ trigger, nodes }) => ({
-      node: trigger.on === 'operation' && setting.followsLeader === true ? '' : (nodes?.[0] ?? cluster.leading),
+    next: (wanted) => ({
+      node: wanted.trigger.on === 'operation' && setting.followsLeader === true ? '' : (wanted.nodes?.[0] ?? cluster.leading),
       timeNs: cluster.nowNs(),
+      earliestNs: events.take(wanted, cluster.nowNs()),
     }),
   }
   const { timeNs = Number.POSITIVE_INFINITY } = setting
@@ -75,6 +82,7 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
 
 /** The imaginary leader loses its place to these faults, so that the timeline reads like a real one. */
 const DEPOSING = /^(kill|pause|power|partition)$/
+const STOPPING = /^(kill|power|graceful-stop)$/
 
 function familyOrNone({ family }: RehearsalSetting, type: string, isNeeded = false): FaultFamily | undefined {
   try {

@@ -14,15 +14,16 @@ import type { Bell } from './waiting.ts'
 
 /**
  * `text` describes the event if the trigger's own words would not be true of it. `node` is '' for an operation of a client that
- * follows the leader.
+ * follows the leader. Only a rehearsal gives `earliestNs`, the first time at which a run could have seen the event.
  */
-export type Fired = { readonly node: string; readonly timeNs: number; readonly text?: string; readonly trap?: number }
+export type Fired = { readonly node: string; readonly timeNs: number; readonly text?: string; readonly trap?: number; readonly earliestNs?: number }
 
 /** The events that a waiting step accepts. `used` is its scope's count for each trigger, which `next` advances. */
 export type Wanted = {
   readonly trigger: Trigger
   readonly used: Map<string, number>
   readonly sinceNs: number
+  readonly afterNs?: number | undefined
   readonly nodes: readonly string[] | undefined
   /** A step that waits for a file accepts only the calls that its own trap holds. */
   readonly trap?: number | undefined

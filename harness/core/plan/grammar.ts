@@ -81,6 +81,9 @@ export const OPERATION_TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 export const MESSAGE_BOUNDS = ['termAtLeast', 'termAtMost', 'indexAtLeast', 'commitAtLeast'] as const
 export const MESSAGE_FLAGS = ['reject', 'withEntries'] as const
 
+/** These verbs act on the links of one group of nodes, and take no sides. */
+export const ON_LINKS: readonly string[] = ['isolate', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way', 'packet', 'netem', 'rate']
+
 /** A name that `as` gives. */
 export const NAME = /^[\p{L}_][\p{L}\p{N}_-]*$/u
 

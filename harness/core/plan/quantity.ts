@@ -1,28 +1,12 @@
-/** Parses and formats the numbers with units in plans. The arithmetic is on whole numbers, so that a written time is read back exactly. */
-
+/** Parses and formats the numbers with units in plans. */
+import { parseAmount, type Units } from '../amount.ts'
+import { NANOSECONDS } from '../duration.ts'
 import type { Json } from '../json.ts'
 
-/** Each unit,, as a multiple of the smallest. */
-export type Units = { readonly [unit: string]: number }
-
-export const NANOSECONDS: Units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3_600e9, d: 86_400e9 }
-
 /** Returns the number in a text such as '+1.5s', in multiples of `per`. Returns undefined if it is malformed, too large or not whole. */
-export function parseQuantity(text: string, units: Units, per = 1): number | undefined {
-  const match = /^([+-]?)(?=\.?\d)(\d{0,20})(?:\.(\d{1,20}))? ?(\D+)$/.exec(text)
-  const [, sign, whole, fraction = '', unit = ''] = match ?? []
-  if (!Object.hasOwn(units, unit)) return undefined
-  const scaled = BigInt(`${sign}${whole}${fraction}`) * BigInt(units[unit] as number)
-  const divisor = 10n ** BigInt(fraction.length) * BigInt(per)
-  // Code that builds a time from floating-point numbers, as in `${0.1 + 0.2}s`, leaves an error far below one unit.
-  const rounded = (2n * scaled + (scaled < 0n ? -divisor : divisor)) / (2n * divisor)
-  const error = scaled - rounded * divisor
-  const isWhole = (error < 0n ? -error : error) * 1_000n < divisor && (rounded !== 0n || scaled === 0n)
-  return isWhole && Number.isSafeInteger(Number(rounded)) ? Number(rounded) : undefined
-}
-
-export function parseDurationNs(text: string): number | undefined {
-  return parseQuantity(text, NANOSECONDS)
+export function parseQuantity(text: string, units: Units, per: number): number | undefined {
+  const amount = parseAmount(text, units, per)
+  return amount?.isWhole === true && Number.isSafeInteger(amount.number) ? amount.number : undefined
 }
 
 /** Formats a time exactly, as in '200ms' or '5.000000123s'. */

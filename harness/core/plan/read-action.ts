@@ -1,5 +1,5 @@
 /** Finds the verb of a step, and reads its action. */
-import { ACTION_KEYS, LASTING_KEYS, STEP_KEYS, TIMING_KEYS } from './grammar.ts'
+import { ACTION_KEYS, LASTING_KEYS, ON_LINKS, STEP_KEYS, TIMING_KEYS } from './grammar.ts'
 import { parameterKeys, readParameters, type Vocabulary } from './parameters.ts'
 import { readNodes, readWord } from './read-nodes.ts'
 import type { Action, NodeChoice } from './step.ts'
@@ -126,6 +126,7 @@ function readFault(step: Written, verb: string, vocabulary: Vocabulary): Action 
     do: 'fault',
     family,
     nodes: wasSkipped ? [] : readNodes(nodes),
+    ...(hasSides(nodes, verb === 'fault' ? family : verb) && { hasSides: true }),
     parameters:
       verb === 'isolate'
         ? { direction: 'both' }
@@ -133,6 +134,18 @@ function readFault(step: Written, verb: string, vocabulary: Vocabulary): Action 
     ...readLasting(step),
     ...step.optional('was', 'was', readWord),
   }
+}
+
+/** The union of lists that are meant as sides would be another fault, so a verb on links either reads the sides or refuses them. */
+function hasSides(nodes: Written, verb: string): boolean {
+  const items = nodes.items()
+  const lists = items.filter(({ isList }) => isList).length
+  if (verb === 'partition') return items.length > 1 && lists > 0
+  if (lists < 2 || !ON_LINKS.includes(verb)) return false
+  throw nodes.mistake(
+    `'${verb}' takes one group of nodes, but got ${lists} lists`,
+    'Put the nodes in one list. To separate sides, write `partition: [[n1, n2], [n3]]` or `cut: { from: A, to: B }`.',
+  )
 }
 
 function readFamily(name: Written, { families, find }: Vocabulary): string {

@@ -96,7 +96,7 @@ function actionOf(step: Written, vocabulary: Vocabulary): Action {
 
 function readTiming(step: Written): Omit<PlanStep, 'action'> {
   return {
-    ...step.optional('at', 'atNs', (time) => time.time()),
+    ...step.optional('at', 'atNs', readAt),
     ...step.optional('when', 'when', readTrigger),
     ...step.optional('after', 'afterNs', (time) => time.time()),
     ...step.optional('within', 'withinNs', (time) => time.positiveTime()),
@@ -109,6 +109,15 @@ function readTiming(step: Written): Omit<PlanStep, 'action'> {
     ...(step.has('background') && step.at('background').flag() && { isBackground: true }),
     ...step.optional('tolerance', 'toleranceNs', (time) => time.time()),
   }
+}
+
+function readAt(written: Written): number {
+  const [, time] = /^\s*\+\s*(.+)/.exec(typeof written.value === 'string' ? written.value : '') ?? []
+  if (time === undefined) return written.time()
+  throw written.expected(
+    'a time since the start of the run, without a sign',
+    `To act that much later than the step before, write \`after: ${time}\`.`,
+  )
 }
 
 function readName(written: Written): string {

@@ -64,6 +64,8 @@ export type Action =
       readonly do: 'fault'
       readonly family: string
       readonly nodes: NodeChoice
+      /** True if `nodes` lists the sides of a partition, and is no union. */
+      readonly hasSides?: true
       /** The parameters that the step gives, under the family's own names and in its units. */
       readonly parameters: { readonly [name: string]: Json }
       /**

@@ -35,7 +35,8 @@ export function actionText(action: Action): string {
   }
 }
 
-function faultText({ family, nodes, parameters }: Action & { readonly do: 'fault' }): string {
+function faultText({ family, nodes, parameters, hasSides }: Action & { readonly do: 'fault' }): string {
+  if (hasSides) return `${family} ${[nodes].flat().map(nodesText).join(' | ')}`
   const hit = nodesText(nodes)
   if (family === 'partition' && parameters['direction'] === 'both') return `isolate ${hit}`
   // A plan that a run wrote has every parameter, also those that change nothing and the seed of an order.

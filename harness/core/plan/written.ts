@@ -3,7 +3,8 @@ import type { ErrorFacts, UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 import { nearestName } from '../nearest.ts'
 import { planMistake } from './mistake.ts'
-import { parseDurationNs } from './quantity.ts'
+import { parseAmount } from '../amount.ts'
+import { NANOSECONDS } from '../duration.ts'
 import type { Place } from './step.ts'
 
 /** The keys and list indexes that lead from the top of a plan to a value. */
@@ -97,11 +98,20 @@ export class Written {
   /** Returns a time in ns, which may be zero. */
   time(): number {
     const { value } = this
-    const ns = value === 0 ? 0 : typeof value === 'string' ? parseDurationNs(value) : undefined
-    if (ns !== undefined && ns >= 0) return ns
+    if (value === 0) return 0
+    const amount = typeof value === 'string' ? parseAmount(value.trim(), NANOSECONDS, 1) : undefined
+    if (amount?.isWhole === true) {
+      if (amount.number < 0) throw this.expected('a time that is not negative')
+      if (!Number.isSafeInteger(amount.number)) throw this.expected('a time of at most 104 days')
+      return amount.number
+    }
     const isBare = /^\+?[\d.]+$/.test(typeof value === 'string' || typeof value === 'number' ? `${value}` : '')
-    const hint = isBare ? `Add a unit, as in ${value}s or ${value}ms.` : 'The units are ns, us, ms, s, m, h and d.'
-    throw this.expected(ns === undefined ? 'a time such as 3s or 200ms' : 'a time that is not negative', hint)
+    throw this.expected(
+      'a time such as 3s or 200ms',
+      isBare
+        ? `Add a unit, as in ${value}s or ${value}ms.`
+        : 'The units are ns, us, ms, s, m, h and d. Give each number one, the largest first, as in 1m30s.',
+    )
   }
 
   positiveTime(): number {

@@ -16,6 +16,11 @@ export type StepRecord = {
   readonly plannedNs: number
   /** The part of the delay in which no node had the role that the step names. It does not count as lateness. */
   readonly waitedNs?: number
+  /**
+   * A trigger has this if its step was reached `byNs` after it should have acted, which is `afterNs` after the event. In a rehearsal,
+   * `byNs` is the most that a run could show.
+   */
+  readonly overdue?: { readonly byNs: number; readonly afterNs: number }
   /** The time at which ordeal began to act. */
   readonly beganNs: number
   /** The time at which the cluster had carried out the action. The measurement comes after it. */

@@ -1,6 +1,7 @@
 /** The options of `ordeal check`, and the steps that all kinds of input share. */
 
 import { assertNames, budgetIn, showProgress } from '../../../checkers/history-file.ts'
+import { parseDurationMs } from '../../core/duration.ts'
 import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
 import type { FileHead } from '../../../reports/checked-file.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
@@ -65,7 +66,7 @@ export async function withinBudget<Result>(
   check: (budget: Budget) => Promise<Result>,
 ): Promise<Result> {
   const { steps, memory, timeLimit } = options
-  const { deadline, ...limits } = budgetIn({ steps, memory, timeLimit })
+  const { deadline, ...limits } = budgetIn({ steps, memory, timeLimit: inMilliseconds(timeLimit) })
   const budget = { ...DEFAULT_BUDGET, ...limits, ...(deadline === undefined ? {} : { signal: signalAfter(deadline) }) }
   const done = showProgress(`checking ${given}`)
   try {
@@ -80,7 +81,13 @@ const DEFAULT_TIME_LIMIT_MS = 50_000
 
 /** Returns the time limit of a file's search, as `--time-limit` takes it. It is undefined if the steps are the limit. */
 export function timeLimitOf({ steps, timeLimit }: CheckOptions): string | undefined {
-  return timeLimit ?? (steps === undefined ? `${DEFAULT_TIME_LIMIT_MS}ms` : undefined)
+  return inMilliseconds(timeLimit) ?? (steps === undefined ? `${DEFAULT_TIME_LIMIT_MS}ms` : undefined)
+}
+
+/** The library knows fewer spellings of a time than ordeal. A text that is no time is left for the library to refuse. */
+function inMilliseconds(time: string | undefined): string | undefined {
+  const ms = parseDurationMs(time ?? '')
+  return ms === undefined ? time : `${ms}ms`
 }
 
 /** Adds the default time limit to the budget of a file's search, unless the user has set a limit. */

@@ -8,6 +8,7 @@
  */
 
 import { cut as cutFamily } from '../../../nemesis/families/cut.ts'
+import { overdueWarnings } from '../../core/plan/overdue.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
@@ -122,7 +123,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   if (load !== undefined) yield* load.stop()
   yield* healAndRead(parts, conductor, tell, stops)
   // An attempt that stopped early may not have come to the steps that it had prepared.
-  const warnings = stops.length === 0 ? unusedWarnings(unused) : []
+  const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
   const reasons = stops.map(({ message }) => message)
   return { notes, reasons, retrying: stops[0]?.retrying ?? {}, isScriptDone, warnings, conductor }
 }

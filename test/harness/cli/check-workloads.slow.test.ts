@@ -30,7 +30,7 @@ describe('ordeal check without options', () => {
   })
 
   it('limits a search to 50 s, unless the user sets a limit', () => {
-    expect([{}, { steps: '1G' }, { timeLimit: '5m' }].map(timeLimitOf)).toEqual(['50000ms', undefined, '5m'])
+    expect([{}, { steps: '1G' }, { timeLimit: '1m30s' }].map(timeLimitOf)).toEqual(['50000ms', undefined, '90000ms'])
   })
 })
 

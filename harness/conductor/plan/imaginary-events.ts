@@ -1,0 +1,47 @@
+/** Estimates, for a rehearsal, how long an event may have waited when its step is reached. It goes by the faults that cause such events. */
+import type { Wanted } from './triggers.ts'
+
+type Cause = { readonly node: string; readonly timeNs: number }
+
+export class ImaginaryEvents {
+  readonly #processes: { readonly start: Cause[]; readonly exit: Cause[] } = { start: [], exit: [] }
+  #electedNs: number | undefined
+  #injectedNs = 0
+  #actedNs = 0
+
+  noteElection(timeNs: number): void {
+    this.#electedNs = timeNs
+  }
+
+  /** `stopped` has the nodes whose processes the fault ends. */
+  noteFault(phase: 'applied' | 'healed', stopped: readonly string[], timeNs: number): void {
+    this.#actedNs = timeNs
+    if (phase === 'applied') this.#injectedNs = timeNs
+    this.#processes[phase === 'applied' ? 'exit' : 'start'].push(...stopped.map((node) => ({ node, timeNs })))
+  }
+
+  /** Returns the earliest time of the event that a step takes now, and marks the event as used. */
+  take({ trigger, used, sinceNs, nodes, afterNs }: Wanted, nowNs: number): number {
+    const key = JSON.stringify(trigger)
+    if (trigger.on === 'start' || trigger.on === 'exit') {
+      const causes = this.#processes[trigger.on]
+      for (let i = used.get(key) ?? 0; i < causes.length; i++) {
+        const { node, timeNs } = causes[i] as Cause
+        used.set(key, i + 1)
+        if (timeNs >= sinceNs && nodes?.includes(node) !== false) return timeNs
+      }
+      return nowNs
+    }
+    // The other events cannot be counted, so `used` holds the time up to which they were taken.
+    const fromNs = Math.max(sinceNs, used.get(key) ?? 0)
+    used.set(key, nowNs)
+    if (trigger.on === 'file' || (trigger.on === 'operation' && trigger.nth === undefined)) return nowNs
+    if (trigger.on === 'new-leader') {
+      const causeNs = this.#electedNs ?? this.#injectedNs
+      this.#electedNs = undefined
+      return causeNs >= fromNs ? causeNs : nowNs
+    }
+    // A step that directly follows an action usually waits for its effect. A delay shows that the moment matters.
+    return this.#actedNs === nowNs && afterNs === undefined ? nowNs : fromNs
+  }
+}

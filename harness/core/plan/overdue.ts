@@ -1,0 +1,46 @@
+/**
+ * Notices a step that reacts to an old event. Steps run in sequence, so an event waits while an earlier step does. Plans rely on that,
+ * and so it gives a warning and changes no verdict.
+ */
+import type { StepRecord } from '../results/step-record.ts'
+import { durationText } from './quantity.ts'
+import { placeText } from './text.ts'
+
+/** Timers are not more exact than this. */
+const ON_TIME_NS = 1e6
+/** The action that causes an event, such as the start of a container, may itself go on for this long after it. */
+const WARNED_NS = 500e6
+/** A step with `after` aims at a moment, so less is enough for a warning. */
+const WARNED_WITH_DELAY_NS = 100e6
+const WARNINGS_MAX = 3
+
+export function overdueOf(eventNs: number, reachedNs: number, afterNs = 0): Pick<StepRecord, 'overdue'> {
+  const byNs = reachedNs - eventNs - afterNs
+  return byNs < ON_TIME_NS ? {} : { overdue: { byNs, afterNs } }
+}
+
+/** Returns a warning for each of the first steps that were overdue. A step that repeats has one, for its first such round. */
+export function overdueWarnings(steps: readonly StepRecord[] = [], isRehearsal = false): readonly string[] {
+  const warnings = new Map<string, string>()
+  for (const { overdue, place, plan, text, beganNs } of steps) {
+    if (overdue === undefined) continue
+    const { byNs, afterNs } = overdue
+    // A report may be shared, so it leaves out the folder of the plan.
+    const where = place === undefined ? `plan '${plan}'` : placeText(place).replace(/^.*[/\\]/, '')
+    if (warnings.has(where) || byNs < (afterNs > 0 ? WARNED_WITH_DELAY_NS : WARNED_NS)) continue
+    const [delay, reached] = [tenths(afterNs + byNs, Math.round), tenths(beganNs, Math.ceil)]
+    const asked = afterNs > 0 ? `${durationText(afterNs)} after it` : 'at once'
+    warnings.set(
+      where,
+      `${where}: the step ${isRehearsal ? 'may act up to' : 'came'} ${delay} after its event (${text}), and not ${asked}, ` +
+        `because the steps before it ${isRehearsal ? 'last' : 'lasted'} until ${reached}. ` +
+        'To react in time, add `background: true` to the earlier step that waits. ' +
+        `To take only later events, add \`at: ${reached}\` to this one.`,
+    )
+  }
+  return [...warnings.values()].slice(0, WARNINGS_MAX)
+}
+
+function tenths(ns: number, round: (tenths: number) => number): string {
+  return durationText(round(ns / 1e8) * 1e8)
+}
