@@ -264,13 +264,13 @@ async function clusterOf(
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
   const { raftLog } = system
-  const processes = processPort(nodes, undefined, disks)
   const disk =
     disks &&
     new DiskPort(
       nodes.map(({ name }) => name),
       disks,
     )
+  const processes = processPort(nodes, undefined, disks, (node) => disk?.hasTrap(node) === true)
   const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
   const { onProgress } = options
   const watch = containerWatch({ ...engine, nodes, containerOf, proxy, stopped, onProgress })

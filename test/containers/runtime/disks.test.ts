@@ -133,6 +133,27 @@ describeWithEngine('the disks of nodes', () => {
     })
   })
 
+  it('let a server die that waits for the folder in which the rename of its child is held', async () => {
+    const run = nextRun()
+    const script = 'until [ -e /go ]; do sleep 0.05; done; rm /go; : > /data/blocked; wait'
+    const container = (plan, node) => {
+      const listener = LISTENER.container(plan, node)
+      return { ...listener, command: ['sh', '-c', `"$@" & ${script}`, 'sh', ...listener.command], dataPaths: ['/data'] }
+    }
+    const cluster = await startCluster({ ...LISTENER, container }, { ...(await optionsOf(1, run)), ports: ['disk'] })
+    onTestFinished(() => cluster.stop())
+    const shell = (line) => execIn(docker.getContainer(`ordeal-${run}-n1`), ['sh', '-c', line])
+    const held = new Promise((resolve) => cluster.watch({ on: 'file' }, resolve))
+    await cluster.ports.perform({ port: 'disk', do: 'trap', trap: 1, nodes, files: 'new', call: 'rename', moment: 'before' })
+    const renamed = shell('touch /data/old; mv /data/old /data/new')
+    await held
+    await shell('touch /go; until [ ! -e /go ] && grep -q "^State:.D" /proc/1/status; do sleep 0.05; done')
+    for (const what of ['kill', 'start']) await cluster.ports.perform({ port: 'process', do: what, nodes })
+    await renamed
+    // A kill that waited for the end of the hold would have let the rename happen.
+    expect((await shell('ls /data')).stdout).toContain('old')
+  })
+
   it('are removed with a file system that no longer answers', async () => {
     const run = nextRun()
     const container = (plan, node) => ({ ...LISTENER.container(plan, node), dataPaths: ['/data'] })

@@ -59,6 +59,10 @@ export class DiskPort {
     }
   }
 
+  hasTrap(node: string): boolean {
+    return nodeNamed(this.#nodes, node).traps.size > 0
+  }
+
   /** Adds the calls that traps hold to the events that `others` can watch. */
   watching(others: WatchCluster): WatchCluster {
     return (watched, notify) => {

@@ -14,7 +14,7 @@ import type { DockerNode } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
 import { isFrozen } from './freezer.ts'
 import { joining, unjoined } from './joining.ts'
-import { countThreads, type HelperKind, resumeProcesses, stopProcesses, type Threads } from './stop-signals.ts'
+import { countThreads, type HelperKind, killChildren, resumeProcesses, stopProcesses, type Threads } from './stop-signals.ts'
 
 type ProcessStep = Extract<PortStep, { port: 'process' }>
 type ProcessCheck = Extract<PortCheck, { port: 'process' }>
@@ -32,6 +32,7 @@ export function processPort(
   nodes: readonly DockerNode[],
   follow?: () => Promise<void>,
   disks?: ClusterDisks,
+  mayHoldCall: (node: string) => boolean = () => false,
 ): ProcessPort {
   const servers = nodes.map((node) => ({ name: node.name, node, turns: new InTurn() }))
   return {
@@ -39,7 +40,9 @@ export function processPort(
       if (step.do === 'power' && disks === undefined) throw noPower()
       const what = step.do
       const change = async (node: DockerNode) => {
-        await CHANGES[what](node).catch((cause: unknown) => {
+        const changed = CHANGES[what](node)
+        const mayHang = (what === 'kill' || what === 'power') && mayHoldCall(node.name)
+        await (mayHang ? withChildren(node, changed) : changed).catch((cause: unknown) => {
           const message = `the engine could not ${what} ${node.name}: ${messageOf(cause)}`
           throw new EnvironmentError('PROCESS_FAILED', message, { facts: { node: node.name, do: what }, cause })
         })
@@ -88,6 +91,20 @@ const CHANGES: { readonly [what in ProcessStep['do']]: (node: DockerNode) => Pro
     hasFreezer(node)
       ? unless(node, ({ Paused }) => !Paused, node.server.unpause())
       : helperKind(node).then((kind) => resumeProcesses(node.server, kind)),
+}
+
+/** A kill usually takes less time than this. */
+const KILL_MS = 250
+
+/**
+ * Awaits a kill, and helps it if it hangs. The engine signals only process 1, whose children die after it. But the held call of a child
+ * locks its file or folder, and no signal ends a wait for that lock. On Podman, the helper could start the dead server again (joining.ts).
+ */
+async function withChildren(node: DockerNode, killed: Promise<void>): Promise<void> {
+  const hangs = await Promise.race([killed.then(() => false), sleep(KILL_MS, true)])
+  if (hangs && traitsOf(node.server)?.isPodman !== true)
+    await killChildren(node.server, await helperKind(node)).catch(() => {}) // The helper dies with the server, and may not answer.
+  await killed
 }
 
 type State = Docker.ContainerInspectInfo['State']

@@ -1,7 +1,8 @@
 /**
  * Pauses a server with SIGSTOP, for an engine that has no freezer. The engine signals process 1, which ignores SIGSTOP
  * from inside its own namespace. A temporary container in that namespace signals the other processes, resumes all, and
- * reads the state of every thread. The server's image therefore needs no shell.
+ * reads the state of every thread. The server's image therefore needs no shell. The same container ends the children of
+ * a server that cannot die before them.
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -41,6 +42,8 @@ const SCRIPTS = {
   stop: 'for _ in {1..200}; do [ $running = 0 ] && break; kill -STOP $awake 2>/dev/null; sleep 0.01; count; done',
   // SIGCONT wakes process 1 even from inside its namespace.
   resume: '[ $stopped = 0 ] || kill -CONT $asleep $awake 2>/dev/null',
+  // Process 1 may have lost its mounts already, so this does not go by `count`. The whole namespace ends with that process anyway.
+  kill: 'kill -KILL -1',
   look: '',
 }
 
@@ -60,6 +63,11 @@ export async function stopProcesses(server: Docker.Container, helper: HelperKind
 /** Resumes the stopped processes of a container. It sends no signal if none is stopped. */
 export async function resumeProcesses(server: Docker.Container, helper: HelperKind): Promise<void> {
   await runScript(server, helper, 'resume')
+}
+
+/** Kills all processes of a container but process 1, which only the engine can kill. */
+export async function killChildren(server: Docker.Container, helper: HelperKind): Promise<void> {
+  await runScript(server, helper, 'kill')
 }
 
 /** Counts the container's threads. Returns undefined if it does not run, or if it shares its process namespace. */
@@ -82,7 +90,7 @@ async function runScript(
   try {
     const { exitCode, stdout, stderr } = await runOnce(engineOf(server), {
       ...helper,
-      command: ['bash', '-c', [COUNT, SCRIPTS[script], 'echo $stopped $running'].join('\n')],
+      command: ['bash', '-c', [script === 'kill' ? 'stopped=0 running=0' : COUNT, SCRIPTS[script], 'echo $stopped $running'].join('\n')],
       rights: CONTAINER_KINDS.signals,
       place: { PidMode: `container:${server.id}`, NetworkMode: 'none' },
       deadlineMs: DEADLINE_MS,
