@@ -12,7 +12,7 @@ import type { Readable } from 'node:stream'
 import { setImmediate as immediate, setTimeout as later } from 'node:timers/promises'
 import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../contracts/client.ts'
 import { UsageError } from '../core/errors.ts'
-import { hideSecrets } from '../core/secrets.ts'
+import { hideInError, hideSecrets, noteSecrets } from '../core/hide-secrets.ts'
 import { type ClientProcess, startClient } from './client-process.ts'
 import { commandAnswer, completionOf } from './command-answer.ts'
 
@@ -62,7 +62,6 @@ export class CommandClient implements AsyncClient {
   readonly #waiting = new Map<number, Waiting>()
   readonly #stderrTail: string[] = []
   readonly #started: () => void
-  readonly #environment: NodeJS.ProcessEnv
   #asked = 0
   #answered = 0
   /** The reason why the client takes no more requests: it died, or it broke the protocol, which the user must fix. */
@@ -78,8 +77,8 @@ export class CommandClient implements AsyncClient {
   ) {
     const [program = '', ...args] = command.map((word) => word.replaceAll('{target}', target))
     this.#started = started
-    this.#environment = { ...environment, [TARGET_VARIABLE]: target }
-    this.#process = startClient(program, args, this.#environment, folder)
+    noteSecrets(environment, [command])
+    this.#process = startClient(program, args, { ...environment, [TARGET_VARIABLE]: target }, folder)
     const { child } = this.#process
     child.stdin.on('error', () => {}) // Ignore a failed write to a dead client. The 'close' event reports its death.
     this.#closed = new Promise((resolve) => {
@@ -138,29 +137,22 @@ export class CommandClient implements AsyncClient {
     if (this.#broken !== undefined || line.trim() === '') return
     const answer = commandAnswer(line)
     if (typeof answer === 'string') {
-      this.#break('CLIENT_ANSWER', `the client ${answer}: ${line}`, LOGS_HINT)
+      this.#break('CLIENT_ANSWER', `the client ${answer}: ${hideSecrets(line)}`, LOGS_HINT)
       return
     }
     const waiting = this.#waiting.get(answer.id)
     if (waiting === undefined) {
       const why = answer.id >= 1 && answer.id <= this.#asked ? 'answered twice' : 'answered what was not asked'
-      this.#break('CLIENT_ANSWER', `the client ${why}: ${line}`)
+      this.#break('CLIENT_ANSWER', `the client ${why}: ${hideSecrets(line)}`)
       return
     }
     if (this.#answered++ === 0) this.#started()
     this.#waiting.delete(answer.id)
-    waiting.settle(this.#withoutSecrets(completionOf(answer, waiting.request)))
-  }
-
-  /** Hides secrets in the completion's error message, which may quote the server's address with a password. */
-  #withoutSecrets(completion: Completion): Completion {
-    const { error } = completion
-    if (error === undefined) return completion
-    return { ...completion, error: { ...error, message: hideSecrets(error.message, this.#environment) } }
+    waiting.settle(hideInError(completionOf(answer, waiting.request)))
   }
 
   #die(how: string): void {
-    this.#died = hideSecrets([how, ...this.#stderrTail].join('\n'), this.#environment)
+    this.#died = hideSecrets([how, ...this.#stderrTail].join('\n'))
     for (const { request, settle } of this.#waiting.values()) settle(dead(request, this.#died))
     this.#waiting.clear()
   }

@@ -3,6 +3,7 @@
  * the system under test is never an error of the harness. It is an outcome in the history.
  */
 import type { Json } from './json.ts'
+import { hideInOwnText } from './hide-secrets.ts'
 import { visible } from './visible.ts'
 
 export type ErrorFacts = { readonly [name: string]: Json }
@@ -18,7 +19,7 @@ export type ErrorDetails = {
 /**
  * The base class of ordeal's errors. `code` is stable and in UPPER_SNAKE case, and `exitCode` is the command's exit
  * code. An error may quote a server's log and be printed by any program, such as a test runner, so all its text is
- * escaped here.
+ * escaped here, and its secrets are hidden.
  */
 export abstract class HarnessError extends Error {
   abstract readonly exitCode: number
@@ -27,26 +28,30 @@ export abstract class HarnessError extends Error {
   readonly facts: ErrorFacts
 
   constructor(code: string, message: string, details: ErrorDetails = {}) {
-    super(visible(message), details.cause === undefined ? undefined : { cause: visibleCause(details.cause) })
+    super(printable(message), details.cause === undefined ? undefined : { cause: visibleCause(details.cause) })
     this.name = new.target.name
     this.code = code
-    this.hint = details.hint === undefined ? undefined : visible(details.hint)
+    this.hint = details.hint === undefined ? undefined : printable(details.hint)
     this.facts = visibleJson(details.facts ?? {}) as ErrorFacts
   }
 }
 
-function visibleJson(json: Json): Json {
-  if (typeof json === 'string') return visible(json)
-  if (json === null || typeof json !== 'object') return json
-  if (Array.isArray(json)) return json.map(visibleJson)
-  return Object.fromEntries(Object.entries(json).map(([name, inner]) => [visible(name), visibleJson(inner)]))
+function printable(text: string): string {
+  return visible(hideInOwnText(text))
 }
 
-/** Returns the cause unchanged if it is safe to print, and otherwise a copy with its control characters escaped. */
+function visibleJson(json: Json): Json {
+  if (typeof json === 'string') return printable(json)
+  if (json === null || typeof json !== 'object') return json
+  if (Array.isArray(json)) return json.map(visibleJson)
+  return Object.fromEntries(Object.entries(json).map(([name, inner]) => [printable(name), visibleJson(inner)]))
+}
+
+/** Returns the cause unchanged if it is safe to print, and otherwise a copy that is. */
 function visibleCause(cause: unknown): unknown {
-  if (typeof cause === 'string') return visible(cause)
+  if (typeof cause === 'string') return printable(cause)
   if (!(cause instanceof Error)) return cause
-  const [message, stack] = [visible(cause.message), visible(cause.stack ?? '')]
+  const [message, stack] = [printable(cause.message), printable(cause.stack ?? '')]
   if (message === cause.message && stack === (cause.stack ?? '')) return cause
   return Object.assign(new Error(message), { name: cause.name, stack })
 }
@@ -80,5 +85,5 @@ export function invariant(condition: boolean, statement: string, facts: ErrorFac
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  return hideInOwnText(String(error instanceof Error ? error.message : error))
 }

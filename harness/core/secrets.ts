@@ -1,45 +1,21 @@
 /**
- * Keeps secrets out of a run's files. In a stored text, `{secret:NAME}` stands for the value of the environment
- * variable NAME. A secret is recognised by its name or by its position, as in a URL. Other secrets, as in `-p x`, are
- * not hidden.
+ * Keeps secrets out of the commands and variables that a run stores, so that a repeated run can put them back. In them,
+ * `{secret:NAME}` stands for the value of the environment variable NAME.
  */
 import { UsageError } from './errors.ts'
+import { LITERAL, PRIVATE_NAME, SECRET_VARIABLE } from './recognise-secrets.ts'
+import { escaped, LENGTH_MIN, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
-
-const WORD = '(?:password|passwd|passphrase|(?<![a-z])pass|_pwd|secret|token|(?:api|access|secret|private)[_-]?key)'
-const SECRET_VARIABLE = new RegExp(`${WORD}(_\\d+)?$`, 'i')
-/** A variable with such a name may hold a secret, even if its value looks harmless. */
-export const PRIVATE_NAME: RegExp = /key|pass|pwd|secret|token|auth|cred|salt|dsn/i
-/** Environment values shorter than this are not hidden, because they would match ordinary text by chance. */
-const LENGTH_MIN = 4
-const PLACEHOLDER = /\{secret:(\w+)\}/g
-
-/** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x and --password x. */
-const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
-/**
- * Matches secrets that a shell command contains literally, as in `--password hunter2`. It skips text that the shell
- * will expand, such as "$PASSWORD", which reveals nothing.
- */
-const LITERAL = new RegExp(
-  [
-    `(?<=${NAMED}')[^']+`,
-    `(?<=${NAMED}")(?![$\`])(?:\\\\.|[^"\\\\])+`,
-    `(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
-    '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // This matches x in scheme://user:x@host.
-    '(?<=Authorization: ?(?:Bearer|Basic) )[\\w.~+/=-]+',
-  ].join('|'),
-  'gi',
-)
 
 /**
  * Replaces in the text the values of environment variables with names such as PGPASSWORD or API_TOKEN by
  * `{secret:NAME}`. Values shorter than four characters are left as they are.
  */
-export function hideSecrets(text: string, environment: Readonly<Environment>): string {
+function withPlaceholders(text: string, environment: Readonly<Environment>): string {
   const found = secretsOf(environment).filter(({ value }) => value.length >= LENGTH_MIN && text.includes(value))
   if (found.length === 0) return text
-  const values = found.map(({ value }) => value.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  const values = found.map(({ value }) => escaped(value))
   return text.replace(new RegExp([PLACEHOLDER.source, ...values].join('|'), 'g'), (match) => {
     const secret = found.find(({ value }) => value === match)
     return secret === undefined ? match : `{secret:${secret.name}}`
@@ -54,7 +30,7 @@ export function moveSecrets(command: string, environment: Environment): string {
   const moved = command.replace(LITERAL, (value) =>
     value.includes('{secret:') ? value : moveSecret(value, environment),
   )
-  return hideSecrets(moved, environment)
+  return withKnownMoved(moved, environment)
 }
 
 /** Returns true if a variable's name or value suggests that the value spells out a secret. */
@@ -69,8 +45,13 @@ export function isPrivateVariable(name: string, value: string): boolean {
  * value is moved into `environment` whole. Throws UsageError SECRET_MISSING.
  */
 export function moveVariable(name: string, value: string, environment: Environment): string {
-  if (!isPrivateVariable(name, value)) return hideSecrets(value, environment)
+  if (!isPrivateVariable(name, value)) return withKnownMoved(value, environment)
   return moveSecret(restoreSecrets(value, environment), environment)
+}
+
+/** A secret of a compose file may also stand in a command, where nothing announces it. */
+function withKnownMoved(text: string, environment: Environment): string {
+  return replaceDistinctive(withPlaceholders(text, environment), (secret) => moveSecret(secret, environment))
 }
 
 function moveSecret(value: string, environment: Environment): string {

@@ -3,6 +3,7 @@
  * may quote the system under test, so it is escaped and only the label is coloured.
  */
 import { styleText } from 'node:util'
+import { hideInOwnText, noteSecrets } from '../core/hide-secrets.ts'
 import { HarnessError, InternalError, messageOf } from '../core/errors.ts'
 import type { Json } from '../core/json.ts'
 import { visible } from '../core/visible.ts'
@@ -16,12 +17,13 @@ export function errorText(error: unknown, colours: boolean): string {
   const cause = error instanceof Error && error.cause !== undefined ? `\n  cause: ${messageOf(error.cause)}` : ''
   const advice =
     '  This is a mistake in ordeal, not in the system under test. Please report it with the lines above and the command.'
-  return `${label('internal error:', colours)} ${visible(`${text}${cause}\n${advice}\n`)}`
+  return `${label('internal error:', colours)} ${visible(hideInOwnText(`${text}${cause}\n${advice}\n`))}`
 }
 
 /** Formats an error for a report, without colours and without the label 'error:'. */
 export function errorForReport(error: unknown): string {
-  return errorText(error, false)
+  noteSecrets(process.env) // The error may be older than the first cluster.
+  return hideInOwnText(errorText(error, false))
     .replace(/^error: /, '')
     .trimEnd()
 }

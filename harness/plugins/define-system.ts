@@ -1,6 +1,7 @@
 /** Expands the short definition of a user's system into a complete ContainerSystem. The defaults suit most servers. */
 
 import { resolve } from 'node:path'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import * as v from 'valibot'
 import type { ClientRequest } from '../contracts/client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
@@ -246,6 +247,7 @@ function inContainers(definition: SystemDefinition, home: string): Place {
         data = [],
         ...limits
       } = answerOf(`${name}: start()`, startSchema, () => start?.(plan, node) ?? {})
+      noteSecrets(environment, [command])
       return { command, environment, dataPaths: data, ...limits }
     },
   }
@@ -261,7 +263,9 @@ function asProcesses(definition: LocalSystemDefinition, home: string): Place {
     },
     localProcess: (plan, node) => {
       const { start = definition.start } = roles[node.role ?? ''] ?? {}
-      return { ...answerOf(`${name}: start()`, localStartSchema, () => start(plan, node)), workingFolder: home }
+      const spec = answerOf(`${name}: start()`, localStartSchema, () => start(plan, node))
+      noteSecrets(spec.environment ?? {}, [spec.command])
+      return { ...spec, workingFolder: home }
     },
   }
 }

@@ -2,6 +2,7 @@
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
+import { hideSecrets } from '../core/hide-secrets.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
 import { Patience } from './patience.ts'
@@ -98,7 +99,7 @@ export async function awaitReady(
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         // The last probes get only what is left of the time, so their timeouts say nothing about the node.
         if (questionMs >= QUESTION_MS.first || !answers.has(node.name) || !TIMED_OUT.test(messageOf(error)))
-          answer = messageOf(error)
+          answer = hideSecrets(messageOf(error))
         answers.set(node.name, answer)
       }
       if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {

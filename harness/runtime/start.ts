@@ -3,6 +3,8 @@
  * simulated run does not wait for it.
  */
 import { randomBytes } from 'node:crypto'
+import { sealLog } from './host/log-secrets.ts'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { basename, join } from 'node:path'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
@@ -61,6 +63,7 @@ export async function removeDeadRuns(
   for (const failure of failures) onFailure(`not removed, left by a dead run: ${failure.replaceAll(/\s*\n\s*/g, ' ')}`)
 }
 
+const BEFORE_LOG = 'before.log'
 const PROGRESS_LINE_MS = 5_000
 
 /** The errors which say that a server did not come up, for which its image may be the reason. */
@@ -130,6 +133,7 @@ export async function startContainers(
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
   const { onProgress, onMessage = onProgress } = options
+  noteSecrets(process.env)
   const called = (nodes: readonly string[]) => nodesWithClients(nodes, scenario.roles ?? system.roles)
   const ready = acceptingFollowers(system.ready.bind(system), called(nodeNames(scenario.nodes)).length, onMessage)
   // A plugin's system may be an instance of a class, whose methods a copy would lose. `defineSystem` makes plain objects.
@@ -159,7 +163,8 @@ async function startServers(
   if (scenario.attached !== undefined) {
     const { settings, roles, seed = 0 } = scenario
     const common = { run, settings, logs, signal, onProgress }
-    return attach(system, scenario.attached, common, { ports, ...(roles && { roles }) }, { directory, onMessage, seed })
+    const attaching = attach(system, scenario.attached, common, { ports, ...(roles && { roles }) }, { directory, onMessage, seed })
+    return sealingLog(attaching, join(directory, BEFORE_LOG))
   }
   invariant(images !== undefined, 'the images of a cluster are got before it starts')
   const { nodes, settings, limits } = scenario
@@ -185,6 +190,17 @@ async function startServers(
   }
 }
 
+/** The servers that `--before` starts go on writing to its log. */
+async function sealingLog(attaching: Promise<AsyncCluster>, log: string): Promise<AsyncCluster> {
+  try {
+    const cluster = await attaching
+    return { ...cluster, stop: () => cluster.stop().finally(() => sealLog(log)) }
+  } catch (error) {
+    await sealLog(log)
+    throw error
+  }
+}
+
 async function attach(
   system: ContainerSystem,
   { compose: file, variables, containers, services, servers = [], kill, start, before: command }: AttachedCluster,
@@ -195,7 +211,7 @@ async function attach(
   const before = async (): Promise<void> => {
     if (command === undefined) return
     common.onProgress(`running ${command}`)
-    await runUserCommand({ option: '--before', command, log: join(directory, 'before.log') })
+    await runUserCommand({ option: '--before', command, log: join(directory, BEFORE_LOG) })
   }
   const options = { ...common, ...ofContainers, containers: containers ?? [], ...(services && { services }) }
   if (file !== undefined) {

@@ -7,7 +7,6 @@ import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
-import { hideSecrets } from '../core/secrets.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
@@ -173,7 +172,7 @@ async function runTurn(
       return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
     }
     return {
-      attempt: { cell, seed, error: hideSecrets(errorForReport(error), process.env), mayRetry: mayRetry(error) },
+      attempt: { cell, seed, error: errorForReport(error), mayRetry: mayRetry(error) },
       ending: mayRetry(error) ? 'environment error' : 'other error',
     }
   }

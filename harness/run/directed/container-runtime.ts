@@ -4,6 +4,7 @@
  */
 
 import { setTimeout } from 'node:timers/promises'
+import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
 import type { Host } from '../../conductor/ask.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
 import type { RecordFault } from '../../conductor/sim-host.ts'
@@ -226,9 +227,9 @@ export class ContainerRuntime implements ScriptRuntime {
 
 async function answerOf(client: AsyncClient, { node, request, deadlineMs, probes }: Call): Promise<Completion> {
   try {
-    return await client.invoke(request, deadlineMs)
+    return hideInError(await client.invoke(request, deadlineMs))
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = hideSecrets(error instanceof Error ? error.message : String(error))
     if (probes !== undefined) return { type: 'info', value: request.value, error: { code: 'threw', message: reason } }
     throw new PluginError('CLIENT_THREW', `the client threw at '${request.f}' on ${node}: ${reason}`, {
       hint: 'A client resolves with info for every error it cannot prove definite. Contract: harness/contracts/client.ts.',

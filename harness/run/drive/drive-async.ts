@@ -5,6 +5,7 @@
  */
 
 import type { Host } from '../../conductor/ask.ts'
+import { hideInError } from '../../core/hide-secrets.ts'
 import type { Conductor } from '../../conductor/conductor.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
@@ -173,7 +174,7 @@ class AsyncDriver {
     )
     try {
       const answered = this.#client(worker, process, node).invoke(request, deadlineMs)
-      const completion = await Promise.race([answered, timedOut])
+      const completion = hideInError(await Promise.race([answered, timedOut]))
       this.#dispatch({ type: 'completed', worker, process, completion })
     } catch (error) {
       // End the run and blame the client. It must report the system's failures as completions, so any exception is its

@@ -1,5 +1,6 @@
 /** Starts a cluster whose nodes are local processes on the loopback interface. It needs no container engine. */
 import { spawn } from 'node:child_process'
+import { sealLog } from '../host/log-secrets.ts'
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
 import { extname, join } from 'node:path'
@@ -62,7 +63,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
       const environment = { ...path, ...spec.environment }
       return new LocalServer(node, { ...spec, environment }, join(logs, node.name, 'server.log'), notifyKeeper)
     })
-    made.add(() => Promise.all(servers.map((server) => server.remove())))
+    made.add(() => Promise.all(servers.map((server) => server.remove().finally(() => sealLog(server.log)))))
     signal?.throwIfAborted()
     await Promise.all(servers.map((server) => server.start()))
     const questions = readinessOf(withSetup(system, plan), servers)

@@ -1,5 +1,6 @@
 /** Manages the server process of one local node across all its restarts. */
 import { execFileSync, spawn } from 'node:child_process'
+import { hideSecrets } from '../../core/hide-secrets.ts'
 import { once } from 'node:events'
 import { chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -111,6 +112,7 @@ export class LocalServer {
       .split('\n')
       .filter((line) => line !== '')
       .slice(-LAST_LINES)
+      .map(hideSecrets)
   }
 }
 

@@ -3,6 +3,7 @@
  * through commands that the user supplies.
  */
 import { join } from 'node:path'
+import { sealLog } from '../host/log-secrets.ts'
 import { setTimeout as later } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
@@ -62,7 +63,7 @@ export async function attachServers(
     saveLogs: async () => {}, // There is nothing to save, because the commands write directly to the run's log files.
     async stop() {
       stopping.abort()
-      await processes?.startKilled()
+      await processes?.startKilled().finally(() => Promise.all(nodes.map(({ name }) => sealLog(join(logs, name, 'server.log')))))
     },
   }
 }

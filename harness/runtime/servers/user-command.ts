@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { EnvironmentError } from '../../core/errors.ts'
-import { hideSecrets, restoreSecrets } from '../../core/secrets.ts'
+import { hideSecrets } from '../../core/hide-secrets.ts'
+import { restoreSecrets } from '../../core/secrets.ts'
 
 export type UserCommand = {
   /** The command-line option through which the user gave the command, for error messages. */
@@ -36,7 +37,7 @@ export async function runUserCommand({ option, command, environment, log }: User
   const problem = await ended
   clearTimeout(late)
   const printed = readFileSync(log, 'utf8')
-  const kept = hideSecrets(printed, process.env)
+  const kept = hideSecrets(printed)
   if (kept !== printed) writeFileSync(log, kept)
   if (problem === '') return
   const lines = kept.trimEnd().split('\n').slice(-LAST_LINES)

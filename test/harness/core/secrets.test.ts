@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { CommandClient } from '../../../harness/command-client/command-client.ts'
-import { hideSecrets, moveSecrets, restoreSecrets } from '../../../harness/core/secrets.ts'
+import { moveSecrets, restoreSecrets } from '../../../harness/core/secrets.ts'
 
 describe('secrets in a command', () => {
   it.each([
@@ -28,7 +28,7 @@ describe('secrets in a command', () => {
 
   it('are replaced by the name of the environment variable that holds them', () => {
     const environment = { A_TOKEN: 'a.cd', B_TOKEN: 'a.cde' }
-    expect(hideSecrets('a.cde a.cd abcd', environment)).toBe('{secret:B_TOKEN} {secret:A_TOKEN} abcd')
+    expect(moveSecrets('a.cde a.cd abcd', environment)).toBe('{secret:B_TOKEN} {secret:A_TOKEN} abcd')
   })
 })
 

@@ -3,6 +3,7 @@
  * another run still holds one of them, or if that run's keeper process is restoring it.
  */
 import { setTimeout as later } from 'node:timers/promises'
+import { noteIdentifiers, noteSecrets } from '../../../core/hide-secrets.ts'
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
 import { traitsOf } from '../engine/engine.ts'
@@ -70,11 +71,18 @@ async function gatewayOf(docker: Docker, networkId: string): Promise<string> {
   )
 }
 
+function withSecretsNoted(inspected: Inspected): Inspected {
+  const { Name, Args, Config } = inspected
+  noteIdentifiers([Name])
+  noteSecrets(Object.fromEntries((Config?.Env ?? []).map((each) => each.split(/=(.*)/s))), [Args ?? []])
+  return inspected
+}
+
 function inspectAll(docker: Docker, containers: readonly string[]): Promise<readonly Inspected[]> {
   return Promise.all(
     containers.map(async (container) => {
       try {
-        return await docker.getContainer(container).inspect()
+        return withSecretsNoted(await docker.getContainer(container).inspect())
       } catch (error) {
         if (statusOf(error) !== 404) throw error
         throw new UsageError('NO_CONTAINER', `the engine has no container '${container}'`, {

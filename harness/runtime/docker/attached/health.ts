@@ -5,7 +5,7 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
-import { hideSecrets } from '../../../core/secrets.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { execIn } from '../exec.ts'
 
 type Inspected = Docker.ContainerInspectInfo
@@ -78,7 +78,7 @@ async function failureOf(
 ): Promise<string | undefined> {
   const ran = execIn(container, command).then(
     ({ exitCode, stdout, stderr }) => {
-      const output = hideSecrets(stdout + stderr, process.env).replaceAll(/\s+/g, ' ')
+      const output = hideSecrets(stdout + stderr).replaceAll(/\s+/g, ' ')
       return exitCode === 0
         ? undefined
         : `ended with exit code ${exitCode} ${output.slice(0, OUTPUT_CHARACTERS)}`.trim()

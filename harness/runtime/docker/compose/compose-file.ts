@@ -1,15 +1,15 @@
 /** Reads a compose file through `compose config`, which resolves its variables, profiles, includes and paths. */
 import { existsSync } from 'node:fs'
+import { isHarmless, noteProject, noteVariables } from './project-secrets.ts'
 import { parse } from 'yaml'
 import { UsageError } from '../../../core/errors.ts'
-import { hideSecrets, PRIVATE_NAME, restoreSecrets } from '../../../core/secrets.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
+import { restoreSecrets } from '../../../core/secrets.ts'
 import { runCompose } from './compose-program.ts'
 import type { ComposeConfig } from './project-config.ts'
 
 type Variables = { readonly [name: string]: string }
 
-/** Only a value as short and plain as a switch or a version is stored. */
-const PLAIN_VALUE = /^[\w.,:/+-]{0,24}$/
 /** These variables describe the machine, so a repeated run takes them from its own environment. */
 const OF_THE_MACHINE = ['HOME', 'PWD', 'PATH', 'USER', 'UID', 'GID']
 
@@ -24,10 +24,11 @@ export async function readComposeFile(file: string, stored: Variables = {}): Pro
       hint: 'Give the path of a compose file, or PROJECT:SERVICE of a project that is running.',
     })
   const variables = withSecrets(stored)
+  const inScope = noteVariables(file, variables)
   const print = async (...args: readonly string[]): Promise<string> => {
     const { isOk, stdout, output } = await runCompose(['--file', file, 'config', ...args], { variables })
     if (isOk) return stdout
-    throw new UsageError('COMPOSE_FILE', `compose cannot read ${file}: ${hideSecrets(output.trim(), process.env)}`, {
+    throw new UsageError('COMPOSE_FILE', `compose cannot read ${file}: ${hideSecrets(output.trim())}`, {
       hint: `Correct the file until this succeeds: docker compose --file ${file} config`,
     })
   }
@@ -38,7 +39,9 @@ export async function readComposeFile(file: string, stored: Variables = {}): Pro
     const own = extended.services[name]?.['x-ordeal']
     return [name, own === undefined || own === null ? service : { ...service, 'x-ordeal': own }]
   })
-  return { ...config, services: Object.fromEntries(services) }
+  const project = { ...config, services: Object.fromEntries(services) }
+  noteProject(project, inScope)
+  return project
 }
 
 export function withSecrets(stored: Variables): Variables {
@@ -59,7 +62,7 @@ export async function variablesInUse(file: string, config: ComposeConfig, given:
     names.sort().flatMap((name) => {
       const value = process.env[name]
       if (value === undefined) return []
-      return [[name, PLAIN_VALUE.test(value) && !PRIVATE_NAME.test(name) ? value : `{secret:${name}}`]]
+      return [[name, isHarmless(name, value, config) ? value : `{secret:${name}}`]]
     }),
   )
 }

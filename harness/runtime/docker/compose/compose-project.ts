@@ -8,7 +8,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
-import { hideSecrets } from '../../../core/secrets.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { undoLater } from '../../host/cleanup.ts'
 import { type AttachedSystem, type AttachOptions, attachCluster } from '../attached/attach-cluster.ts'
 import { Keeper, REQUESTS_END_MS } from '../attached/keeper.ts'
@@ -201,7 +201,7 @@ class Project {
       throw error
     })
     if (isOk) return
-    const lines = hideSecrets(output, process.env).trimEnd().split('\n').slice(-OUTPUT_LINES)
+    const lines = hideSecrets(output).trimEnd().split('\n').slice(-OUTPUT_LINES)
     throw new EnvironmentError('COMPOSE_FAILED', [`compose could not ${what}`, ...lines].join('\n  '), {
       hint: `The lines above are the last that compose printed. Try the file by itself: docker compose --file ${file} up --build`,
     })

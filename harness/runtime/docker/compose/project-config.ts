@@ -11,6 +11,8 @@ export type Mount = Open<{ type: string; source: string; target: string; read_on
 export type ComposeService = Open<{
   image: string
   build: Open<{ args: Named<string | null> }>
+  command: string | readonly string[] | null
+  entrypoint: string | readonly string[] | null
   container_name: string
   environment: Named<string | null>
   labels: Named<string>
@@ -32,7 +34,7 @@ export type ComposeService = Open<{
   'x-ordeal': unknown
 }>
 
-export type ComposeConfig = Open<{ name: string; volumes: Named<Open<{ external: boolean }> | null> }> & {
+export type ComposeConfig = Open<{ name: string; secrets: Named<Open<{ file: string; environment: string }>>; volumes: Named<Open<{ external: boolean }> | null> }> & {
   readonly services: Named<ComposeService>
 }
 

@@ -3,6 +3,8 @@
  * the end, since a followed log stream ends with the process and the pieces would have to be joined.
  */
 import { createWriteStream } from 'node:fs'
+import { withoutSecrets } from '../../host/log-secrets.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
@@ -29,7 +31,7 @@ export function logConfig(logBytes: number) {
 }
 
 /**
- * Streams the container's log to a file, with the engine's timestamp on each line and without colour codes. `since`, in Unix seconds, skips
+ * Streams the container's log to a file, with the engine's timestamp on each line and without colour codes or secrets. `since`, in Unix seconds, skips
  * earlier output. The flag 'a' appends to the file.
  */
 export async function saveContainerLog(
@@ -41,7 +43,7 @@ export async function saveContainerLog(
   await mkdir(dirname(file), { recursive: true })
   const stream = await openLog(container, { timestamps: true, ...(since !== undefined && { since: String(since) }) })
   await pipeline(
-    Readable.from(withoutColours(payloads(stream)), { objectMode: false }),
+    Readable.from(withoutSecrets(withoutColours(payloads(stream))), { objectMode: false }),
     createWriteStream(file, { flags }), // The pipeline passes backpressure on to the engine.
   )
 }
@@ -54,6 +56,7 @@ export async function lastLogLines(container: Docker.Container, count: number): 
     .split('\n')
     .filter((line) => line.trim() !== '')
     .slice(-count)
+    .map(hideSecrets)
 }
 
 /** The engine scans a log from its beginning for a time, so in a log of more bytes than this only the last lines are read. */

@@ -6,6 +6,7 @@
  */
 
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { Json } from '../../../core/json.ts'
 import type { ExecResult } from '../exec.ts'
@@ -90,14 +91,14 @@ async function isRunning({ server }: ExecNode): Promise<boolean> {
 function detailOf(result: ExecResult | undefined): Json {
   if (result === undefined) return 'its server does not run'
   try {
-    return JSON.parse(result.stdout) as Json
+    return JSON.parse(result.stdout, (_, value) => (typeof value === 'string' ? hideSecrets(value) : value)) as Json
   } catch {
     return result.exitCode === 0 ? printed(result) : `exit code ${result.exitCode}: ${printed(result)}`
   }
 }
 
 function printed({ stdout, stderr }: ExecResult): string {
-  return (stderr.trim() || stdout.trim()).slice(0, PRINTED_MAX)
+  return hideSecrets(stderr.trim() || stdout.trim()).slice(0, PRINTED_MAX)
 }
 
 function failed({ name }: ExecNode, command: readonly string[], why: string): EnvironmentError {

@@ -1,0 +1,129 @@
+/**
+ * Hides the secrets that this process has come across. Every message and text log from outside passes through here before it is shortened,
+ * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
+ */
+import { holdsSecret, LITERAL } from './recognise-secrets.ts'
+
+type Variables = { readonly [name: string]: string | null | undefined }
+
+/** A shorter value would match ordinary text by chance. */
+export const LENGTH_MIN = 4
+export const PLACEHOLDER: RegExp = /\{secret:(\w+)\}/g
+/** The name in the placeholder of a secret that no variable holds. */
+const UNNAMED = 'password'
+/** A password such as `1234` or `postgres` also occurs where it means something else. */
+const ORDINARY = /^([a-z]{1,8}|\d{1,8})$/
+/** Reports sort the lines of logs by these times, so a password such as `2024` must not break them. */
+const TIMESTAMP = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?/
+const IN_URL = /(:\/\/[^\s/:@"']*:)(?!\{secret:\w+\}@)[^\s/"',]+@/g
+
+/** This maps each spelling of a secret to its name. The runs of a suite share it, as they share their reports. */
+const names = new Map<string, string>()
+const identifiers = new Set<string>()
+let patterns: { readonly all: RegExp; readonly distinctive: RegExp } | undefined
+
+/** Notes the secrets in these variables and commands. */
+export function noteSecrets(variables: Variables, commands: readonly (string | readonly string[])[] = []): void {
+  for (const command of commands) {
+    const words = typeof command === 'string' ? [command] : [command.map(quoted).join(' '), ...command]
+    for (const [value] of words.flatMap((word) => [...word.matchAll(LITERAL)]))
+      if (!names.has(value) && holdsSecret(UNNAMED, value)) noteSecret(UNNAMED, value)
+  }
+  for (const [name, value] of Object.entries(variables)) {
+    if (typeof value !== 'string') continue
+    noteSecrets({}, [value])
+    if (holdsSecret(name, value)) noteSecret(name, value)
+  }
+}
+
+function quoted(word: string): string {
+  return word.startsWith('-') ? word.replace(/=(.+)/, "='$1'") : `'${word}'`
+}
+
+/** Notes a secret with the spellings that logs give it. Each line counts by itself, since a log puts a time before each. */
+export function noteSecret(name: string, value: string): void {
+  for (const line of value.split('\n').map((each) => each.trim().toWellFormed())) {
+    if (line.length < LENGTH_MIN || line.includes('{secret:')) continue
+    // A log is read byte by byte, as Latin-1, so that bytes which are no text stay as they are.
+    const bytes = Array.from(new TextEncoder().encode(line), (byte) => String.fromCharCode(byte)).join('')
+    for (const spelling of [line, bytes, encodeURIComponent(line), decoded(line), JSON.stringify(line).slice(1, -1)]) {
+      if (spelling.length < LENGTH_MIN) continue
+      if (!names.has(spelling)) patterns = undefined
+      names.set(spelling, name.replace(/\W/g, '_'))
+    }
+  }
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
+}
+
+/** Notes names of services, images and files. A password that is a part of one counts as an ordinary word. */
+export function noteIdentifiers(words: readonly string[]): void {
+  for (const word of words) identifiers.add(word)
+  patterns = undefined
+}
+
+export function isSecret(value: string): boolean {
+  return names.has(value)
+}
+
+/** Hides all known secrets and the passwords of URLs in what a server, a client or a command has printed. */
+export function hideSecrets(text: string): string {
+  return withoutUrlPasswords(replaced(text, 'all', placeholder))
+}
+
+/** Hides secrets in a text that also has ordeal's own words, paths and names of nodes. Ordinary words stay in it. */
+export function hideInOwnText(text: string): string {
+  return withoutUrlPasswords(replaceDistinctive(text, placeholder))
+}
+
+/** Replaces the known secrets that are no ordinary words. */
+export function replaceDistinctive(text: string, replace: (secret: string) => string): string {
+  return replaced(text, 'distinctive', replace)
+}
+
+/** Hides the secrets in the error of an operation. A user's client may answer anything, which the caller reports. */
+export function hideInError<Answer extends { readonly error?: { readonly message: string } }>(answer: Answer): Answer {
+  const error = answer?.error
+  if (typeof error?.message !== 'string') return answer
+  const message = hideSecrets(error.message)
+  return message === error.message ? answer : { ...answer, error: { ...error, message } }
+}
+
+function placeholder(secret: string): string {
+  return `{secret:${names.get(secret)}}`
+}
+
+function withoutUrlPasswords(text: string): string {
+  return text.replace(IN_URL, `$1{secret:${UNNAMED}}@`)
+}
+
+function replaced(text: string, which: 'all' | 'distinctive', replace: (secret: string) => string): string {
+  if (names.size === 0) return text
+  patterns ??= {
+    all: patternOf([...names.keys()]),
+    distinctive: patternOf([...names.keys()].filter((secret) => !isOrdinary(secret))),
+  }
+  return text.replace(patterns[which], (match) => (names.has(match) ? replace(match) : match))
+}
+
+function isOrdinary(secret: string): boolean {
+  return ORDINARY.test(secret) || [...identifiers].some((identifier) => identifier.includes(secret))
+}
+
+/** The longest secret comes first, since one may contain another. An ordinary word matches only as a whole. */
+function patternOf(secrets: readonly string[]): RegExp {
+  const sources = secrets
+    .toSorted((a, b) => b.length - a.length)
+    .map((secret) => (isOrdinary(secret) ? `(?<![A-Za-z0-9])${escaped(secret)}(?![A-Za-z0-9])` : escaped(secret)))
+  return new RegExp([PLACEHOLDER.source, TIMESTAMP.source, ...sources].join('|'), 'g')
+}
+
+export function escaped(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+}

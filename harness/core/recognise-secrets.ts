@@ -1,0 +1,34 @@
+/** Recognises a secret by the name of its variable, or by its position in a command or a URL. */
+
+const WORD =
+  '(?:password|passwd|passphrase|requirepass|masterauth|(?<![a-z])(?:pass|pw)|_pwd|secret|token|(?:api|access|secret|private)[_-]?key)'
+/** A variable with such a name holds a secret. */
+export const SECRET_VARIABLE: RegExp = new RegExp(`${WORD}(_\\d+)?$`, 'i')
+/** A variable with such a name may hold a secret, even if its value looks harmless. */
+export const PRIVATE_NAME: RegExp = /key|pass|pwd|pw(?![a-z])|(?<![a-z])pin$|secret|token|auth|cred|salt|cookie|dsn/i
+/** A variable with such a name probably holds a secret, unless the name is that of a setting. */
+const LIKELY_NAME = /passw|secret|(?<![a-z])(pass|pw|token)(?![a-z])|((?<!by)pass|pwd|pw|(?<![a-z])pin|keys?|auth|creds?|credentials?|salt|cookie)(_\d+)?$/i
+const SETTING_NAME =
+  /^(old)?pwd$|(routing|partition|public|primary|cache)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
+const SWITCH = /^(true|false|none|null|enabled|disabled|required)$/i
+
+/** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x and --password x. */
+const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
+/**
+ * Matches secrets that a shell command contains literally, as in `--password hunter2`. It skips text that the shell
+ * will expand, such as "$PASSWORD", which reveals nothing.
+ */
+export const LITERAL: RegExp = new RegExp(
+  [
+    `(?<=${NAMED}')[^']+`,
+    `(?<=${NAMED}")(?![$\`])(?:\\\\.|[^"\\\\])+`,
+    `(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
+    '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // This matches x in scheme://user:x@host.
+    '(?<=Authorization: ?(?:Bearer|Basic) )[\\w.~+/=-]+',
+  ].join('|'),
+  'gi',
+)
+
+export function holdsSecret(name: string, value: string): boolean {
+  return (SECRET_VARIABLE.test(name) || LIKELY_NAME.test(name)) && !SETTING_NAME.test(name) && !SWITCH.test(value)
+}

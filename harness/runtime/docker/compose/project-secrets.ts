@@ -1,0 +1,62 @@
+/** Finds the secrets of a compose project, so that they are hidden wherever a service prints them. */
+import { readFileSync, statSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { parseEnv } from 'node:util'
+import { isSecret, noteIdentifiers, noteSecret, noteSecrets } from '../../../core/hide-secrets.ts'
+import { PRIVATE_NAME } from '../../../core/recognise-secrets.ts'
+import type { ComposeConfig } from './project-config.ts'
+
+type Variables = { readonly [name: string]: string | undefined }
+
+/** Only a value as short and plain as a switch or a version is stored. */
+const PLAIN_VALUE = /^[\w.,:/+-]{0,24}$/
+/** Passwords have letters and digits next to each other, which words, numbers, hosts and paths rarely do. */
+const OPAQUE_VALUE = /^(?=.*([a-z]\d|\d[a-z]))(?!v?\d+(\.|[a-z]{1,3}$))[^\s/:,]{8,}$/i
+/** A larger file is no password or key. */
+const FILE_BYTES_MAX = 65_536
+
+/** Notes the variables that compose will read, which it may quote in an error, and returns them. */
+export function noteVariables(file: string, given: Variables): Variables {
+  const ofFile = parseEnv(textOf(join(dirname(file), '.env')))
+  noteIdentifiers([resolve(file)])
+  for (const variables of [ofFile, process.env, given]) noteSecrets(variables)
+  return { ...ofFile, ...process.env, ...given }
+}
+
+/** `variables` is the result of `noteVariables`. */
+export function noteProject({ services, secrets = {} }: ComposeConfig, variables: Variables): void {
+  noteIdentifiers(Object.entries(services).flatMap(([name, { image = '' }]) => [name, image]))
+  // Compose prints each dollar sign twice.
+  const resolved = JSON.parse(JSON.stringify(services).replaceAll('$$', '$')) as ComposeConfig['services']
+  const words = new Set<string | null>()
+  for (const { environment = {}, build, command, entrypoint, healthcheck } of Object.values(resolved)) {
+    const commands = [command ?? [], entrypoint ?? [], healthcheck?.test ?? []]
+    noteSecrets(environment, commands)
+    noteSecrets(build?.args ?? {})
+    for (const word of [...Object.values(environment), ...commands.flat()]) words.add(word)
+  }
+  for (const [name, value = ''] of Object.entries(variables))
+    if (words.has(value) && isOpaque(value, { services })) noteSecret(name, value)
+  for (const [name, { file, environment = '' }] of Object.entries(secrets))
+    noteSecret(name, file === undefined ? (variables[environment] ?? '') : textOf(file))
+}
+
+/** Returns true if a run may store this variable of the environment. */
+export function isHarmless(name: string, value: string, config: ComposeConfig): boolean {
+  return PLAIN_VALUE.test(value) && !PRIVATE_NAME.test(name) && !isSecret(value) && !isOpaque(value, config)
+}
+
+function isOpaque(value: string, { services }: ComposeConfig): boolean {
+  const isName = Object.entries(services).some(([name, { image }]) => name === value || image?.includes(value))
+  return OPAQUE_VALUE.test(value) && !isName
+}
+
+/** Compose reports a file that it needs and cannot read. */
+function textOf(file: string): string {
+  try {
+    const stats = statSync(file)
+    return stats.isFile() && stats.size <= FILE_BYTES_MAX ? readFileSync(file, 'utf8') : ''
+  } catch {
+    return ''
+  }
+}
