@@ -1,6 +1,7 @@
 /** The types of what a plan's steps take. docs/reference/plans.md describes them, and the reader in core/plan/ checks them again. */
+
+import type { TimeUnit } from '../core/duration.ts'
 import type { CallMoment, FileCall } from '../core/faults/disk-faults.ts'
-import { type TimeUnit } from '../core/duration.ts'
 import type { Json } from '../core/json.ts'
 import type { MESSAGE_BOUNDS, MESSAGE_FLAGS, OPERATION_TYPES, TRIGGER_WORDS } from '../core/plan/grammar.ts'
 import type { NODE_WORDS, StepOutcome } from '../core/plan/step.ts'

@@ -13,7 +13,9 @@ const SPELLINGS = [
 
 export type TimeUnit = (typeof SPELLINGS)[number][1][number]
 
-export const NANOSECONDS: Units = Object.fromEntries(SPELLINGS.flatMap(([ns, units]) => units.map((unit) => [unit, ns])))
+export const NANOSECONDS: Units = Object.fromEntries(
+  SPELLINGS.flatMap(([ns, units]) => units.map((unit) => [unit, ns])),
+)
 
 /** Node fires a timer at once if its delay is longer than this. */
 export const TIMER_MAX_MS = 2 ** 31 - 1

@@ -2,8 +2,9 @@
  * Errors are classed by what must be fixed: the user's input, the machine, a plugin, or ordeal itself. Misbehaviour of
  * the system under test is never an error of the harness. It is an outcome in the history.
  */
-import type { Json } from './json.ts'
+
 import { hideInOwnText } from './hide-secrets.ts'
+import type { Json } from './json.ts'
 import { visible } from './visible.ts'
 
 export type ErrorFacts = { readonly [name: string]: Json }

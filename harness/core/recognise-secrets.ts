@@ -7,10 +7,12 @@ export const SECRET_VARIABLE: RegExp = new RegExp(`${WORD}(_\\d+)?$`, 'i')
 /** A variable with such a name may hold a secret, even if its value looks harmless. */
 export const PRIVATE_NAME: RegExp = /key|pass|pwd|pw(?![a-z])|(?<![a-z])pin$|secret|token|auth|cred|salt|cookie|dsn/i
 /** A variable with such a name probably holds a secret, unless the name is that of a setting. */
-const LIKELY_NAME = /passw|secret|(?<![a-z])(pass|pw|token)(?![a-z])|((?<!by)pass|pwd|pw|(?<![a-z])pin|keys?|auth|creds?|credentials?|salt|cookie)(_\d+)?$/i
+const LIKELY_NAME =
+  /passw|secret|(?<![a-z])(pass|pw|token)(?![a-z])|((?<!by)pass|pwd|pw|(?<![a-z])pin|keys?|auth|creds?|credentials?|salt|cookie)(_\d+)?$/i
 const SETTING_NAME =
   /^(old)?pwd$|(routing|partition|public|primary|cache)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
 const SWITCH = /^(true|false|none|null|enabled|disabled|required)$/i
+const PATH = /^[.~]?(\/[a-z\d_.-]+){2,}$/
 
 /** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x and --password x. */
 const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
@@ -30,5 +32,10 @@ export const LITERAL: RegExp = new RegExp(
 )
 
 export function holdsSecret(name: string, value: string): boolean {
-  return (SECRET_VARIABLE.test(name) || LIKELY_NAME.test(name)) && !SETTING_NAME.test(name) && !SWITCH.test(value)
+  return (
+    (SECRET_VARIABLE.test(name) || LIKELY_NAME.test(name)) &&
+    !SETTING_NAME.test(name) &&
+    !SWITCH.test(value) &&
+    !PATH.test(value)
+  )
 }

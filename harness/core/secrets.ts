@@ -3,8 +3,8 @@
  * `{secret:NAME}` stands for the value of the environment variable NAME.
  */
 import { UsageError } from './errors.ts'
-import { LITERAL, PRIVATE_NAME, SECRET_VARIABLE } from './recognise-secrets.ts'
 import { escaped, LENGTH_MIN, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
+import { LITERAL, PRIVATE_NAME, SECRET_VARIABLE } from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
 

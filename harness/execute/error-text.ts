@@ -3,8 +3,8 @@
  * may quote the system under test, so it is escaped and only the label is coloured.
  */
 import { styleText } from 'node:util'
-import { hideInOwnText, noteSecrets } from '../core/hide-secrets.ts'
 import { HarnessError, InternalError, messageOf } from '../core/errors.ts'
+import { hideInOwnText, noteSecrets } from '../core/hide-secrets.ts'
 import type { Json } from '../core/json.ts'
 import { visible } from '../core/visible.ts'
 import { withPagesInHint } from './package-paths.ts'

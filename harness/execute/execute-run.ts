@@ -4,12 +4,12 @@
  */
 
 import { basename } from 'node:path'
-import { overdueWarnings } from '../core/plan/overdue.ts'
 import { compose, watchOf } from '../../checkers/compose.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { isLocal } from '../contracts/system.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
+import { overdueWarnings } from '../core/plan/overdue.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import { RUN_STAGES, type RunStage } from '../core/results/timings.ts'
 import { nodesWithClients } from '../core/roles.ts'

@@ -1,13 +1,13 @@
 /** Expands the short definition of a user's system into a complete ContainerSystem. The defaults suit most servers. */
 
 import { resolve } from 'node:path'
-import { noteSecrets } from '../core/hide-secrets.ts'
 import * as v from 'valibot'
 import type { ClientRequest } from '../contracts/client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
 import { HarnessError, messageOf, PluginError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
 import { ReadRefused } from '../core/read-refused.ts'
 import { type ServerAddress, serverAt } from '../core/server-address.ts'

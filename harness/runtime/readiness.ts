@@ -2,9 +2,9 @@
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
-import { hideSecrets } from '../core/hide-secrets.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
+import { hideSecrets } from '../core/hide-secrets.ts'
 import { Patience } from './patience.ts'
 
 export type ReadinessQuestions = {

@@ -3,8 +3,6 @@
  * simulated run does not wait for it.
  */
 import { randomBytes } from 'node:crypto'
-import { sealLog } from './host/log-secrets.ts'
-import { noteSecrets } from '../core/hide-secrets.ts'
 import { basename, join } from 'node:path'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
@@ -12,6 +10,7 @@ import { infersLeader } from '../contracts/infers-leader.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError, invariant, UsageError } from '../core/errors.ts'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { AttachedCluster, Scenario } from '../core/scenario.ts'
@@ -20,6 +19,7 @@ import type { ClusterOptions } from './docker/cluster.ts'
 import type { ClusterImages, ImageChoices } from './docker/images/cluster-images.ts'
 import type { ImageObserver } from './docker/images/image-progress.ts'
 import { withHint } from './docker/images/with-hint.ts'
+import { sealLog } from './host/log-secrets.ts'
 import { withInferredLeader } from './leader/inferred-leader.ts'
 import { acceptingFollowers } from './leader/refusing-followers.ts'
 import { tryLeader } from './leader/try-leader.ts'
@@ -163,7 +163,13 @@ async function startServers(
   if (scenario.attached !== undefined) {
     const { settings, roles, seed = 0 } = scenario
     const common = { run, settings, logs, signal, onProgress }
-    const attaching = attach(system, scenario.attached, common, { ports, ...(roles && { roles }) }, { directory, onMessage, seed })
+    const attaching = attach(
+      system,
+      scenario.attached,
+      common,
+      { ports, ...(roles && { roles }) },
+      { directory, onMessage, seed },
+    )
     return sealingLog(attaching, join(directory, BEFORE_LOG))
   }
   invariant(images !== undefined, 'the images of a cluster are got before it starts')

@@ -33,7 +33,13 @@ export function timelineOf(run: PreparedRun): Timeline {
     ...(place && { place }),
   }))
   const timeline = [...planned, ...random.flatMap(momentsOf)].filter(({ atNs }) => atNs <= scenario.timeMs * 1e6)
-  return { scenario, timeline: timeline.sort((a, b) => a.atNs - b.atNs), isEndless, leftOut, warnings: overdueWarnings(steps, true) }
+  return {
+    scenario,
+    timeline: timeline.sort((a, b) => a.atNs - b.atNs),
+    isEndless,
+    leftOut,
+    warnings: overdueWarnings(steps, true),
+  }
 }
 
 function momentsOf({ atNs, durationNs, fault: { type, target, role = target }, nodes = [] }: PlannedFault): Moment[] {

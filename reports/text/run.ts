@@ -4,9 +4,9 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
-import { overdueWarnings } from '../../harness/core/plan/overdue.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
+import { overdueWarnings } from '../../harness/core/plan/overdue.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows, errorExample, errorRow } from '../availability-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
@@ -158,7 +158,9 @@ function planLines(record: RunRecord, height: number, paint: Paint): readonly st
   const head = [
     ...(moments === undefined ? [] : rows('aimed at', moments, paint, 600)),
     ...rows('plan', summary, paint),
-    ...overdueWarnings(record.steps).slice(0, 1).flatMap((text) => rows('warning', text, paint, 600)),
+    ...overdueWarnings(record.steps)
+      .slice(0, 1)
+      .flatMap((text) => rows('warning', text, paint, 600)),
   ]
   const table = stepLines(record.steps ?? [], WIDTH - 4, height - head.length)
   return [...head, ...table.map((text, i) => `    ${i === 0 ? paint('dim', text) : text}`)]

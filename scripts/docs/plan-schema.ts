@@ -3,11 +3,11 @@
  * support best. It cannot compare times or check the range of a parameter, so the reader refuses some plans that it accepts.
  */
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
+import type { Units } from '../../harness/core/amount.ts'
+import { NANOSECONDS } from '../../harness/core/duration.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../../harness/core/faults/disk-faults.ts'
 import * as grammar from '../../harness/core/plan/grammar.ts'
 import { parameterKeys } from '../../harness/core/plan/parameters.ts'
-import type { Units } from '../../harness/core/amount.ts'
-import { NANOSECONDS } from '../../harness/core/duration.ts'
 import { IT, NODE_WORDS } from '../../harness/core/plan/step.ts'
 import { MESSAGE_TYPES } from '../../harness/core/raft/message.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'

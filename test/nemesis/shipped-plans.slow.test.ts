@@ -37,6 +37,7 @@ describe('the shipped plans', () => {
   it.each(inSimulator)('%s is valid on raft-kv, with all its faults in force', async (name) => {
     const record = await simulated(name, { ...settingsOf(name), bug: 'none' })
     expect([record.verdict, record.reasons]).toEqual(['valid', []])
+    expect(record.warnings).toBeUndefined()
     expect(record.faults.length).toBeGreaterThanOrEqual(2)
     expect(record.faults.filter(({ phases }) => phases.verified === undefined)).toEqual([])
   })
@@ -51,5 +52,6 @@ describe('the shipped plans', () => {
     const { exitCode, stdout, stderr } = await ordealHere(args)
     expect(exitCode, stderr).toBe(0)
     expect(stdout).toContain(`${name}.yaml:`)
+    expect(stdout).not.toContain('warning')
   })
 })

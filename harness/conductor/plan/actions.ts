@@ -119,7 +119,13 @@ export function* choose(
  * Returns when the fault is in force. It returns undefined for a fault that the run which wrote the plan had skipped. A caller that has
  * chosen the nodes passes them in `chosen`.
  */
-export function* inject(stage: Stage, action: FaultAction, due: Due, text?: string, chosen?: Chosen): Task<ActiveFault | undefined> {
+export function* inject(
+  stage: Stage,
+  action: FaultAction,
+  due: Due,
+  text?: string,
+  chosen?: Chosen,
+): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type = action.do === 'cut' ? 'cut' : action.family
   if (faults.active.length >= ACTIVE_MAX)
@@ -132,12 +138,8 @@ export function* inject(stage: Stage, action: FaultAction, due: Due, text?: stri
       "`ordeal list nemeses` lists them. If only some runs of a plan reach this step, name it in the plan's option `uses`.",
     )
   const spared = sparedBy(family, host.nodes, stage.roles)
-  const { sides, leader, waitedNs } = chosen ?? (yield* choose(
-    stage,
-    action.do === 'cut' ? [action.from, action.to] : [action.nodes],
-    due,
-    spared,
-  ))
+  const { sides, leader, waitedNs } =
+    chosen ?? (yield* choose(stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due, spared))
   const hit = host.nodes.filter((node) => sides.flat().includes(node))
   if (hit.some((node) => spared.includes(node)))
     throw new Mistake(`${type} cannot hit the stand-in for EventBridge`, WHY_SPARED)

@@ -30,6 +30,7 @@ export class ImaginaryEvents {
         used.set(key, i + 1)
         if (timeNs >= sinceNs && nodes?.includes(node) !== false) return timeNs
       }
+      used.set(key, (used.get(key) ?? 0) + 1) // In a run, the step would wait for the next one.
       return nowNs
     }
     // The other events cannot be counted, so `used` holds the time up to which they were taken.

@@ -5,7 +5,6 @@
  */
 import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
 import { overdueOf } from '../../core/plan/overdue.ts'
-import { injectAll } from './sides.ts'
 import {
   type Body,
   IT,
@@ -26,6 +25,7 @@ import { FileTrap } from './file-traps.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
 import type { Scope } from './scope.ts'
+import { injectAll } from './sides.ts'
 import { type StepLog, seconds } from './step-log.ts'
 import type { EventSource, Fired } from './triggers.ts'
 import { Group } from './waiting.ts'

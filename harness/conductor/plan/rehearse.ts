@@ -3,12 +3,12 @@
  * before a real cluster starts, in TypeScript plans too. It also tells the run which faults and triggers to prepare.
  */
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import { ImaginaryEvents } from './imaginary-events.ts'
 import type { Rehearsal } from '../../contracts/rehearsal.ts'
 import { HarnessError, UsageError } from '../../core/errors.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { nodesWithRole, type Roles } from '../../core/roles.ts'
 import { type HostedCluster, LEADER_POLL_NS, SimHost } from '../sim-host.ts'
+import { ImaginaryEvents } from './imaginary-events.ts'
 import { Mistake } from './mistake.ts'
 import { PlanRunner } from './runner.ts'
 import { doubtText } from './step-log.ts'
@@ -44,7 +44,10 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
   const rehearsed: EventSource = {
     arm: (trigger) => void triggers.set(JSON.stringify(trigger), trigger),
     next: (wanted) => ({
-      node: wanted.trigger.on === 'operation' && setting.followsLeader === true ? '' : (wanted.nodes?.[0] ?? cluster.leading),
+      node:
+        wanted.trigger.on === 'operation' && setting.followsLeader === true
+          ? ''
+          : (wanted.nodes?.[0] ?? cluster.leading),
       timeNs: cluster.nowNs(),
       earliestNs: events.take(wanted, cluster.nowNs()),
     }),

@@ -44,7 +44,9 @@ function* separate(stage: Stage, chosen: Chosen, { flapNs }: FaultAction, due: D
     const to = sides.slice(i + 1).flat()
     const cut: FaultAction = { do: 'cut', from, to, isOneWay: false, ...(flapNs !== undefined && { flapNs }) }
     if (i > 0) yield { ask: 'turn' }
-    faults.push(...listOf(yield* inject(stage, cut, due, `${actionText(cut)}${note}`, { ...chosen, sides: [from, to] })))
+    faults.push(
+      ...listOf(yield* inject(stage, cut, due, `${actionText(cut)}${note}`, { ...chosen, sides: [from, to] })),
+    )
   }
   return faults
 }

@@ -16,7 +16,13 @@ import type { Bell } from './waiting.ts'
  * `text` describes the event if the trigger's own words would not be true of it. `node` is '' for an operation of a client that
  * follows the leader. Only a rehearsal gives `earliestNs`, the first time at which a run could have seen the event.
  */
-export type Fired = { readonly node: string; readonly timeNs: number; readonly text?: string; readonly trap?: number; readonly earliestNs?: number }
+export type Fired = {
+  readonly node: string
+  readonly timeNs: number
+  readonly text?: string
+  readonly trap?: number
+  readonly earliestNs?: number
+}
 
 /** The events that a waiting step accepts. `used` is its scope's count for each trigger, which `next` advances. */
 export type Wanted = {

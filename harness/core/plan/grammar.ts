@@ -82,7 +82,17 @@ export const MESSAGE_BOUNDS = ['termAtLeast', 'termAtMost', 'indexAtLeast', 'com
 export const MESSAGE_FLAGS = ['reject', 'withEntries'] as const
 
 /** These verbs act on the links of one group of nodes, and take no sides. */
-export const ON_LINKS: readonly string[] = ['isolate', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way', 'packet', 'netem', 'rate']
+export const ON_LINKS: readonly string[] = [
+  'isolate',
+  'halves',
+  'bridge',
+  'majorities-ring',
+  'minority-third',
+  'one-way',
+  'packet',
+  'netem',
+  'rate',
+]
 
 /** A name that `as` gives. */
 export const NAME = /^[\p{L}_][\p{L}\p{N}_-]*$/u

@@ -1,10 +1,11 @@
 /** A value that a user wrote in a plan, together with its place, so that every check can say where the mistake is. */
+
+import { parseAmount } from '../amount.ts'
+import { NANOSECONDS } from '../duration.ts'
 import type { ErrorFacts, UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 import { nearestName } from '../nearest.ts'
 import { planMistake } from './mistake.ts'
-import { parseAmount } from '../amount.ts'
-import { NANOSECONDS } from '../duration.ts'
 import type { Place } from './step.ts'
 
 /** The keys and list indexes that lead from the top of a plan to a value. */

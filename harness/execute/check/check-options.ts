@@ -1,10 +1,10 @@
 /** The options of `ordeal check`, and the steps that all kinds of input share. */
 
 import { assertNames, budgetIn, showProgress } from '../../../checkers/history-file.ts'
-import { parseDurationMs } from '../../core/duration.ts'
 import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
 import type { FileHead } from '../../../reports/checked-file.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
+import { parseDurationMs } from '../../core/duration.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { HistorySource } from './history-source.ts'
 

@@ -8,7 +8,6 @@
  */
 
 import { cut as cutFamily } from '../../../nemesis/families/cut.ts'
-import { overdueWarnings } from '../../core/plan/overdue.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
@@ -41,6 +40,7 @@ import { acceptsAnyFunction } from '../../contracts/workload.ts'
 import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
+import { overdueWarnings } from '../../core/plan/overdue.ts'
 import type { Retrying } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'

@@ -4,7 +4,6 @@
  */
 
 import { setTimeout } from 'node:timers/promises'
-import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
 import type { Host } from '../../conductor/ask.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
 import type { RecordFault } from '../../conductor/sim-host.ts'
@@ -13,6 +12,7 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call, CopyLogs, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
 import { PluginError } from '../../core/errors.ts'
+import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
 import { AsyncHost } from '../drive/async-host.ts'
 

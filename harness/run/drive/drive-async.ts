@@ -5,13 +5,13 @@
  */
 
 import type { Host } from '../../conductor/ask.ts'
-import { hideInError } from '../../core/hide-secrets.ts'
 import type { Conductor } from '../../conductor/conductor.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { AsyncClient, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { PluginError } from '../../core/errors.ts'
+import { hideInError } from '../../core/hide-secrets.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Restarts } from '../judge/effort.ts'
 import { AsyncHost } from './async-host.ts'

@@ -1,12 +1,12 @@
 /** Manages the server process of one local node across all its restarts. */
 import { execFileSync, spawn } from 'node:child_process'
-import { hideSecrets } from '../../core/hide-secrets.ts'
 import { once } from 'node:events'
 import { chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { LocalNode, ProcessSpec } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import { hideSecrets } from '../../core/hide-secrets.ts'
 import { endTree, killTree, pauseTree, resumeTree, treeOf } from './process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }

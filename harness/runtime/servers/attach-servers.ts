@@ -3,7 +3,6 @@
  * through commands that the user supplies.
  */
 import { join } from 'node:path'
-import { sealLog } from '../host/log-secrets.ts'
 import { setTimeout as later } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
@@ -11,6 +10,7 @@ import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, type Measurement, noSuchPort, type PortCheck, type PortStep } from '../../contracts/ports.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { undoLater } from '../host/cleanup.ts'
+import { sealLog } from '../host/log-secrets.ts'
 import { withOwnKeys } from '../own-keys.ts'
 import { awaitReady } from '../readiness.ts'
 import { ServerStates } from './server-states.ts'
@@ -63,7 +63,9 @@ export async function attachServers(
     saveLogs: async () => {}, // There is nothing to save, because the commands write directly to the run's log files.
     async stop() {
       stopping.abort()
-      await processes?.startKilled().finally(() => Promise.all(nodes.map(({ name }) => sealLog(join(logs, name, 'server.log')))))
+      await processes
+        ?.startKilled()
+        .finally(() => Promise.all(nodes.map(({ name }) => sealLog(join(logs, name, 'server.log')))))
     },
   }
 }

@@ -47,7 +47,8 @@ for await (const line of createInterface({ input: process.stdin })) {
 
 function project(mode, scale) {
   const postgres = { image: imageTag(NODE_IMAGE), command: ['node', '-e', SERVER, mode], environment: VARIABLES, scale }
-  return JSON.stringify({ services: { postgres } })
+  // Ordeal is sure to see the exit only while it waits for the service.
+  return JSON.stringify({ services: { postgres: { ...postgres, 'x-ordeal': { ready: String(mode !== 'exit') } } } })
 }
 
 const client = `'${process.execPath}' client.mjs qzx-dotenv`
@@ -57,7 +58,7 @@ const FILES = {
   'exits.yaml': project('exit', 3),
   'client.mjs': CLIENT,
   'suite.yaml': JSON.stringify({
-    ...{ port: 8080, client, nemesis: 'none', time: '1s', rate: 30, concurrency: 1, seeds: [1], clientCheck: false },
+    ...{ port: 8080, client, nemesis: 'none', time: '1s', rate: 30, concurrency: 1, seeds: [1] },
     matrix: { compose: ['./serves.yaml', './exits.yaml'] },
   }),
 }
@@ -79,13 +80,16 @@ describeWithEngine('secrets that a service prints', () => {
       for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text)
       const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(out, 'step-summary.md') }
       const options = { cwd, env: { ...withCompose(), ...ENVIRONMENT, ...github } }
-      const cluster = ['--compose', './exits.yaml', '--port', '8080', '--client', client, '--no-client-check']
+      const cluster = ['--compose', './exits.yaml', '--port', '8080', '--client', client]
       const ended = await Promise.all([
-        ordeal(['suite', 'suite.yaml', '--out', 'out/suite'], options),
+        ordeal(['suite', 'suite.yaml', '--retries', '0', '--out', 'out/suite'], options),
         ordeal(['guarantees', 'committed-write-survives:first-read', ...cluster, '--out', 'out/attempts'], options),
       ])
       const terminal = ended.map(({ stdout, stderr }) => stdout + stderr).join('\n')
-      const run = dirname(filesOf(out).find((file) => file.endsWith('nodes/postgres/server.log')) ?? '').replace(/.nodes.*/, '')
+      const run = dirname(filesOf(out).find((file) => file.endsWith('nodes/postgres/server.log')) ?? '').replace(
+        /.nodes.*/,
+        '',
+      )
       const bundled = await ordeal(['bundle', join(out, run), '--out', 'out/bundle.tar.gz'], { cwd })
       expect(bundled.exitCode, terminal + bundled.stderr).toBe(0)
 
@@ -94,7 +98,14 @@ describeWithEngine('secrets that a service prints', () => {
       const leak = new RegExp(`.{0,60}${MARK}.{0,20}`)
       expect(texts.flatMap(([file, text]) => (text.includes(MARK) ? `${file}: ${leak.exec(text)}` : []))).toEqual([])
       const quoting = texts.flatMap(([file, text]) => (text.includes('login failed') ? file : [])).join('\n')
-      const uploaded = ['index.html', 'junit.xml', 'result.json', 'code-quality.json', 'step-summary.md', 'bundle.tar.gz']
+      const uploaded = [
+        'index.html',
+        'junit.xml',
+        'result.json',
+        'code-quality.json',
+        'step-summary.md',
+        'bundle.tar.gz',
+      ]
       for (const name of [...uploaded, /^attempts.*server.log/m]) expect(quoting, terminal).toMatch(name)
       const kept = (file) => unpacked(readFileSync(join(out, run, file)))
       expect(kept('report.html')).toMatch(/^unpacked: .*login failed: \{secret:API_TOKEN\}/m)

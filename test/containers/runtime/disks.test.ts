@@ -144,7 +144,15 @@ describeWithEngine('the disks of nodes', () => {
     onTestFinished(() => cluster.stop())
     const shell = (line) => execIn(docker.getContainer(`ordeal-${run}-n1`), ['sh', '-c', line])
     const held = new Promise((resolve) => cluster.watch({ on: 'file' }, resolve))
-    await cluster.ports.perform({ port: 'disk', do: 'trap', trap: 1, nodes, files: 'new', call: 'rename', moment: 'before' })
+    await cluster.ports.perform({
+      port: 'disk',
+      do: 'trap',
+      trap: 1,
+      nodes,
+      files: 'new',
+      call: 'rename',
+      moment: 'before',
+    })
     const renamed = shell('touch /data/old; mv /data/old /data/new')
     await held
     await shell('touch /go; until [ ! -e /go ] && grep -q "^State:.D" /proc/1/status; do sleep 0.05; done')

@@ -69,9 +69,9 @@ describe('ordeal clean --older-than', () => {
   })
 
   it('refuses a malformed duration, as other options do', async () => {
-    expect(await clean('--older-than', '2 hours')).toMatchObject({
+    expect(await clean('--older-than', '2 weeks')).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining('--older-than 2 hours: expected a length of time such as'),
+      stderr: expect.stringContaining('--older-than 2 weeks: expected a length of time such as'),
     })
   })
 })

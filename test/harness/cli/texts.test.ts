@@ -20,8 +20,8 @@ describe('a duration', () => {
     ['60', undefined, ''],
     ['s', undefined, ''],
     ['-1s', undefined, ''],
-    ['1 s', undefined, ''],
-    ['1d', undefined, ''],
+    ['1 s', 1_000, '1s'],
+    ['1w', undefined, ''],
     ['999999999999h', undefined, ''],
   ])('written as %j parses to %j ms, and is formatted as %j', (text, ms, written) => {
     expect(parseDurationMs(text)).toBe(ms)

@@ -25,17 +25,31 @@ describe('a duration', () => {
     })
   })
 
-  it.each(['', '5', 's', '1m30', '30s1m', '1s1s', '1m-30s', '1,5s', '1:30', '1M', '1e3s', '-1s', '+1s', '1constructor'])(
-    "'%s' is refused in an option and as `at`",
-    (text) => {
-      expect(parseDurationMs(text)).toBeUndefined()
-      expect(() => read({ at: text })).toThrow("'at' needs a time")
-    },
-  )
+  it.each([
+    '',
+    '5',
+    's',
+    '1m30',
+    '30s1m',
+    '1s1s',
+    '1m-30s',
+    '1,5s',
+    '1:30',
+    '1M',
+    '1e3s',
+    '-1s',
+    '+1s',
+    '1constructor',
+  ])("'%s' is refused in an option and as `at`", (text) => {
+    expect(parseDurationMs(text)).toBeUndefined()
+    expect(() => read({ at: text })).toThrow("'at' needs a time")
+  })
 
   it('may have a plus where it counts from the step before', () => {
     expect(read({ after: '+10s' }).afterNs).toBe(10e9)
-    expect(() => read({ at: '+10s' })).toThrow(expect.objectContaining({ hint: expect.stringContaining('`after: 10s`') }))
+    expect(() => read({ at: '+10s' })).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining('`after: 10s`') }),
+    )
   })
 
   it('is refused as too long if a plan cannot hold it', () => {

@@ -3,9 +3,9 @@
  * another run still holds one of them, or if that run's keeper process is restoring it.
  */
 import { setTimeout as later } from 'node:timers/promises'
-import { noteIdentifiers, noteSecrets } from '../../../core/hide-secrets.ts'
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
+import { noteIdentifiers, noteSecrets } from '../../../core/hide-secrets.ts'
 import { traitsOf } from '../engine/engine.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import { RUN_LABEL } from '../labels.ts'
@@ -71,7 +71,7 @@ async function gatewayOf(docker: Docker, networkId: string): Promise<string> {
   )
 }
 
-function withSecretsNoted(inspected: Inspected): Inspected {
+function withSecretsNoted(inspected: Docker.ContainerInspectInfo): Inspected {
   const { Name, Args, Config } = inspected
   noteIdentifiers([Name])
   noteSecrets(Object.fromEntries((Config?.Env ?? []).map((each) => each.split(/=(.*)/s))), [Args ?? []])

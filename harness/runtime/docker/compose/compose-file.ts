@@ -1,12 +1,12 @@
 /** Reads a compose file through `compose config`, which resolves its variables, profiles, includes and paths. */
 import { existsSync } from 'node:fs'
-import { isHarmless, noteProject, noteVariables } from './project-secrets.ts'
 import { parse } from 'yaml'
 import { UsageError } from '../../../core/errors.ts'
 import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { restoreSecrets } from '../../../core/secrets.ts'
 import { runCompose } from './compose-program.ts'
 import type { ComposeConfig } from './project-config.ts'
+import { isHarmless, noteProject, noteVariables } from './project-secrets.ts'
 
 type Variables = { readonly [name: string]: string }
 

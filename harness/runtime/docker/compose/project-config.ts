@@ -34,7 +34,11 @@ export type ComposeService = Open<{
   'x-ordeal': unknown
 }>
 
-export type ComposeConfig = Open<{ name: string; secrets: Named<Open<{ file: string; environment: string }>>; volumes: Named<Open<{ external: boolean }> | null> }> & {
+export type ComposeConfig = Open<{
+  name: string
+  secrets: Named<Open<{ file: string; environment: string }>>
+  volumes: Named<Open<{ external: boolean }> | null>
+}> & {
   readonly services: Named<ComposeService>
 }
 

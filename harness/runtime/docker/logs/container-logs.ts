@@ -3,14 +3,14 @@
  * the end, since a followed log stream ends with the process and the pieces would have to be joined.
  */
 import { createWriteStream } from 'node:fs'
-import { withoutSecrets } from '../../host/log-secrets.ts'
-import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { stripVTControlCharacters } from 'node:util'
 import type Docker from 'dockerode'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
+import { withoutSecrets } from '../../host/log-secrets.ts'
 import { traitsOf } from '../engine/engine.ts'
 import { logFrames } from './log-frames.ts'
 

@@ -6,8 +6,8 @@
  */
 
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
-import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
+import { hideSecrets } from '../../../core/hide-secrets.ts'
 import type { Json } from '../../../core/json.ts'
 import type { ExecResult } from '../exec.ts'
 import { allDone, InTurn } from '../in-turn.ts'

@@ -14,7 +14,14 @@ import type { DockerNode } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
 import { isFrozen } from './freezer.ts'
 import { joining, unjoined } from './joining.ts'
-import { countThreads, type HelperKind, killChildren, resumeProcesses, stopProcesses, type Threads } from './stop-signals.ts'
+import {
+  countThreads,
+  type HelperKind,
+  killChildren,
+  resumeProcesses,
+  stopProcesses,
+  type Threads,
+} from './stop-signals.ts'
 
 type ProcessStep = Extract<PortStep, { port: 'process' }>
 type ProcessCheck = Extract<PortCheck, { port: 'process' }>

@@ -90,7 +90,11 @@ async function runScript(
   try {
     const { exitCode, stdout, stderr } = await runOnce(engineOf(server), {
       ...helper,
-      command: ['bash', '-c', [script === 'kill' ? 'stopped=0 running=0' : COUNT, SCRIPTS[script], 'echo $stopped $running'].join('\n')],
+      command: [
+        'bash',
+        '-c',
+        [script === 'kill' ? 'stopped=0 running=0' : COUNT, SCRIPTS[script], 'echo $stopped $running'].join('\n'),
+      ],
       rights: CONTAINER_KINDS.signals,
       place: { PidMode: `container:${server.id}`, NetworkMode: 'none' },
       deadlineMs: DEADLINE_MS,

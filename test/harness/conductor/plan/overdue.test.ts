@@ -19,7 +19,9 @@ describe('a step that is reached after its event', () => {
     const { done, verdict, steps } = await staged([ISOLATE, HEAL, REACT], { leaders })
     expect(done).toContain('7000 pause n2')
     expect(verdict).toBe('valid')
-    expect(overdueWarnings(steps)).toEqual([expect.stringMatching(/came 3.6s after .* not 100ms .*`background: true`.*`at: 7s`/)])
+    expect(overdueWarnings(steps)).toEqual([
+      expect.stringMatching(/came 3.6s after .* not 100ms .*`background: true`.*`at: 7s`/),
+    ])
   })
 
   it.each([
@@ -37,7 +39,13 @@ describe('a step that is reached after its event', () => {
     ['3s', [{ partition: [['leader'], ['followers']] }, { at: '3s', cpu: 'n3' }, REACT]],
     ['4s', [{ wait: '4s' }, REACT]],
     ['1s', [{ times: 3, steps: [REACT] }]],
-    ['3s', [{ kill: 'n2', for: '3s' }, { when: 'exit', pause: 'n1' }]],
+    [
+      '3s',
+      [
+        { kill: 'n2', for: '3s' },
+        { when: 'exit', pause: 'n1' },
+      ],
+    ],
     ['2s', [{ kill: 'n2', for: '3s' }, { wait: '2s' }, { when: 'start', pause: 'it' }]],
     ['7s', [ISOLATE, HEAL, { ...REACT, when: { log: 'elected' } }]],
     ['4s', [{ wait: '4s' }, { when: { operation: 100 }, kill: 'it' }]],
@@ -49,7 +57,12 @@ describe('a step that is reached after its event', () => {
     [[ISOLATE, REACT]],
     [[{ ...REACT, times: 5 }]],
     [[ISOLATE, HEAL, { ...REACT, after: '6s' }]],
-    [[{ kill: 'n2', for: '3s' }, { when: 'start', kill: 'it' }]],
+    [
+      [
+        { kill: 'n2', for: '3s' },
+        { when: 'start', kill: 'it' },
+      ],
+    ],
     [[{ wait: '4s' }, { when: { operation: { f: 'write' } }, kill: 'it' }]],
     [[{ wait: '4s' }, { when: { file: '*' }, kill: 'it' }]],
   ])('is not suspected in %j', (steps) => expect(foreseen(steps)).toEqual([]))

@@ -12,18 +12,24 @@ describe('a partition into sides', () => {
     [['leader', 'followers'], [N1_ALONE]],
     [['n3', { role: 'all', not: 'n3' }], [N3_ALONE]],
     [[['n1'], ['n2']], ['n1>n2,n2>n1']],
-    [[['n1'], ['n2'], ['n3']], [N1_ALONE, 'n2>n3,n3>n2']],
+    [
+      [['n1'], ['n2'], ['n3']],
+      [N1_ALONE, 'n2>n3,n3>n2'],
+    ],
   ])('cuts only the links between %j, and heals them together', async (partition, cuts) => {
     const { done, verdict } = await staged([{ at: '1s', partition, for: '2s' }])
     expect(done).toEqual([...cuts.map((links) => `1000 drop ${links}`), ...cuts.map(() => '3000 restore')])
     expect(verdict).toBe('valid')
   })
 
-  it.each([[['n1', 'n2']], [[['n1', 'n2']]], [['n3', 'n3']]])('is not read into the single group %j', async (partition) => {
-    const { done, recorded } = await staged([{ partition }])
-    expect(done).toEqual([`0 drop ${N3_ALONE}`])
-    expect(recorded[0]).toBe('0 planned partition')
-  })
+  it.each([[['n1', 'n2']], [[['n1', 'n2']]], [['n3', 'n3']]])(
+    'is not read into the single group %j',
+    async (partition) => {
+      const { done, recorded } = await staged([{ partition }])
+      expect(done).toEqual([`0 drop ${N3_ALONE}`])
+      expect(recorded[0]).toBe('0 planned partition')
+    },
+  )
 
   it('is not read into the results of earlier verbs', async () => {
     const { done } = await staged(function* (t) {
@@ -33,7 +39,10 @@ describe('a partition into sides', () => {
   })
 
   it.each(['partition', 'split', 'all'])('is ended by `heal: %s`', async (heal) => {
-    const { done } = await staged([{ partition: [['n1'], ['n2'], ['n3']], as: 'split' }, { at: '1s', heal }])
+    const { done } = await staged([
+      { partition: [['n1'], ['n2'], ['n3']], as: 'split' },
+      { at: '1s', heal },
+    ])
     expect(done.slice(2)).toEqual(['1000 restore', '1000 restore'])
   })
 
@@ -43,7 +52,15 @@ describe('a partition into sides', () => {
   })
 
   it.each([
-    [{ partition: [['n1', 'n2'], ['n2', 'n3']] }, 'puts n2 on two sides'],
+    [
+      {
+        partition: [
+          ['n1', 'n2'],
+          ['n2', 'n3'],
+        ],
+      },
+      'puts n2 on two sides',
+    ],
     [{ partition: ['leader', 'all'] }, 'puts n1 on two sides'],
     [{ partition: [['n1'], []] }, 'an empty list'],
     [{ partition: [['n1'], ['n2']], direction: 'inbound' }, 'cuts both directions'],
