@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../core/faults/fault.ts'
-import { overdueWarnings } from '../core/plan/overdue.ts'
+import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { rehearsePlans } from './check-plans.ts'

@@ -6,7 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
-import { overdueWarnings } from '../../harness/core/plan/overdue.ts'
+import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows, errorExample, errorRow } from '../availability-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'

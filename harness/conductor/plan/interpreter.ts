@@ -4,7 +4,6 @@
  * the reason has been noted in the log.
  */
 import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
-import { overdueOf } from '../../core/plan/overdue.ts'
 import {
   type Body,
   IT,
@@ -18,6 +17,7 @@ import {
   WITHIN_NS,
 } from '../../core/plan/step.ts'
 import { actionText, triggerText } from '../../core/plan/text.ts'
+import { overdueOf } from '../../core/results/overdue-steps.ts'
 import type { Task } from '../ask.ts'
 import { choose, contextOf, type Due, heal, last, type Stage } from './actions.ts'
 import { elect } from './elect.ts'

@@ -113,7 +113,7 @@ export const CONTAINER_KINDS = {
   },
   signals: {
     name: 'signals to a server',
-    does: 'pauses and resumes a server on an engine without a freezer, reads the state of its threads, and ends children that delay its kill; lives for a moment',
+    does: 'pauses and resumes a server on an engine without a freezer, inspects its threads, and ends children that delay a kill; lives for a moment',
     capabilities: {
       KILL: 'sends signals to a server of any user',
       SYS_PTRACE: 'tells the processes of the server from others by their mounts',

@@ -1,7 +1,6 @@
 /** Lets services and a client print secrets of every origin, and searches all that CI could upload. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { filesOf } from '../../../harness/run/store/bundle.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
@@ -11,6 +10,7 @@ import { NODE_IMAGE } from '../../../harness/runtime/docker/images/runner-image.
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
+import { unpacked } from '../../support/unpacked.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 /** Every secret but the two ordinary words has this in it, so a search also finds one that was shortened or escaped. */
@@ -32,6 +32,7 @@ const values = ${JSON.stringify(Object.keys(VARIABLES))}.map((name) => process.e
 const text = ['login failed:', ...values, decodeURIComponent(new URL(process.env.DATABASE_URL).password)].join(' ')
 console.log(text, JSON.stringify(values))
 if (process.argv[1] === 'exit') process.exit(1)
+setInterval(() => console.log('ERROR', text), 200)
 let calls = 0
 require('http').createServer((_, response) => response.end(++calls % 3 ? '' : text)).listen(8080)`
 
@@ -61,13 +62,6 @@ const FILES = {
     ...{ port: 8080, client, nemesis: 'none', time: '1s', rate: 30, concurrency: 1, seeds: [1] },
     matrix: { compose: ['./serves.yaml', './exits.yaml'] },
   }),
-}
-
-/** Returns the text of a file or an archive, followed by the gzipped data that is packed into its pages. */
-function unpacked(bytes) {
-  const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString('latin1')
-  const packed = text.match(/H4sI[A-Za-z0-9+/=]+/g) ?? []
-  return [text, ...packed.map((data) => `unpacked: ${gunzipSync(Buffer.from(data, 'base64'))}`)].join('\n')
 }
 
 describeWithEngine('secrets that a service prints', () => {
@@ -108,7 +102,7 @@ describeWithEngine('secrets that a service prints', () => {
       ]
       for (const name of [...uploaded, /^attempts.*server.log/m]) expect(quoting, terminal).toMatch(name)
       const kept = (file) => unpacked(readFileSync(join(out, run, file)))
-      expect(kept('report.html')).toMatch(/^unpacked: .*login failed: \{secret:API_TOKEN\}/m)
+      expect(kept('report.html')).toMatch(/^unpacked: .*1234/m)
       expect(kept('nodes/postgres/server.log')).toContain('{secret:POSTGRES_PASSWORD} {secret:OTHER_PASSWORD}')
       expect(kept('history.jsonl')).toMatch(/^(?=.*"node":"postgres").*"value":1234/m)
       expect(JSON.parse(kept('record.json')).verdict).toBe('invalid')

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { rehearse } from '../../../../harness/conductor/plan/rehearse.ts'
 import { plan } from '../../../../harness/contracts/plan.ts'
-import { overdueWarnings } from '../../../../harness/core/plan/overdue.ts'
+import { overdueWarnings } from '../../../../harness/core/results/overdue-steps.ts'
 import { stepLines } from '../../../../reports/text/steps.ts'
 import { family, NODES, staged } from './stage.ts'
 

@@ -2,9 +2,10 @@
  * Notices a step that reacts to an old event. Steps run in sequence, so an event waits while an earlier step does. Plans rely on that,
  * and so it gives a warning and changes no verdict.
  */
-import type { StepRecord } from '../results/step-record.ts'
-import { durationText } from './quantity.ts'
-import { placeText } from './text.ts'
+
+import { durationText } from '../plan/quantity.ts'
+import { placeText } from '../plan/text.ts'
+import type { StepRecord } from './step-record.ts'
 
 /** Timers are not more exact than this. */
 const ON_TIME_NS = 1e6
