@@ -32,6 +32,8 @@ import { wallJump } from './families/wall-jump.ts'
 import { wallStrobe } from './families/wall-strobe.ts'
 import { targetsOf } from './targets.ts'
 
+export { cut }
+
 export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   kill,
   pause,

@@ -3,8 +3,7 @@
 import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
 import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
-import { cut } from '../../nemesis/families/cut.ts'
-import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
+import { BUILT_IN_FAMILIES, cut } from '../../nemesis/index.ts'
 import { listed } from '../format.ts'
 import { clipped } from '../visible.ts'
 
