@@ -37,6 +37,10 @@ export function meaningOf(
   return declared?.meaning ?? MONITOR_MEANINGS.get(name)
 }
 
+export function isOfRaftMonitor({ name, whiteBox }: Anomaly): boolean {
+  return whiteBox === true && MONITOR_MEANINGS.has(name)
+}
+
 function declaredBy({ anomalies = {} }: Checker, name: string): DeclaredAnomaly | undefined {
   return Object.hasOwn(anomalies, name) ? anomalies[name] : undefined
 }

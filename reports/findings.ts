@@ -2,7 +2,9 @@
  * Groups the anomalies of a run into findings. The same anomaly on many keys makes one finding, and the anomalies that
  * monitors saw inside the nodes are attached to the first finding.
  */
+
 import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
+import { checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted } from './format.ts'
 import { fieldsOf } from './life-lines/operation.ts'
@@ -24,7 +26,9 @@ export type Finding = {
 export function findingsOf(record: RunRecord): readonly Finding[] {
   const all = distinctAnomalies(record).toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const seen = all.filter(({ anomaly }) => anomaly.whiteBox !== true)
-  const inside = all.filter(({ anomaly }) => anomaly.whiteBox === true)
+  const following = checksFailingWith(all.map(({ anomaly }) => anomaly.name))
+  const follows = ({ checkers }: DistinctAnomaly) => Number(checkers.every((checker) => following.includes(checker)))
+  const inside = all.filter(({ anomaly }) => anomaly.whiteBox === true).sort((a, b) => follows(a) - follows(b))
   // If no client saw an anomaly, the first anomaly seen inside the nodes becomes the lead.
   let rest = seen.length > 0 ? seen : inside.splice(0, 1)
   const findings: Finding[] = []

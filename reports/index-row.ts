@@ -5,6 +5,7 @@
 
 import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
+import { checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
 import { chosenSettings } from './declared.ts'
 
@@ -50,7 +51,12 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
   const verdict = VERDICTS.find((each) => each === rest['verdict'])
   if (verdict === undefined) return brokenRow(path, 'its record has no verdict')
   const anomalies = anomalyNames(results)
-  const leading = anomalyNames(list(results).filter((result) => fields(result)['isMonitor'] !== true))
+  const following = checksFailingWith(anomalies)
+  const leading = anomalyNames(
+    list(results)
+      .map(fields)
+      .filter(({ isMonitor, checker }) => isMonitor !== true && !following.includes(text(checker))),
+  )
   const [worst] = (leading.length > 0 ? leading : anomalies).toSorted((a, b) => severityOf(a) - severityOf(b))
   const reasons = [
     ...list(rest['reasons']),

@@ -9,6 +9,7 @@ import type { Json } from '../../harness/core/json.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { duplicateElement } from './anomalies/duplicate-element.ts'
+import { type Difference, listDifference, listExcerpt } from './anomalies/list-difference.ts'
 import { lostElement } from './anomalies/lost-element.ts'
 import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
@@ -16,8 +17,10 @@ import { confirmsLoss } from './recheck-loss.ts'
 
 /** The sentence names at most this many operations, the last ones. The witness lists all of them. */
 const NAMED_MAX = 6
-/** A value, such as a whole list, is cut to this many characters. */
+/** A value is cut to this many characters. */
 const VALUE_MAX = 200
+/** A list or a state of more characters than this is not printed whole. */
+const STATE_MAX = 60
 
 export function explainObject(
   history: History,
@@ -38,7 +41,16 @@ export function explainObject(
     steps: Math.min(budget.steps, explanationSteps),
   })
   const calls = [...core, ...answers].map((index) => (operations[index] as KeyOperation).call).sort((a, b) => a - b)
-  const named = calls.slice(-NAMED_MAX).map((call) => `${callText(history, call)} by ${whoWhen(history, call)}`)
+  const reads = calls.filter((call) => listReadBy(history, call) !== undefined).slice(-2)
+  const [earlier, later] = reads.map((call) => listReadBy(history, call))
+  const difference = earlier && later && listDifference(earlier, later)
+  // A report may cut the list of operations short, so the point comes first.
+  const point = difference
+    ? differenceText(history, keyHistory, reads, difference)
+    : misfitText(history, keyHistory, violation)
+  const named = calls
+    .slice(-NAMED_MAX)
+    .map((call) => `${callText(history, call, difference?.position)} by ${whoWhen(history, call)}`)
   const more = calls.length > NAMED_MAX ? `${calls.length - NAMED_MAX} others, ` : ''
   const why =
     calls.length === 1
@@ -46,7 +58,7 @@ export function explainObject(
       : `the model ${model.name} allows no order of these ${calls.length} operations`
   return {
     name: 'nonlinearizable',
-    sentence: `${subject(key, 'object')}: ${why}: ${more}${named.join('; ')}`,
+    sentence: `${subject(key, 'object')}: ${point}${why}: ${more}${named.join('; ')}`,
     ops: opsOf(history, calls),
     ...(key === undefined ? {} : { key }),
   }
@@ -65,11 +77,45 @@ function asPlainList(keyHistory: KeyHistory): KeyHistory | undefined {
   return { ...keyHistory, operations }
 }
 
+function listReadBy({ columns }: History, call: number): readonly Json[] | undefined {
+  const { f, functions, value, pair, type } = columns
+  const answer = value[pair[call] as number]
+  const isRead = functions[f[call] as number] === 'read' && type[pair[call] as number] === OK
+  return isRead && Array.isArray(answer) ? answer : undefined
+}
+
+function differenceText(
+  history: History,
+  { operations }: KeyHistory,
+  reads: readonly number[],
+  { how, element }: Difference,
+): string {
+  const [earlier, later] = reads.map((call) => `the read by ${whoWhen(history, call)}`)
+  const text = excerpt(element)
+  if (how === 'moved') return `${later} has ${text} at another place than ${earlier}; `
+  if (how === 'gained') return `${later} shows ${text}, which ${earlier} lacks; `
+  const writes = operations.filter(({ input }) => input.value === element)
+  const isOpen =
+    writes.length > 0 && writes.every(({ call }) => history.columns.type[history.columns.pair[call] as number] !== OK)
+  return `${later} lacks ${text}, which ${earlier} shows${isOpen ? ' and whose write was never acknowledged' : ''}; `
+}
+
+/** Names the first answer that fits no order, with the state before it, unless that state is unknown or too long to read. */
+function misfitText(
+  history: History,
+  { operations }: KeyHistory,
+  { failed, deepest, deepestState }: Violation,
+): string {
+  if (deepest.length === 0 || deepestState.length > STATE_MAX) return ''
+  const call = callText(history, (operations[failed] as KeyOperation).call)
+  return `${call} does not fit; the longest order of what came before ends with the state '${deepestState}'; `
+}
+
 /**
  * Describes a call, for example as `enqueue 3`, `dequeue -> 3` or `dequeue -> null`. An answer that only means "done"
  * is left out.
  */
-function callText({ columns }: History, call: number): string {
+function callText({ columns }: History, call: number, position?: number): string {
   const { f, functions, value, pair, type } = columns
   const asked = value[call] as Json
   const completion = pair[call] as number
@@ -78,11 +124,12 @@ function callText({ columns }: History, call: number): string {
   if (type[completion] !== OK) return `${question} -> ?`
   const answered = value[completion] as Json
   const isDone = asked !== null && (answered === null || answered === asked)
-  return isDone ? question : `${question} -> ${excerpt(answered)}`
+  return isDone ? question : `${question} -> ${excerpt(answered, position)}`
 }
 
-function excerpt(value: Json): string {
-  const text = JSON.stringify(value)
+function excerpt(value: Json, position?: number): string {
+  const whole = JSON.stringify(value)
+  const text = Array.isArray(value) && whole.length > STATE_MAX ? listExcerpt(value, position) : whole
   return text.length > VALUE_MAX ? `${text.slice(0, VALUE_MAX)}...` : text
 }
 

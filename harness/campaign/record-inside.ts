@@ -42,6 +42,7 @@ export function focusFinding({ checker, timeUs, places, sentence }: Finding): Fo
     checker,
     timeNs: timeUs * 1000,
     nodes: [...new Set(places.map(({ node }) => node))],
+    node: places.at(-1)?.node,
     indexes: [...new Set(places.flatMap(({ index }) => index ?? []))],
     sentence,
   }

@@ -3,7 +3,7 @@
  * log entries that the violation under study concerns. It does not depend on the monitors, so it also explains
  * anomalies that only clients noticed. Section numbers refer to the extended Raft paper.
  */
-import { type EntryId, idText } from '../core/raft/message.ts'
+import { type EntryId, idText, type RaftMessage } from '../core/raft/message.ts'
 import { type Committed, CommittedEntries, holds, whoCommitted } from './committed-entries.ts'
 import { commandAt, firstDifference, type NodeNow } from './node-now.ts'
 import type { Note } from './note.ts'
@@ -14,7 +14,12 @@ type Draft = Omit<Note, 'timeNs' | 'kind' | 'entries'> & {
 }
 
 /** Selects the log entries to follow: those whose command has one of these descriptions, and those at these indexes. */
-export type Watched = { readonly descriptions: ReadonlySet<string>; readonly indexes: ReadonlySet<number> }
+export type Watched = {
+  readonly descriptions: ReadonlySet<string>
+  readonly indexes: ReadonlySet<number>
+  /** The descriptions that belong to one call each, so that two entries with such a description are copies of one command. */
+  readonly ofOneCall: ReadonlySet<string>
+}
 
 export class EventLog {
   readonly committed: CommittedEntries = new CommittedEntries()
@@ -24,6 +29,10 @@ export class EventLog {
   readonly #seen = new Map<string, EntryId & { readonly description: string }>()
   readonly #noted = new Set<string>()
   readonly #leaders = new Map<number, string>()
+  /** The terms and votes that each node has told another. It may forget any other, since nobody relies on those. */
+  readonly #announced = new Set<string>()
+  /** The last term in which each node acknowledged entries, or committed them as leader, with the highest such index. */
+  readonly #acknowledged = new Map<string, EntryId>()
   readonly #note: (note: Note) => void
 
   constructor(watched: Watched, describe: (command: unknown) => string, note: (note: Note) => void) {
@@ -43,6 +52,17 @@ export class EventLog {
     if (now.commit > before.commit || now.applied > before.applied) this.#advanced(timeNs, before, now)
   }
 
+  sent({ from, to, type, term, index, reject }: RaftMessage): void {
+    // A pre-vote is about a term that nobody has entered yet.
+    if (type === 'pre-vote' || type === 'pre-vote-reply') return
+    this.#announced.add(`${from} ${term}`)
+    if (reject) return
+    if (type === 'vote' || type === 'vote-reply') this.#announced.add(`${from} ${term} ${type === 'vote' ? from : to}`)
+    const known = this.#acknowledged.get(from)
+    if (type === 'append-reply' && (known?.term !== term || known.index < index))
+      this.#acknowledged.set(from, { term, index })
+  }
+
   /**
    * Compares a restarted node's state with its state before the crash, and records any log entry, term or vote that it
    * failed to recover from its disk.
@@ -53,16 +73,23 @@ export class EventLog {
     const picked = this.#mostRelevant(before, lost)
     if (picked !== undefined) {
       const known = picked.taken === undefined ? 'it had appended' : whoCommitted(picked.taken, node)
+      // A crash may take an entry that the node has not acknowledged, even if others have committed it.
+      const { term = 0, index = 0 } = this.#acknowledged.get(node) ?? {}
       this.#noteOnce(`lost ${node} ${idText(picked.id)}`, timeNs, {
         nodes: [node],
-        weight: 'wrong',
+        weight: picked.id.term <= term && picked.id.index <= index ? 'wrong' : 'relevant',
         moment: `${node} restarted without ${idText(picked.id)}`,
         entries: [picked.id],
         sentence: `${node} restarted without ${this.#entry(before, picked.id)}, which ${known}.`,
       })
     }
-    if (now.term < before.term || (now.term === before.term && before.vote !== undefined && now.vote !== before.vote)) {
-      const what = now.term < before.term ? `term ${before.term}` : `its vote for ${before.vote} in term ${before.term}`
+    const hasLostTerm = now.term < before.term && this.#announced.has(`${node} ${before.term}`)
+    const hasLostVote =
+      now.term === before.term &&
+      now.vote !== before.vote &&
+      this.#announced.has(`${node} ${before.term} ${before.vote}`)
+    if (hasLostTerm || hasLostVote) {
+      const what = hasLostTerm ? `term ${before.term}` : `its vote for ${before.vote} in term ${before.term}`
       this.#noteOnce(`forgot ${node} ${before.term}`, timeNs, {
         nodes: [node],
         weight: 'wrong',
@@ -174,6 +201,7 @@ export class EventLog {
   #advanced(timeNs: number, before: NodeNow, now: NodeNow): void {
     const { commit, applied, log } = now
     const from = Math.min(before.commit, before.applied) + 1
+    if (now.role === 'leader') this.#acknowledged.set(now.node, { term: now.term, index: commit })
     const contradicted = this.committed.take(now, from, Math.max(commit, applied))
     if (contradicted !== undefined) this.#contradicted(timeNs, now, contradicted)
     for (const id of this.#seen.values()) {
@@ -213,7 +241,8 @@ export class EventLog {
   }
 
   #committedSeen(timeNs: number, now: NodeNow, id: EntryId & { readonly description: string }): void {
-    const duplicate = this.idsOf(id.description).find((other) => this.#noted.has(`committed ${idText(other)}`))
+    const copies = this.#watched.ofOneCall.has(id.description) ? this.idsOf(id.description) : []
+    const duplicate = copies.find((other) => this.#noted.has(`committed ${idText(other)}`))
     const again = duplicate === undefined ? '' : `, as ${idText(duplicate)} before: the command is in the log twice`
     this.#noteOnce(`committed ${idText(id)}`, timeNs, {
       nodes: [now.node],

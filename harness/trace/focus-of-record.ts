@@ -9,7 +9,7 @@ import { NO_PAIR } from '../core/history/history.ts'
 import { type ClientOp, isClientOp } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { writeText } from '../core/raft/log.ts'
-import { leadAnomaly } from '../core/results/lead-anomaly.ts'
+import { headlineResults, leadAnomaly } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Anomaly } from '../core/verdict.ts'
 import type { FocusFinding, FocusOperation, InsideFocus } from './focus.ts'
@@ -33,16 +33,37 @@ export function focusOfRecord(
   const operations = shown === undefined ? [] : operationsOf(shown, history, raft)
   const instants = operations.map(({ startNs, endNs, outcome }) => (outcome === 'ok' ? (endNs ?? startNs) : startNs))
   const first = findings.find(({ timeNs }) => timeNs >= 0) ?? findings.at(-1)
-  const violationNs = instants.length > 0 ? Math.max(...instants) : first?.timeNs
+  const seenNs = instants.length > 0 ? Math.max(...instants) : first?.timeNs
+  const violationNs = seenNs ?? (isStuck(record) ? record.durationNs : undefined)
   if (violationNs === undefined) return undefined
   return {
     nodes: nodeNames(record.scenario.nodes),
     violationNs: Math.max(0, violationNs),
+    ...(seenNs === undefined && { isStuck: true }),
     operations,
     findings: findings.filter(({ timeNs }) => timeNs <= violationNs),
     faults: record.faults,
     describe: raft.words,
   }
+}
+
+function isStuck({ results }: RunRecord): boolean {
+  return headlineResults(results).some(({ checker, anomalies }) =>
+    anomalies.some(({ name }) => checker === 'liveness' || name === 'never-ready'),
+  )
+}
+
+/** Returns the invocations that may have written a command, by its description. */
+function writersOf(
+  history: History,
+  raft: Pick<SimRaft, 'logged'>,
+): ReadonlyMap<string | undefined, readonly unknown[]> {
+  return Map.groupBy(history.operations(), ({ invocation, completion }) => {
+    const op = history.op(invocation)
+    const hasFailed = completion !== undefined && history.op(completion).type === 'fail'
+    const written = isClientOp(op) && !hasFailed ? raft.logged(op) : undefined
+    return written && writeText(written)
+  })
 }
 
 function operationsOf({ ops }: Anomaly, history: History, raft: Pick<SimRaft, 'logged'>): readonly FocusOperation[] {
@@ -59,6 +80,7 @@ function operationsOf({ ops }: Anomaly, history: History, raft: Pick<SimRaft, 'l
     sorted.length <= OPERATIONS_MAX
       ? sorted
       : [...sorted.slice(0, OPERATIONS_MAX / 2), ...sorted.slice(-OPERATIONS_MAX / 2)]
+  const writers = writersOf(history, raft)
   return ends.map((invocation): FocusOperation => {
     const begun = history.op(invocation) as ClientOp
     const pair = history.columns.pair[invocation] ?? NO_PAIR
@@ -73,6 +95,7 @@ function operationsOf({ ops }: Anomaly, history: History, raft: Pick<SimRaft, 'l
       ...(ended === undefined ? {} : { endNs: ended.time }),
       outcome: ended === undefined || ended.type === 'invoke' ? 'info' : ended.type,
       ...(f === 'read' && { isRead: true }),
+      ...(written && (writers.get(writeText(written))?.length ?? 0) > 1 && { isAmbiguous: true }),
       ...(isRefused && { isRefused }),
       ...(written === undefined ? {} : { writes: writeText(written) }),
     }

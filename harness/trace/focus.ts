@@ -19,6 +19,8 @@ export type FocusOperation = {
   /** This is set for a compare-and-set that was refused. Its log entry changes nothing, so the loss of that entry explains nothing. */
   readonly isRefused?: true
   readonly isRead?: true
+  /** This is set if another call may have written a command of the same description, as when a client takes a lock again. */
+  readonly isAmbiguous?: true
 }
 
 /** A violation that a monitor found. `indexes` holds the indexes of the log entries that it concerns. */
@@ -26,6 +28,8 @@ export type FocusFinding = {
   readonly checker: string
   readonly timeNs: number
   readonly nodes: readonly string[]
+  /** The node at whose step the monitor saw the violation. */
+  readonly node?: string | undefined
   readonly indexes: readonly number[]
   readonly sentence: string
 }
@@ -37,10 +41,17 @@ export function findingText({ checker, sentence }: FocusFinding): string {
   return `${checker}: ${sentence}${/[.!?]$/.test(sentence) ? '' : '.'}`
 }
 
+/** Formats a time as the monitors do, to the microsecond. */
+export function timeText(timeNs: number): string {
+  return `${(Math.abs(timeNs) / 1e9).toFixed(6)} s${timeNs < 0 ? ' before the run began' : ''}`
+}
+
 export type InsideFocus = {
   readonly nodes: readonly string[]
   /** The time at which the violation became visible. */
   readonly violationNs: number
+  /** This is set if the violation is that the cluster made no progress. It then becomes visible at the end of the run. */
+  readonly isStuck?: true
   /** The operations of the witness, in order of invocation. */
   readonly operations: readonly FocusOperation[]
   /** The findings of the monitors, in order of time. */

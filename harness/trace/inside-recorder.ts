@@ -5,7 +5,8 @@
  * out the spans, moments and messages that are far from the violation.
  */
 
-import type { SimRaft } from '../contracts/sim-system.ts'
+import type { SimEvent, SimRaft } from '../contracts/sim-system.ts'
+import { idText } from '../core/raft/message.ts'
 import type { InsideRecord } from '../core/results/inside-record.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
 import { answerNote, isCommitted } from './answers.ts'
@@ -18,6 +19,7 @@ import { KeptMoments } from './log-moments.ts'
 import { MessageTracker } from './message-tracker.ts'
 import { type NodeNow, seen } from './node-now.ts'
 import type { Note } from './note.ts'
+import { Prelude } from './prelude.ts'
 import { SpanTracker } from './span-tracker.ts'
 import { subjectsOf, summaryOf } from './summary.ts'
 
@@ -44,7 +46,12 @@ function beforeTheRun({ moment, ...note }: Note): Note {
  */
 function watchedOf({ operations, findings }: InsideFocus): Watched {
   const descriptions = new Set(operations.flatMap(({ writes }) => writes ?? []))
-  return { descriptions, indexes: new Set(descriptions.size > 0 ? [] : findings.flatMap(({ indexes }) => indexes)) }
+  const ofOneCall = new Set(operations.flatMap(({ writes, isAmbiguous }) => (isAmbiguous ? [] : (writes ?? []))))
+  return {
+    descriptions,
+    ofOneCall,
+    indexes: new Set(descriptions.size > 0 ? [] : findings.flatMap(({ indexes }) => indexes)),
+  }
 }
 
 export class InsideRecorder implements SimObserver {
@@ -59,6 +66,7 @@ export class InsideRecorder implements SimObserver {
   readonly #eventLog: EventLog
   readonly #copies: CopyTracker
   readonly #causes: CauseFinder
+  readonly #prelude: Prelude
   readonly #notes: Note[] = []
   /** The write that a later operation missed. It is the witness's last write that was acknowledged before another operation began. */
   readonly #missed: FocusOperation | undefined
@@ -77,6 +85,7 @@ export class InsideRecorder implements SimObserver {
     this.#eventLog = new EventLog(watchedOf(focus), focus.describe, (note) => this.#keep(note))
     this.#copies = new CopyTracker(focus.describe)
     this.#causes = new CauseFinder(focus)
+    this.#prelude = new Prelude(raft, focus)
     this.#missed = focus.operations.findLast(
       ({ writes, outcome, endNs = 0 }) =>
         writes !== undefined && outcome === 'ok' && focus.operations.some(({ startNs }) => startNs >= endNs),
@@ -84,12 +93,13 @@ export class InsideRecorder implements SimObserver {
     this.#answersDue = [...focus.operations].sort((a, b) => (a.endNs ?? a.startNs) - (b.endNs ?? b.startNs))
   }
 
-  step(node: string, state: unknown, timeUs: number): void {
+  step(node: string, state: unknown, timeUs: number, event: SimEvent): void {
     const timeNs = this.#until(timeUs)
     const before = this.#now.get(node)
     const now = seen(node, this.#raft.view(state), before?.paused ?? false)
     this.#now.set(node, now)
     this.#spans.get(node)?.note(timeNs, now)
+    if (before !== undefined) this.#prelude.stepped(timeNs, before, now, event)
     const first = before === undefined || before.role === 'down'
     if (!first) {
       const all = this.#all()
@@ -102,11 +112,16 @@ export class InsideRecorder implements SimObserver {
   }
 
   sent(from: string, to: string, message: unknown, timeUs: number): void {
-    this.#messages.sent(this.#until(timeUs), this.#raft.describe(from, to, message), message)
+    const described = this.#raft.describe(from, to, message)
+    this.#messages.sent(this.#until(timeUs), described, message)
+    this.#eventLog.sent(described)
+    this.#prelude.sent(this.#until(timeUs), described)
   }
 
-  delivered(from: string, to: string, message: unknown, timeUs: number): void {
-    this.#messages.arrived(this.#until(timeUs), this.#raft.describe(from, to, message), message)
+  delivered(from: string, to: string, message: unknown, timeUs: number, sentUs: number): void {
+    const [timeNs, described] = [this.#until(timeUs), this.#raft.describe(from, to, message)]
+    this.#messages.arrived(timeNs, described, message)
+    this.#prelude.delivered(timeNs, (sentUs - this.#originUs) * 1000, described)
   }
 
   lost(from: string, to: string, message: unknown, timeUs: number, why: keyof typeof LOST): void {
@@ -162,6 +177,7 @@ export class InsideRecorder implements SimObserver {
     const missed = this.#missed?.writes === undefined ? [] : this.#eventLog.idsOf(this.#missed.writes)
     const cause = this.#causes.cause([...missed, ...subjects], gist !== undefined)
     const snapshots = this.#causes.snapshots()
+    const prelude = [...this.#prelude.sentences(this.#all()), ...(gist === undefined ? this.#committedWrite() : [])]
     return {
       nodes: nodes.map((node) => ({ node, spans: this.#spans.get(node)?.finish(Math.max(endNs, 0)) ?? [] })),
       endNs,
@@ -169,6 +185,7 @@ export class InsideRecorder implements SimObserver {
       ...(gist === undefined ? {} : { gist }),
       ...(cause === undefined ? {} : { cause }),
       ...(snapshots.length === 0 ? {} : { snapshots }),
+      ...(prelude.length === 0 ? {} : { prelude }),
       tracked: this.#copies.finish(),
       ...this.#lostWrite(),
       events,
@@ -186,6 +203,14 @@ export class InsideRecorder implements SimObserver {
     const ids = this.#missed?.writes === undefined ? [] : this.#eventLog.idsOf(this.#missed.writes)
     const isOpen = ids.length > 0 && !ids.some((id) => isCommitted(this.#eventLog.committed, id))
     return isOpen && this.#lostWrite().lostWrite === undefined
+  }
+
+  /** If the log has the write that a client missed, the reader should look at the state machine or at the reads. */
+  #committedWrite(): readonly string[] {
+    const { writes, isAmbiguous } = this.#missed ?? {}
+    const ids = writes === undefined || isAmbiguous ? [] : this.#eventLog.idsOf(writes)
+    const id = ids.find((each) => isCommitted(this.#eventLog.committed, each))
+    return id === undefined ? [] : [`The acknowledged write was committed as ${idText(id)} ${writes}.`]
   }
 
   #lostWrite(): Pick<InsideRecord, 'lostWrite'> {

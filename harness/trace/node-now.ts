@@ -12,11 +12,12 @@ export type NodeNow = {
   readonly commit: number
   readonly applied: number
   readonly log: LogView
+  readonly voters: RaftView['voters']
 }
 
 export function seen(node: string, view: RaftView, paused: boolean): NodeNow {
-  const { role, term, vote, commitIndex, appliedIndex, log } = view
-  return { node, role, paused, term, vote, commit: commitIndex, applied: appliedIndex, log }
+  const { role, term, vote, commitIndex, appliedIndex, log, voters } = view
+  return { node, role, paused, term, vote, commit: commitIndex, applied: appliedIndex, log, voters }
 }
 
 /**

@@ -5,9 +5,9 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
-import { leadAnomaly, leadingResults } from '../../harness/core/results/lead-anomaly.ts'
+import { headlineResults, leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import type { IsolationWitness } from '../../harness/core/verdict.ts'
+import type { Anomaly, IsolationWitness } from '../../harness/core/verdict.ts'
 import { crashPointCause } from '../crash-points.ts'
 import { type FaultView, faultViews, fromItsBeginning } from '../fault-view.ts'
 import { asSentence, seconds, value } from '../format.ts'
@@ -20,9 +20,16 @@ import { promiseSentences } from './disk-promises.ts'
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { patternGuess } from './event-patterns.ts'
-import { consumerSentences, insideSentences, spelledOut } from './evidence-sentences.ts'
+import {
+  consumerSentences,
+  crashSentences,
+  insideSentences,
+  monitorSentences,
+  spelledOut,
+} from './evidence-sentences.ts'
 import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
-import { downSentences, faultSentences, withPowerLoss } from './power-loss.ts'
+import { downSentences, faultSentences, hasDropped, withPowerLoss } from './power-loss.ts'
+import { defectSentences } from './setting-sentences.ts'
 import { watchCause } from './watch-cause.ts'
 
 export type Diagnosis = {
@@ -30,7 +37,7 @@ export type Diagnosis = {
   /** The name of the headline's anomaly, and that of `lead` if it differs. */
   readonly names: readonly string[]
   readonly what: string
-  /** The likely cause of the violation. It is absent if nothing points to a cause. */
+  /** What the evidence shows of the cause, or else what came before the violation. It is absent if nothing is known. */
   readonly why?: string
   /** The usual cause and cure of such a violation, which nothing in the run proves. */
   readonly guess?: string
@@ -45,12 +52,13 @@ export type Diagnosis = {
   readonly faults: readonly FaultView[]
 }
 
+const NO_CAUSE = 'No cause is known, only what came before.'
 const SENTENCE_LENGTH = 500
 const MOST_OPERATIONS = 40
 
 /** Returns the diagnosis of an invalid run, or undefined if the run has no anomaly. */
 export function diagnosisOf(record: RunRecord, history: History): Diagnosis | undefined {
-  const leading = distinctAnomalies({ ...record, results: leadingResults(record.results) })
+  const leading = distinctAnomalies({ ...record, results: headlineResults(record.results) })
   const all = leading.toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const [worst] = all
   if (record.verdict !== 'invalid' || worst === undefined) return undefined
@@ -72,16 +80,13 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     blamed?.faults ??
     (cause && faultsOfCause(record, views, cause)) ??
     withPowerLoss(record, views, guessed(), lead.anomaly.name, pair ?? operations)
-  const why = [
-    ...(blamed?.sentences ?? faultSentences(record, faults)),
-    ...downSentences(record, lead.anomaly.name),
-    ...(isCalm(record, operations) ? ['It happened before the first fault.'] : []),
+  const evidence = [
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
     ...insideSentences(record, write, copies, lead.anomaly),
     ...consumerSentences(record, history, lead.anomaly),
-    ...promiseSentences(record, faults, lead.anomaly.name, operations),
-  ].join(' ')
+  ]
+  const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence })
   const guess = patternGuess(record)
   return {
     headline: headlineOf(worst.anomaly),
@@ -97,6 +102,36 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...(copies === undefined ? {} : { copies }),
     faults,
   }
+}
+
+type Grounds = {
+  readonly faults: readonly FaultView[]
+  /** The sentences of a search that tied the damage to these faults. */
+  readonly ofFaults: readonly string[] | undefined
+  readonly evidence: readonly string[]
+}
+
+/** Faults are chosen by their time and their nodes. If nothing ties them to the violation, the text says so first. */
+function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView[], grounds: Grounds): string {
+  const { faults, ofFaults, evidence } = grounds
+  const promises = promiseSentences(record, faults, lead.name, witness)
+  // The name of a deliberate defect is no evidence, so it must not change the rest of the text.
+  const isAllowed = promises.length > defectSentences(record.scenario).length
+  const isExplained =
+    evidence.length > 0 || isAllowed || ofFaults !== undefined || faults.some((fault) => hasDropped(record, fault))
+  const circumstances = ofFaults ?? faultSentences(record, faults)
+  const prelude = record.inside?.prelude?.map(spelledOut) ?? []
+  const observed = [...prelude, ...circumstances]
+  return [
+    ...(isExplained ? circumstances : observed.length > 0 ? [NO_CAUSE, ...observed] : []),
+    ...downSentences(record, lead.name),
+    ...(isCalm(record, witness) ? ['It happened before the first fault.'] : []),
+    ...evidence,
+    ...(isExplained ? prelude : []),
+    ...(evidence.length === 0 && witness.length > 0 && !lead.whiteBox ? monitorSentences(record) : []),
+    ...crashSentences(record, lead),
+    ...promises,
+  ].join(' ')
 }
 
 /**
@@ -120,6 +155,7 @@ function transactionDiagnosis(
     ...(isForkedByNode(cycle, operations)
       ? ['Each reader saw a write from its own node, and missed one from another node.']
       : []),
+    ...monitorSentences(record),
     ...levelSentences(record),
     ...(faults.length === 0 ? ['No fault was in force.'] : faultSentences(record, faults)),
     ...promiseSentences(record, faults, lead.anomaly.name, operations, isPromisedLevel),

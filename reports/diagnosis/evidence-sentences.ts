@@ -1,10 +1,13 @@
 /** Describes what the evidence shows to have happened between the fault and the wrong result. */
+
+import { isOfRaftMonitor } from '../../checkers/meanings.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
-import { listed, seconds } from '../format.ts'
+import { asSentence, listed, seconds } from '../format.ts'
 import { lifeLines } from '../life-lines/life-lines.ts'
+import { clipped } from '../visible.ts'
 import { type EntryCopies, isWrite } from './entry-copies.ts'
 import { loggedWriteSentence } from './logged-write.ts'
 
@@ -36,6 +39,18 @@ export function insideSentences(
   return finalLogs.writes
     .filter((each) => isWrite(each.write, write))
     .map((each) => loggedWriteSentence(each, finalLogs))
+}
+
+/** Returns the first exception of a node, unless that is the finding which the report leads with. */
+export function crashSentences({ results }: RunRecord, lead: Anomaly): readonly string[] {
+  const crash = results.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === 'node-crashed')
+  return crash === undefined || lead.name === crash.name ? [] : [asSentence(clipped(crash.sentence, 300))]
+}
+
+/** Returns the first finding of a Raft monitor, for a violation that clients saw and that nothing else explains. */
+export function monitorSentences({ results }: RunRecord): readonly string[] {
+  const first = results.flatMap(({ anomalies }) => anomalies).find(isOfRaftMonitor)
+  return first === undefined ? [] : [`A check inside the nodes also found: ${spelledOut(first.sentence)}.`]
 }
 
 /** Spells out the notation (term, index), because the report's first screen has no legend for it. */

@@ -61,6 +61,10 @@ export function withPowerLoss(
   return [...other, best].sort((a, b) => (a.startNs ?? 0) - (b.startNs ?? 0))
 }
 
+export function hasDropped(record: RunRecord, fault: FaultView): boolean {
+  return lossesOf(record, fault).some(({ files }) => files.length > 0)
+}
+
 /** Describes the faults, each power loss with what it dropped. */
 export function faultSentences(record: RunRecord, faults: readonly FaultView[]): readonly string[] {
   return faults.flatMap((fault) => [faultSentence(fault, record), ...droppedSentences(record, fault)])

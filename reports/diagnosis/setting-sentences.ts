@@ -64,7 +64,7 @@ function weakerGuarantee(tested: Tested, violation: Violation | undefined, decla
   return [`With ${listed(settings)}, ${tested.system} does not promise “${missing.guarantee}”.`]
 }
 
-function defectSentences({ system, settings: { bug } }: Tested): readonly string[] {
+export function defectSentences({ system, settings: { bug } }: Tested): readonly string[] {
   if (bug === undefined || bug === 'none') return []
   // The description of a bug states the mistake, then its sources in brackets.
   const [mistake] =

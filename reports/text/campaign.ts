@@ -12,8 +12,8 @@ import { clipped, visibleLine } from '../visible.ts'
 const MISSED_SHOWN = 4
 
 const FAILING_SHOWN = 10
-/** The sentence about a failing seed is cut to this length, which is three lines. */
-const SENTENCE_LENGTH = 200
+/** The sentence about a failing seed is cut to this length, which is six lines. */
+const SENTENCE_LENGTH = 400
 const LABEL_WIDTH = 12
 const WIDTH = 80
 const NS_PER_S = 1e9

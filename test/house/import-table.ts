@@ -152,6 +152,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       CORE,
       CONTRACTS,
       'reports/',
+      'checkers/meanings.ts',
       'nemesis/index.ts',
       'systems/raft-kv/bugs/index.ts',
       'systems/raft-kv/watch/bugs.ts',

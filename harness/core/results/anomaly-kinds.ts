@@ -89,7 +89,8 @@ const KINDS = [
   { headline: 'Records were read out of order', names: ['nonmonotonic-poll', 'poll-skip'] },
   { headline: 'Records were stored out of order', names: ['nonmonotonic-send'] },
   { headline: 'The answers to clients contradict each other', names: ['nonlinearizable'] },
-  { headline: 'A node forgot its vote', names: ['vote-forgotten', 'voted-twice'] },
+  { headline: 'A node forgot its vote', names: ['vote-forgotten'] },
+  { headline: 'A node voted twice in one term', names: ['voted-twice'] },
   { headline: 'A node forgot its term', names: ['term-went-back'] },
   { headline: 'A node’s log is damaged', names: ['log-corruption', 'log-mismatch'] },
   {
@@ -114,6 +115,12 @@ const KINDS = [
 
 export const ANOMALY_KINDS: readonly AnomalyKind[] = KINDS
 
+/** No checker reports these (see system-failure.ts), so they have no rank. */
+const OF_FAILURES = new Map([
+  ['node-crashed', 'A node threw an exception'],
+  ['never-ready', 'The cluster never became ready'],
+])
+
 export type AnomalyName = (typeof KINDS)[number]['names'][number]
 
 /** An anomaly with one of the built-in names, each of which has a severity rank and a report headline. */
@@ -131,5 +138,5 @@ export function severityOf(anomaly: string): number {
  */
 export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline'>): string {
   if (typeof anomaly !== 'string') return anomaly.headline || headlineOf(anomaly.name)
-  return ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? `A guarantee is broken: ${anomaly}`
+  return ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? OF_FAILURES.get(anomaly) ?? `A guarantee is broken: ${anomaly}`
 }

@@ -154,6 +154,8 @@ export type InsideRecord = {
   readonly gist?: string
   /** One sentence on the step at which a node departed from Raft's algorithm, if one was found that `gist` does not name. */
   readonly cause?: string
+  /** Sentences on what the nodes did just before the violation. They are observations, which need not be its cause. */
+  readonly prelude?: readonly string[]
   /** The snapshots that a node installed while it served an operation of the witness. It is absent if there were none. */
   readonly snapshots?: readonly InstalledSnapshot[]
   /**

@@ -20,3 +20,19 @@ export function leadingResults(results: readonly CheckResult[]): readonly CheckR
   const others = results.filter(({ isMonitor }) => !isMonitor)
   return others.some(({ anomalies }) => anomalies.length > 0) ? others : results
 }
+
+/** With each of these anomalies, the named checks fail as a matter of course. For example, a node that lags ends in another state. */
+const CONSEQUENCES = new Map([
+  ['node-crashed', ['liveness', 'state-hash']],
+  ['logs-stay-different', ['state-hash']],
+])
+
+export function checksFailingWith(anomalies: readonly string[]): readonly string[] {
+  return anomalies.flatMap((name) => CONSEQUENCES.get(name) ?? [])
+}
+
+/** Returns the leading results without those whose failure follows from another, and would make a misleading headline. */
+export function headlineResults(results: readonly CheckResult[]): readonly CheckResult[] {
+  const following = checksFailingWith(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)))
+  return leadingResults(results.filter(({ checker }) => !following.includes(checker)))
+}

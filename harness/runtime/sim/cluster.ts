@@ -129,7 +129,7 @@ function clusterOf(
     advance: () => world.advance(),
     states: () => world.states(),
     events: () => world.timeline.count - count,
-    failures: () => [...whileStarting, ...world.crashes.map((crash) => failureOf(crash, startUs))],
+    failures: () => [...whileStarting, ...world.crashes.map((crash) => failureOf(crash, startUs, system.raft))],
     ...(leader === undefined ? {} : { leader: () => leader.call(system, world.awakeStates()) }),
     ...(raft === undefined
       ? {}

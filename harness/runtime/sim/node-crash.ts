@@ -1,5 +1,5 @@
 /** Records an exception in a simulated node's own code, and describes it for the user. */
-import type { SimEvent } from '../../contracts/sim-system.ts'
+import type { SimEvent, SimRaft } from '../../contracts/sim-system.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 
 /** Process.step throws this error, with the system's own exception as its `cause`. */
@@ -7,7 +7,7 @@ export class NodeThrew extends Error {}
 
 export type NodeCrash = {
   readonly node: string
-  readonly event: SimEvent['type']
+  readonly event: SimEvent
   readonly timeUs: number
   readonly error: unknown
 }
@@ -17,9 +17,17 @@ export function errorText(error: unknown): string {
 }
 
 /** Describes a crash as a system failure. `startUs` is the simulator time at which the run began. */
-export function failureOf({ node, event, timeUs, error }: NodeCrash, startUs: number): SystemFailure {
+export function failureOf(
+  { node, event, timeUs, error }: NodeCrash,
+  startUs: number,
+  raft: SimRaft | undefined,
+): SystemFailure {
   const when = timeUs < startUs ? 'before the run began' : `at ${((timeUs - startUs) / 1e6).toFixed(6)} s`
-  const what = event === 'start' ? 'when it started' : `while it handled a ${event}`
+  const handled =
+    event.type === 'message' && raft !== undefined
+      ? `the message '${raft.typeOf(event.message)}' from ${event.from}`
+      : `a ${event.type}`
+  const what = event.type === 'start' ? 'when it started' : `while it handled ${handled}`
   return {
     name: 'node-crashed',
     sentence: `${node} threw an error ${what}, ${when}: ${errorText(error)}`,

@@ -225,7 +225,7 @@ export class World {
       effects = process.step(event, this.timeline.nowUs)
     } catch (error) {
       if (!(error instanceof NodeThrew)) throw error
-      this.#crashed(process, event.type, error.cause)
+      this.#crashed(process, event, error.cause)
       return
     }
     this.#observer.step?.(process.name, process.state, this.timeline.nowUs, event)
@@ -236,7 +236,7 @@ export class World {
    * Treats an exception like an unhandled error in a real process. The process exits, its written data stays, and the
    * supervisor restarts it.
    */
-  #crashed(process: Process, event: SimEvent['type'], error: unknown): void {
+  #crashed(process: Process, event: SimEvent, error: unknown): void {
     this.crashes.push({ node: process.name, event, timeUs: this.timeline.nowUs, error })
     this.exit(process, errorText(error))
   }

@@ -78,3 +78,11 @@ describe('an aborted read', () => {
     expect(sentence).toContain('took the error "HTTP_421: leadership lost" for a definite failure')
   })
 })
+
+it('two long lists are printed where they differ, after the element that vanished', () => {
+  const all = Array.from({ length: 90 }, (_, i) => 300 + i)
+  const adds = all.map((value) => (value === 374 ? unsure({ f: 'add', value }) : { f: 'add', value }))
+  const [{ sentence }] = check('set', [...adds, read(all), read(all.toSpliced(74, 1))]).anomalies
+  expect(sentence.slice(0, 200)).toMatch(/lacks 374, which the read by .* shows and whose write was never acknowledged/)
+  expect(sentence.match(/\[.*?\]/g)).toEqual(['[...,372,373,374,375,376,...]', '[...,372,373,375,376,377,...]'])
+})

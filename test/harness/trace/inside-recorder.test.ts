@@ -153,6 +153,19 @@ describe('the recorder and the rules of Raft:', () => {
     expect(wrong(recorded(900, (cluster) => act(begun(cluster))))[0]).toMatch(sentence)
   })
 
+  it('it blames no node for losing a term, a vote or an entry of which it had told nobody', () => {
+    const trace = recorded(
+      900,
+      (cluster) => {
+        begun(cluster).at(50).set('n2', { term: 4 }).end('n2', 'power').start('n2', { term: 1 })
+        cluster.set('n3', { term: 2, vote: 'n1' }).end('n3', 'power').start('n3', { vote: undefined })
+        cluster.append('n1', 'b').end('n1', 'power').start('n1', { log: 2 })
+      },
+      { operations: [{ ...write('n1', 50, 60, 'b'), outcome: 'info' }] },
+    )
+    expect(wrong(trace)).toEqual([])
+  })
+
   it('it reports no violation for elections, log conflicts, or restarts with an intact disk', () => {
     const trace = recorded(900, (cluster) => {
       begun(cluster).at(50).append('n1', 'b').replicate('n1', ['n2'], 3)

@@ -249,7 +249,8 @@ it('an anomaly on a plain object names the operations that contradict each other
     name: 'nonlinearizable',
     key: 'k0',
     sentence:
-      "key 'k0': the model fifo-queue allows no order of these 2 operations: " +
+      "key 'k0': dequeue -> 7 does not fit; the longest order of what came before ends with the state '[8]'; " +
+      'the model fifo-queue allows no order of these 2 operations: ' +
       'dequeue -> 7 by process 1 (0.000 s to 0.000 s); dequeue -> 7 by process 2 (0.000 s to 0.000 s)',
     ops: [4, 5, 6, 7],
   })

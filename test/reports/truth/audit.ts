@@ -10,6 +10,8 @@ import { CLIENT_CLAIMS } from './client-claims.ts'
 import { ELECTION_CLAIMS } from './election-claims.ts'
 import { FAULT_CLAIMS } from './fault-claims.ts'
 import { MONITOR_CLAIMS } from './monitor-claims.ts'
+import { OBJECT_CLAIMS } from './object-claims.ts'
+import { PRELUDE_CLAIMS } from './prelude-claims.ts'
 import { RAFT_CLAIMS } from './raft-claims.ts'
 import { WATCH_CLAIMS } from './watch-claims.ts'
 
@@ -20,6 +22,8 @@ const CLAIMS = [
   ...FAULT_CLAIMS,
   ...RAFT_CLAIMS,
   ...MONITOR_CLAIMS,
+  ...PRELUDE_CLAIMS,
+  ...OBJECT_CLAIMS,
 ]
 /** Why may quote a monitor, after its name. */
 const MONITOR =
@@ -75,7 +79,7 @@ export function readerOf({ record, history, trace }) {
     violation: (record.inside?.violationNs ?? Number.POSITIVE_INFINITY) / 1e9,
   }
   return function read(whole) {
-    const text = whole.replace(MONITOR, '')
+    const text = whole.replace(MONITOR, '').replace(/^A check inside the nodes also found: /, '')
     if (text === '') return []
     const readings = CLAIMS.flatMap((claim) => {
       const reading = claim.read(text, run)
@@ -104,7 +108,7 @@ export function audit(run) {
 }
 
 /** Compares the headline, the names, the figures and the exit code with each other. */
-function disagreements({ record, history }, { headline, what, why = '' }) {
+function disagreements({ record, history }, { headline, what, why = '', lead }) {
   const text = textReport(record, history, { colour: false })
   const [, names, held = '0'] =
     /^ {2}broken .*?\((.*?)\)(?:; (\d+) held)?/ms.exec(text.replaceAll(/\n {13}/g, ' ')) ?? []
@@ -118,10 +122,12 @@ function disagreements({ record, history }, { headline, what, why = '' }) {
     ).expectationMet
   const lost = record.results.find(({ checker }) => checker === 'acknowledged-writes')?.stats.lost
   const saysLost = /write was lost|no later answer shows/.test(`${headline} ${what} ${why}`)
-  const words = new Set(`${what} ${why}`.split(' '))
+  const words = new Set(`${headline} ${what} ${why}`.split(' '))
   const cut = [...text.replace(/\n {2}(?!what|why)\w.*/s, '').matchAll(/(\S+)…/g)]
   return Object.entries({
-    'the headline is not that of the first name': headline !== headlineOf(named[0] ?? ''),
+    'the headline is not that of the first name': lead.anomaly.isolation
+      ? !headline.replaceAll(' ', '-').includes(`:-${named[0]}`)
+      : headline !== headlineOf(named[0] ?? ''),
     'a name does not satisfy --expect': !named.every(meets),
     'a lost write has another name': saysLost && !named.some((name) => ['lost-write', 'lost-element'].includes(name)),
     'a lost write is not in the figures': saysLost && lost === 0,

@@ -9,7 +9,7 @@ import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { workloadFor } from '../../../harness/contracts/workload.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
-import { bugNamed, drawOptionsOf } from '../../../harness/execute/campaign/hunt-bug.ts'
+import { drawOptionsOf } from '../../../harness/execute/campaign/hunt-bug.ts'
 import { mixedScenario } from '../../../harness/execute/elections/seeds.ts'
 import { judge, withInside } from '../../../harness/run/judge/judge.ts'
 import { runFacts } from '../../../harness/run/judge/run-facts.ts'
@@ -28,10 +28,13 @@ import { watchScenario } from '../../support/sample-watches.ts'
 import { play, SCENARIO } from '../../support/simulate.ts'
 import { Trace } from './trace.ts'
 
-/** Runs a seed as `ordeal bugs` does. Returns undefined unless the run is invalid. */
-export function campaignRun(bug, seed) {
-  const drawn = drawCase(seed, subjectOf('raft-kv'), drawOptionsOf(bugNamed(bug)))
-  const [parts, trace] = [partsOf(drawn), new Trace()]
+/** Runs a seed as `ordeal bugs` does, or without a known defect with frequent snapshots. Returns undefined unless the run is invalid. */
+export function campaignRun(bug, seed, system = raftKv) {
+  const defect = DEFECTS.find(({ name }) => name === bug)
+  const options = defect ? drawOptionsOf(defect) : { settings: { snapshots: '30' }, workload: 'register' }
+  const planned = drawCase(seed, subjectOf('raft-kv'), options)
+  const drawn = { ...planned, settings: { ...planned.settings, bug } }
+  const [parts, trace] = [{ ...partsOf(planned), system }, new Trace()]
   const run = runCase(drawn, { ...parts, observe: trace })
   if (run.result.verdict !== 'invalid') return undefined
   const plain = recordOf(drawn, bug, run, { versions: {}, startedAt: '', replay: '' })
@@ -42,6 +45,14 @@ export function campaignRun(bug, seed) {
     record,
     history: run.history,
     trace: trace.startAt(run.cluster.startUs),
+  }
+}
+
+/** Returns the run at which `ordeal explore --bug NAME --until-failure` stops. */
+export function firstFailingRun(bug) {
+  for (let seed = FIRST_FAILING_SEEDS[bug] ?? 0; ; seed++) {
+    const run = campaignRun(bug, seed)
+    if (run !== undefined) return run
   }
 }
 
@@ -102,15 +113,14 @@ const SCENARIOS = [
   ['retry-applied-twice', 'set', 'packet', 3],
 ]
 
-/** The claims of the audit cover the reports of registers, sets and watches. The standard cases of these defects have only registers. */
-const AUDITED = BUGS.filter(({ standard }) => standard)
+const STANDARD = BUGS.filter(({ standard }) => standard)
 
 /**
  * The seed from which each defect's campaigns begin. A monitor finds some defects long before clients do, so these begin
  * with a seed in which the defect does harm, and whose report has more to say.
  */
 export const TELLING_SEEDS = {
-  ...Object.fromEntries(AUDITED.map(({ name }) => [name, FIRST_FAILING_SEEDS[name]])),
+  ...Object.fromEntries(STANDARD.map(({ name }) => [name, FIRST_FAILING_SEEDS[name]])),
   'forget-vote-on-restart': 2,
   'log-before-fsync': 2,
   'readindex-before-own-term-commit': 458,
@@ -123,10 +133,15 @@ const WATCH_ROUNDS = 5
 
 /** Each source makes the run of a round, and nothing if that run does not fail. */
 const SOURCES = [
-  ...AUDITED.map(
+  ...BUGS.map(
     ({ name }) =>
       (round) =>
-        campaignRun(name, (TELLING_SEEDS[name] ?? 0) + round),
+        campaignRun(name, (TELLING_SEEDS[name] ?? FIRST_FAILING_SEEDS[name]) + round),
+  ),
+  ...WATCH_BUGS.map(
+    ({ name }) =>
+      (round) =>
+        round === 0 && firstFailingRun(name),
   ),
   ...SCENARIOS.map((row) => (round) => scenarioRun(scenario(...row, round + 1))),
   ...WATCH_BUGS.map(
@@ -137,7 +152,7 @@ const SOURCES = [
   ),
 ]
 
-export const DEFECTS = [...AUDITED, ...WATCH_BUGS]
+export const DEFECTS = [...BUGS, ...WATCH_BUGS]
 
 /** Yields failing runs from all sources in turn, without end. */
 export function* failingRuns() {

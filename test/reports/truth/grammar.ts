@@ -5,7 +5,7 @@
 
 const NODE = String.raw`n\d+`
 const VALUE = String.raw`no value|nothing|-?\d+`
-const COMMAND = String.raw`\S+=\w+|no-op|configuration|compact|change|delete \S+\w`
+const COMMAND = String.raw`\S+=\w+|no-op|configuration|compact|txn|change|delete \S+\w`
 const WRITE = String.raw`"(?:put \S+ = \d+|delete [^"]+)"`
 
 /** A time has the precision that it was printed with. */
@@ -41,6 +41,7 @@ const PARTS = {
   who: [String.raw`process \d+ on ${NODE} \([^)]+\)`, String],
   deed: [String.raw`process \d+ [a-z][\w -]+? on ${NODE} \([^)]+\)`, String],
   watch: [String.raw`(?:resumed )?watch of .+? revision \w+ on ${NODE}`, String],
+  json: [String.raw`null|-?\d+|\[[-\d,.]*\]`, String],
   text: ['.+?', String],
 }
 

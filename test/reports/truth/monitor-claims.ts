@@ -172,8 +172,8 @@ const QUORUM_CLAIMS = [
   ),
 ]
 
-const VOTERS = '{nodes}[ jointly with {nodes}]'
-const isSameVoters = (sets, ...named) =>
+export const VOTERS = '{nodes}[ jointly with {nodes}]'
+export const isSameVoters = (sets, ...named) =>
   named.every((voters, i) => (voters === undefined ? sets[i] === undefined : isSameSet(sets[i] ?? [], voters)))
 /** Returns the voters of the last configuration up to `index`. Earlier logs, of any node, stand in for a snapshot. */
 function loggedVoters(run, { log }, index = log.lastIndex) {
@@ -286,6 +286,23 @@ export const MONITOR_CLAIMS = [
           (instead ? has(state, instead) : state.log.lastIndex === last),
       ),
   ),
+  claim('{node} voted for {node} in term {int}, and at {time} for {node}', (run, node, one, term, time, other) =>
+    at(run, node, time).some(
+      ({ before, ...now }) => before.term === term && now.term === term && before.vote === one && now.vote === other,
+    ),
+  ),
+  claim(
+    'the {commit|applied} index of {node} went back from {int} to {int} at {time}',
+    (run, kind, node, from, to, time) =>
+      at(run, node, time).some((state) => to < from && state.before[kind] === from && state[kind] === to),
+  ),
+  claim(
+    `{node} spoke in term {int} at {time} and came back in term {int}${HAVING}`,
+    (run, node, term, time, lower, then, ...ending) =>
+      run.trace.terms.some((each) => each.node === node && each.term === term && each.time <= time.to) &&
+      at(run, node, then).some((state) => state.isRestart && state.term === lower && lower < term) &&
+      hadEnded(run, node, then, ...ending),
+  ),
   claim('the commit index of {node} is {int} at {time}, but its log ends at {int}', (run, node, commit, time, last) =>
     at(run, node, time).some((state) => state.commit === commit && state.log.lastIndex === last && last < commit),
   ),
@@ -309,7 +326,7 @@ export const MONITOR_CLAIMS = [
       ),
   ),
   claim(
-    'the entry {entry} [is {command} on {node} and {command} on {node}][follows an entry of term {int} on {node} and one of term {int} on {node}] ' +
+    '[the entry ]{entry} [is {command} on {node} and {command} on {node}][follows an entry of term {int} on {node} and one of term {int} on {node}] ' +
       '(since {time} and {time})',
     (run, entry, one, a, other, b, oneTerm, c, otherTerm, d, first, second) => {
       const holds = (node, time, command, termBefore) =>

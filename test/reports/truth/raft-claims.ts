@@ -101,6 +101,14 @@ const LOSS_CLAIMS = [
   ),
 ]
 
+/** A node may forget a term or a vote of which it has told nobody. */
+function hadAnnounced({ trace }, { node, time, before: { term } }, vote) {
+  const isEarlier = (each) => each.term === term && each.time < time
+  if (vote === undefined) return trace.terms.some((each) => each.node === node && isEarlier(each))
+  const type = vote === node ? 'vote' : 'vote-reply'
+  return trace.promises.some((each) => each.from === node && each.type === type && isEarlier(each))
+}
+
 const EVENT_CLAIMS = [
   claim(
     '{node} restarted without {entry}, which {node} had {appended|committed|applied}',
@@ -114,6 +122,7 @@ const EVENT_CLAIMS = [
         (state) =>
           state.isRestart &&
           state.before.term === term &&
+          hadAnnounced(run, state, vote) &&
           (vote === undefined ? state.term < term : state.before.vote === vote && state.vote !== vote),
       ),
   ),
@@ -161,9 +170,10 @@ const EVENT_CLAIMS = [
   ),
   claim('{node} committed {entry}, as {entry} before: the command is in the log twice', (run, node, entry, first) => {
     const isThere = (state) => has(state, { ...first, command: entry.command })
-    return (
-      first.index < entry.index && having(run, node, 'committed', entry).length > 0 && run.trace.states.some(isThere)
-    )
+    const [[later], earlier] = [having(run, node, 'committed', entry), run.trace.states.find(isThere)]
+    // Copies of one command have the same session and serial number, whereas two calls with the same argument do not.
+    const serialOf = ({ log }, { index }) => JSON.stringify(log.commandAt(index).session, ['id', 'serial'])
+    return first.index < entry.index && later && earlier && serialOf(later, entry) === serialOf(earlier, first)
   }),
   claim(
     'The client got ok, though no node had committed {entry}: it was in {no log|the log of }[{nodes}][ alone]',

@@ -3,7 +3,7 @@ import type { SimObserver } from '../../../harness/runtime/sim/observer.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 
 const KEPT = new Set([
-  ...['vote', 'pre-vote', 'pre-vote-reply', 'timeout-now'],
+  ...['vote', 'pre-vote', 'pre-vote-reply', 'timeout-now', 'install-snapshot'],
   ...['heartbeat', 'heartbeat-reply', 'append-accepted', 'append-rejected', 'read-index-reply'],
 ])
 
@@ -23,10 +23,20 @@ export class Trace implements SimObserver {
   syncs = []
   requests = []
   answers = []
+  /** Every event that a node handled, with its states `before` and `after`, and the first message of each node in each term. */
+  steps = []
+  terms = []
+  #lastTerm = new Map()
   #latest = new Map()
   #lastPacket = new Map()
 
-  step(node, state, time) {
+  step(node, state, time, event) {
+    const before = this.#latest.get(node)
+    this.#note(node, state, time)
+    this.steps.push({ node, time, event, before, after: this.#latest.get(node) })
+  }
+
+  #note(node, state, time) {
     const {
       role,
       term,
@@ -56,10 +66,10 @@ export class Trace implements SimObserver {
     })
   }
 
-  ended(node, time, how) {
+  ended(node, time, how, reason) {
     const before = this.#latest.get(node)
     if (before !== undefined) this.#add({ ...before, time, role: 'down', before, isRestart: false })
-    this.lives.push({ node, time, how })
+    this.lives.push({ node, time, how, reason })
   }
 
   resumed(node, time) {
@@ -68,6 +78,14 @@ export class Trace implements SimObserver {
 
   sent(from, to, message, time) {
     if (KEPT.has(message.type)) this.sends.push({ from, to, message, time })
+    if (
+      message.term !== undefined &&
+      !message.type.startsWith('pre-vote') &&
+      this.#lastTerm.get(from) !== message.term
+    ) {
+      this.#lastTerm.set(from, message.term)
+      this.terms.push({ node: from, term: message.term, time })
+    }
     const sent = raftKv.raft.describe(from, to, message)
     if (['vote', 'vote-reply', 'append-reply'].includes(sent.type) && !sent.reject)
       this.promises.push({ ...sent, time })
@@ -96,8 +114,8 @@ export class Trace implements SimObserver {
 
   /** Converts all times from the simulator's microseconds to seconds since the start of the run. */
   startAt(startUs) {
-    const { states, lives, promises, packets, sends, arrivals, syncs, requests, answers } = this
-    for (const events of [states, lives, promises, packets, sends, arrivals, syncs, requests, answers])
+    const { states, lives, promises, packets, sends, arrivals, syncs, requests, answers, steps, terms } = this
+    for (const events of [states, lives, promises, packets, sends, arrivals, syncs, requests, answers, steps, terms])
       for (const event of events) event.time = (event.time - startUs) / 1e6
     return this
   }

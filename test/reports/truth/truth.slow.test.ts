@@ -1,14 +1,29 @@
-/** Checks every sentence of 33 failing runs. The acceptance case `true-sentences` does the same for 200. */
+/** Checks every sentence of some failing runs. The acceptance case `true-sentences` does the same for 200, with every defect of raft-kv. */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
+import { findingsOf } from '../../../reports/findings.ts'
+import { indexRow } from '../../../reports/index-row.ts'
 import { FIRST_FAILING_SEEDS } from '../../../systems/raft-kv/bugs/first-failing-seeds.ts'
 import { watchScenario } from '../../support/sample-watches.ts'
+import { raftKvWith } from '../../systems/raft-kv/broken.ts'
 import { audit, readerOf } from './audit.ts'
 import { campaignRun, electionRun, scenario, scenarioRun, TELLING_SEEDS } from './failing-runs.ts'
 
 /** The first failing campaigns of these two defects take seconds, so scenarios stand in for them. */
 const SLOW = ['ack-on-leader-write', 'no-conflict-truncation']
-const OF_MEMBERSHIP = ['two-changes-at-once', 'snapshot-with-old-configuration']
+/** Each of these defects has a form of sentence that the standard cases lack. */
+const OTHERS = [
+  ...['two-changes-at-once', 'snapshot-with-old-configuration', 'learner-counted-as-copy', 'no-entry-at-election'],
+  ...['double-vote', 'vote-counted-twice', 'stale-vote-counted', 'forget-term-on-restart', 'append-from-old-term'],
+  ...['fsync-failure-ignored', 'replay-past-torn-record', 'lease-from-reply', 'lease-forgotten-on-restart'],
+  ...['removed-server-never-campaigns', 'snapshot-keeps-own-locks', 'answer-from-other-session', 'fence-from-revision'],
+  ...['read-before-apply', 'transaction-misses-own-writes', 'transaction-taken-for-read'],
+]
+const THROWING = raftKvWith({
+  machineAfterSnapshot() {
+    throw new Error('no room')
+  },
+})
 const watch = (bug) => () => scenarioRun(watchScenario(bug, { timeMs: 5_000 }))
 
 const MAKERS = {
@@ -17,7 +32,7 @@ const MAKERS = {
       .filter(([bug]) => !SLOW.includes(bug))
       .map(([bug, seed]) => [bug, () => campaignRun(bug, seed)]),
   ),
-  ...Object.fromEntries(OF_MEMBERSHIP.map((bug) => [bug, () => campaignRun(bug, FIRST_FAILING_SEEDS[bug])])),
+  ...Object.fromEntries(OTHERS.map((bug) => [bug, () => campaignRun(bug, FIRST_FAILING_SEEDS[bug])])),
   'a lost write behind a one-way partition': () =>
     scenarioRun({
       ...scenario('ack-on-leader-write', 'register', 'partition:leader', 3, 2),
@@ -26,6 +41,7 @@ const MAKERS = {
     }),
   'a write that is lost long after the read': () =>
     scenarioRun(scenario('ack-on-leader-write', 'register', 'halves:leader', 5, 2)),
+  'an exception': () => campaignRun('broken', 3, THROWING),
   'a lost element': () => scenarioRun(scenario('ack-on-leader-write', 'set', 'one-way:leader', 3, 2)),
   'a partition of the majority': () =>
     scenarioRun(scenario('leader-local-read', 'register', 'partition:majority', 3, 1)),
@@ -52,7 +68,7 @@ describe('the report of a failing run', () => {
   beforeAll(() => {
     for (const [name, make] of Object.entries(MAKERS)) runs.set(name, make())
     return () => runs.clear()
-  }, 120_000)
+  }, 400_000)
 
   const textOf = ({ record, history }) => {
     const { what, why } = diagnosisOf(record, history)
@@ -63,7 +79,7 @@ describe('the report of a failing run', () => {
   it.each(Object.keys(MAKERS))('is true in every sentence: %s', (name) => {
     const { sentences, problems } = audit(runs.get(name))
     expect(problems).toEqual([])
-    expect(sentences.length).toBeGreaterThan(2)
+    expect(sentences.length).toBeGreaterThan(name === 'an exception' ? 1 : 2)
   })
 
   it.each([
@@ -109,6 +125,16 @@ describe('the report of a failing run', () => {
     ['watch-drops-compacted-delete', /At [\d.]+ s a client asked for a compaction.*?exactly that revision/],
     ['watch-sorts-by-key', /has its \d+ events in the order of their keys/],
     ['watch-tears-transaction', /ended after.*?next response/],
+    ['vote-counted-twice', /At [\d.]+ s n\d, a pre-candidate.*?granted it one before/],
+    ['stale-vote-counted', /a candidate in term 6, handled the message 'vote-reply' of term 5 from n\d/],
+    ['append-from-old-term', /a follower in term 2, handled the message 'append' of term 1.*?index \d+ on/],
+    ['fsync-failure-ignored', /A sync failed on n1 at [\d.]+ s/],
+    ['replay-past-torn-record', /n3 restarted at.*?torn/],
+    ['lease-from-reply', /The last reply.*?had sent it at [\d.]+ s/],
+    ['snapshot-keeps-own-locks', /n5 installed a snapshot.*? s\./],
+    ['removed-server-never-campaigns', /At the end n2.*?committed/],
+    ['fence-from-revision', /"fence":1} does not fit.*?'free after fence/],
+    ['an exception', /n\d threw an error while it handled the message 'snapshot'.*?no room/],
     ['small-quorum', /Meanwhile.*?2 of 5 nodes/],
     ['ignores-history', /n\d acknowledged.*?did not reach.*?did not keep/],
     ['accepts-old-ballot', /n\d acknowledged.*?the higher ballot.*? s/],
@@ -135,6 +161,33 @@ describe('the report of a failing run', () => {
       '$2 was seen later by $1',
     )
     expect([isTrue(run, sentence), isTrue(run, falsehood)]).toEqual([true, false])
+  })
+
+  it.each([
+    [
+      'fence-from-revision',
+      'n3 committed log entry 4 of term 1 (l/k0=c0), as log entry 2 of term 1 before: the command is in the log twice.',
+    ],
+    [
+      'lease-forgotten-on-restart',
+      'n2 restarted without term 3, which it must never forget (Figure 2, persistent state).',
+    ],
+  ])('of %s does not say, and would fail the audit if it said: %s', (name, sentence) => {
+    expect(textOf(runs.get(name))).not.toContain(sentence)
+    expect(readerOf(runs.get(name))(sentence)).toMatchObject([{ pattern: expect.any(String), isTrue: false }])
+  })
+
+  it('leads with the exception of a node, and not with the failed recovery that follows from it', () => {
+    const { record, history } = runs.get('an exception')
+    expect(record.results).toContainEqual(expect.objectContaining({ checker: 'liveness', verdict: 'invalid' }))
+    expect(diagnosisOf(record, history).headline).toBe('A node threw an exception')
+    expect(indexRow(['a', 'b'], record).found).toBe('A node threw an exception')
+    expect(findingsOf(record)[0].lead.anomaly.name).toBe('node-crashed')
+  })
+
+  it('says that no cause is known if only their time ties the events to the violation', () => {
+    expect(textOf(runs.get('lease-from-reply'))).toMatch(/No cause is known, only what came before\..*'members'/)
+    expect(textOf(runs.get('vote-without-log-check'))).not.toContain('No cause')
   })
 
   it('fails the audit if its figures do not count the lost write', () => {
