@@ -47,20 +47,24 @@ export function firstToServe(
 ): Step<Served> {
   return checkedStep(firstToServe, { nodes, deadlineMs }, function* (): Step<Served> {
     const beganNs = yield* now()
-    let [tries, waitedMs, last] = [0, 0, 'none']
+    const lastAnswers = new Map<string, string>()
+    let [tries, waitedMs] = [0, 0]
     while (waitedMs < deadlineMs) {
       for (const node of nodes) {
         const next = typeof request === 'function' ? request(++tries) : request
         const operation = yield* begin(node, next, FIRST_TRY_MS + Math.round(waitedMs / 6), ANY_CLIENT)
         const completion = yield* finish(operation)
         if (completion.type === 'ok') return { node, operation, completion }
-        last = completion.error?.message ?? completion.type
+        lastAnswers.set(node, `${node}: ${completion.error?.message || 'no answer'}`)
       }
       yield* sleep(PAUSE_MS + Math.round(waitedMs / 30))
       waitedMs = ((yield* now()) - beganNs) / 1e6
     }
-    const message = `${listed(nodes)} did not serve within ${Math.round(deadlineMs / 1000)} s (the last answer: ${last})`
-    throw new NotReached(message, { triesMax: 2 })
+    const message = `${listed(nodes)} did not serve within ${Math.round(deadlineMs / 1000)} s (${[...lastAnswers.values()].join('; ')})`
+    throw new NotReached(
+      `${message}. If they are a connected majority, the store may be stuck: see nodes/*/server.log`,
+      { triesMax: 2 },
+    )
   })
 }
 

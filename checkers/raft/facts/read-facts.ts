@@ -59,7 +59,7 @@ export function areWhole(history: History, reads: readonly NotedOperation[]): Fi
     const back = acknowledgedBy(history, invocation, 'remove').find(({ value }) => elements.has(value))
     if (back !== undefined) return against(`has ${back.value}, although its removal was acknowledged`)
   }
-  return proved('each read shows every acknowledged change once', reads.map(shown))
+  return proved(`each read of the ${reads[0]?.invocation.key} shows every acknowledged change once`, reads.map(shown))
 }
 
 /** Returns the invocations of `f` on the read's key that were acknowledged before the read began. */

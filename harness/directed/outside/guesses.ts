@@ -8,7 +8,7 @@ export const GUESSES = {
     cure: 'Answer only after the entry is committed. Refuse a vote to a candidate with an older log, and let a new leader keep its whole log.',
   },
   earlyAnswer: {
-    cause: 'The leader answers a write before a majority has stored its entry.',
+    cause: 'The leader answers a write before a majority has stored its entry, or ignores the error of its proposal.',
     cure: 'Answer only after the entry is committed and applied.',
   },
   logInMemory: {
@@ -24,8 +24,9 @@ export const GUESSES = {
     cure: 'Store the term and the vote on disk before answering any message (Raft paper, Figure 2).',
   },
   noBarrier: {
-    cause: 'A new leader answers reads before it has applied the entries of earlier terms. The barrier is missing.',
-    cure: 'After each election, commit and apply an entry of the new term before the first read (Raft paper, section 8).',
+    cause:
+      'A new leader answers reads before it has applied the entries of earlier terms. The barrier is missing, or reads only ask whether the node leads.',
+    cure: 'After each election, commit and apply an entry of the new term before the first read. Also confirm the leadership for each read (Raft paper, section 8).',
   },
   localRead: {
     cause:

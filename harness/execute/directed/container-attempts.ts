@@ -9,6 +9,7 @@ import { writeScriptReports } from '../../../reports/write.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
 import { portFacts } from '../../contracts/ports.ts'
 import { isLocal } from '../../contracts/system.ts'
+import { isRetried, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
@@ -39,9 +40,17 @@ export function attemptInContainers(
   out: string,
   observer: Observer,
 ): Promise<Tries> {
-  return tryUntilReached((attempt) => {
+  return tryUntilReached(async (attempt) => {
     const onStep = (step: string) => observer.onStep?.(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-    return tryOnce({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } }, system, out, { ...observer, onStep })
+    const tried = await tryOnce({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } }, system, out, {
+      ...observer,
+      onStep,
+    })
+    if (isRetried(tried.record, attempt))
+      observer.onMessage?.(
+        `${tried.folder} did not reach its situation, so another try follows: ${whyNotReached(tried.record)}`,
+      )
+    return tried
   })
 }
 

@@ -248,7 +248,7 @@ function newNotes(onStep: AttemptParts['onStep']): { readonly notes: ScriptNotes
     },
     moment(name, timeNs, sentence, scene) {
       moments.push({ name, timeNs, ...(sentence !== undefined && { sentence }), ...(scene && { scene }) })
-      if (scene !== undefined) onStep?.(`step ${moments.length + 1} of the script`)
+      if (scene !== undefined) onStep?.(`step ${moments.length + 1}, after “${sentence?.split(/[,.]/, 1)[0]}”`)
     },
   }
   return { notes: { roles, numbers, operations, moments }, tell }

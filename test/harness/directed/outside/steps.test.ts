@@ -40,7 +40,7 @@ describe('the steps for any store', () => {
     }
     expect(scripted(script)).toMatchObject({
       triesMax: 1,
-      stopped: expect.stringContaining('did not serve within 2 s'),
+      stopped: expect.stringMatching(/did not serve within 2 s \(n1: .*; n2: .*; n3: /),
     })
   })
 })
