@@ -36,7 +36,11 @@ export async function checkFile(check: Check): Promise<CheckedFile> {
 async function refuseFile({ source }: Check, error: unknown): Promise<never> {
   const start = isMalformed(error) && source.etcdFiles.length === 0 ? plainStartOf(source.start) : ''
   const isOfPorcupine = PORCUPINE_FIELDS.some((fields) => fields.every((field) => field.test(start)))
-  if (!isOfPorcupine || /"f"\s*:|:invoke\b/.test(start) || (await workloads()).isEtcdReport(start))
+  if (
+    !isOfPorcupine ||
+    /"f"\s*:|:invoke\b/.test(start) ||
+    (await workloads()).isEtcdReport(start.slice(start.indexOf('{')))
+  )
     refuse(source.path, error)
   throw new UsageError(
     'HISTORY_MALFORMED',

@@ -72,6 +72,10 @@ describe("Jepsen's text files", () => {
     for (const text of [txtOf(ops), logOf(ops)]) expect(await ofText('h', text)).toEqual(says(1, 'aborted-read'))
   })
 
+  it('may have the colours of a console', async () => {
+    expect(await ofText('h', `\u001b[32m${txtOf(register('1\u001b[0m'))}`)).toEqual(says(0, '2 operations ok'))
+  })
+
   it('are still refused for a mistyped operation behind an error', async () => {
     const text = txtOf(['1 :invoke :write 2', '1 :info :write 2\ttimeout', '0 :invok :read nil'])
     expect(await ofText('history.txt', text)).toEqual(says(2, 'line 3'))

@@ -22,9 +22,17 @@ export function decodeHistory(bytes: Uint8Array): string {
   }
 }
 
-/** Removes a byte order mark, and converts the line endings of any system to a single newline. */
+const ESCAPE = '\u001b'
+const STRING_OR_COLOUR = new RegExp(String.raw`("[^"\\\n]*(?:\\.[^"\\\n]*)*")|${ESCAPE}\[[\d;]*m`, 'g')
+
+/** A console's colour would become part of the name of a process. Inside a string it is data, and stays. */
+function withoutColours(text: string): string {
+  return text.includes(ESCAPE) ? text.replaceAll(STRING_OR_COLOUR, '$1') : text
+}
+
+/** Removes a byte order mark and colours, and converts the line endings of any system to a single newline. */
 export function plainText(text: string): string {
-  const marked = text.startsWith('\u{feff}') ? text.slice(1) : text
+  const marked = withoutColours(text.startsWith('\u{feff}') ? text.slice(1) : text)
   return marked.includes('\r') ? marked.replaceAll(/\r\n?/g, '\n') : marked
 }
 
