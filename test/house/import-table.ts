@@ -140,7 +140,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'systems/elections/', may: [CORE, CONTRACTS, 'systems/'] },
   { of: 'systems/txn-kv/', may: [CORE, CONTRACTS, 'systems/'] },
   { of: 'checkers/', may: [CORE, CONTRACTS, 'porcupine-ts'] },
-  { of: 'checkers/isolation/', may: [CORE, CONTRACTS, 'isolation-ts', 'porcupine-ts'] },
+  { of: 'checkers/isolation/', may: [CORE, CONTRACTS, 'checkers/no-writes.ts', 'isolation-ts', 'porcupine-ts'] },
   { of: 'checkers/isolation-ts/src/', may: [] },
   { of: 'checkers/porcupine-ts/src/', may: [] },
   { of: 'checkers/porcupine-ts/workers/', may: ['checkers/porcupine-ts/src/', 'node:'] },
