@@ -2,20 +2,20 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
-import { LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
+import { familiesOf, LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 it('a partition into sides shows a split brain', async () => {
   const plan = '[{ at: 2s, partition: [[leader], [followers]], for: 5s }]'
   const defect = ['--set', 'bug=leader-local-read', '--set', 'check-quorum=off']
   const { record } = await ran('--nemesis', plan, ...defect, '--rate', '50', '--seed', '1', '--time', '7s')
-  expect(record.verdict).toBe('invalid')
+  expect([record.verdict, familiesOf(record)]).toEqual(['invalid', ['cut']])
 })
 
 it('a partition into three sides is repeated by the plan that its run writes', async () => {
   const options = ['--nodes', '5', '--time', '4s', ...LIGHT]
   const first = await ran('--nemesis', '[{ at: 2s, partition: [[n1, n2, n3], n4, n5], for: 1s }]', ...options)
-  expect(first.record.verdict).toBe('valid')
+  expect([first.record.verdict, first.record.faults.length]).toEqual(['valid', 2])
   expect((await ran('--nemesis', join(first.folder, 'plan.yaml'), ...options)).history).toBe(first.history)
 })
 
