@@ -26,7 +26,7 @@ export const GUESSES = {
   noBarrier: {
     cause:
       'A new leader answers reads before it has applied the entries of earlier terms. The barrier is missing, or reads only ask whether the node leads.',
-    cure: 'After each election, commit and apply an entry of the new term before the first read. Also confirm the leadership for each read (Raft paper, section 8).',
+    cure: 'Commit and apply an entry of the new term before the first read, and confirm the leadership for each read (Raft paper, section 8).',
   },
   localRead: {
     cause:

@@ -44,7 +44,8 @@ export function* afterSnapshot(store: Store): Step<void> {
   let isRestored = yield* readAll(store, [laggard, ...roles.followers], has)
   store.mark([laggard], isRestored ? 'holds' : undefined)
   yield* store.say(
-    `${laggard} catches up while the writes go on, and is made the leader. It got a snapshot only if the store compacts its log that often, which ordeal cannot see.`,
+    `${laggard} catches up while the writes go on, and is made the leader. ` +
+      'It got a snapshot only if the store compacts its log that often, which ordeal cannot see.',
   )
   const willRestart = isRestored
   yield* store.link(store.members)
