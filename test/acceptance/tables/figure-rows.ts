@@ -2,9 +2,11 @@
  * The rows of the table in docs/measured/README.md, by section. A row has a description, the cases behind it (named as for
  * `npm run acceptance`), and a function that phrases the figure from the stored results of those cases.
  */
+
 import { sum } from '../../bench/numbers.ts'
 import { BROKERS } from './broker-rows.ts'
 import { AIMED, SIMULATOR } from './campaign-rows.ts'
+import { OWN_RAFT } from './own-raft-rows.ts'
 import { cost, count, most, n, named, percentOver, span, total, valid, values } from './phrases.ts'
 import { POWER_LOSS } from './power-rows.ts'
 import { SHOP } from './shop.ts'
@@ -363,6 +365,7 @@ const ISOLATION = [
 export const SECTIONS = {
   'Real clusters': REAL_CLUSTERS,
   'Directed scenarios': DIRECTED_SCENARIOS,
+  'The guarantees from outside': OWN_RAFT,
   'Kafka and RabbitMQ': BROKERS,
   'Power loss and failing disks': POWER_LOSS,
   'An event-driven shop': SHOP,

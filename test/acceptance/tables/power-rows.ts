@@ -33,7 +33,7 @@ export const POWER_LOSS = [
   ['NATS 2.15.3', 'power-nats-2.15', losses],
   ['NATS 2.12.1: one node loses power between two partitions', 'power-nats-one-node', shown('inconsistent-offsets')],
   ["the tutorial's store under random power losses, with fsync", 'power-tutorial', ([{ runs }]) => valid(runs)],
-  ['the same without fsync', 'power-tutorial-no-fsync', shown('stale-read')],
+  ['the same without fsync', 'power-tutorial-no-fsync', ([{ runs }]) => valid(runs)],
   ['a single member of etcd 3.5.2 is killed while a write to its log is held', 'etcd-14370', losses],
   ['the same on 3.7.3', 'etcd-14370-fixed', losses],
   ["etcd's throughput behind the file system, which never waits for the real disk", 'file-system-etcd', ratio],

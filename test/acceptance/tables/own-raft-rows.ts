@@ -1,0 +1,45 @@
+/** The rows of docs/measured/README.md about the forms from outside. */
+import { n, span, total, values } from './phrases.ts'
+
+function held(runs) {
+  const sum = (field) => total(runs, field)
+  const logs =
+    runs[0].logsAgree > 0 ? `; the logs confirmed ${sum('logsAgree')} and contradicted ${sum('logsContradict')}` : ''
+  const time = runs[0].seconds === undefined ? '' : `; ${span(values(runs, 'seconds'))} s for all forms`
+  return `${sum('held')} of ${sum('attempts')} held, ${sum('violated')} violated; ${sum('reached')} of ${sum('tries')} tries reached${logs}${time}`
+}
+
+const found = ([{ bug, control }]) =>
+  `violated in ${bug.violated} of ${bug.attempts}; the control held in ${control.held} of ${control.attempts}`
+
+export const OWN_RAFT = [
+  [
+    'mistakes in a store on hashicorp/raft with frequent snapshots; the forms were written knowing them',
+    'mistake-total',
+    ([run]) =>
+      `${run.convicted} of ${run.of} convicted, ${run.repeated} of them twice more; ${run.rightCauses} causes right; at most ${n(run.maxSeconds)} s`,
+  ],
+  [
+    'the same mistakes under the default random faults, 60 s, one seed',
+    'at-random-total',
+    ([run]) => `${run.now} of ${run.of} found, against ${run.earlier} at ${run.earlierCommit}`,
+  ],
+  ['that store without a mistake', 'outside-hashicorp-*', held],
+  ['etcd', 'outside-etcd-*', held],
+  ['raft-kv, 1 000 seeds', 'outside-raft-kv', held],
+  ['Consul', 'outside-consul', held],
+  ['ZooKeeper', 'outside-zookeeper', held],
+  ['[hashicorp/raft: a verified read is stale](../findings/hashicorp-raft.md)', 'finding-hashicorp', found],
+  ['the same in Consul', 'finding-consul', ([run]) => `violated in ${run.violated} of ${run.attempts}`],
+  [
+    '[PySyncObj acknowledges a write that is rolled back](../findings/pysyncobj-rollback.md)',
+    'finding-pysyncobj-rollback',
+    found,
+  ],
+  ['[seaweedfs/raft loses a write after a rollback](../findings/seaweedfs-raft.md)', 'finding-seaweedfs', found],
+  [
+    '[PySyncObj drops its journal](../findings/pysyncobj-journal.md)',
+    'finding-pysyncobj-journal',
+    ([{ bug, control }]) => `${bug.verdict}; the control is ${control.verdict}`,
+  ],
+]
