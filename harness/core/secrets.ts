@@ -3,7 +3,7 @@
  * `{secret:NAME}` stands for the value of the environment variable NAME.
  */
 import { UsageError } from './errors.ts'
-import { escaped, LENGTH_MIN, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
+import { escaped, hideInOwnText, LENGTH_MIN, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
 import { LITERAL, PRIVATE_NAME, SECRET_VARIABLE } from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
@@ -20,6 +20,11 @@ function withPlaceholders(text: string, environment: Readonly<Environment>): str
     const secret = found.find(({ value }) => value === match)
     return secret === undefined ? match : `{secret:${secret.name}}`
   })
+}
+
+/** An error may quote a plugin or a server, so a stored one also loses the environment's secrets that are ordinary words. */
+export function hideInStoredError(text: string, environment: Readonly<Environment>): string {
+  return withPlaceholders(hideInOwnText(text), environment)
 }
 
 /**

@@ -2,10 +2,12 @@
  * Formats an error for the user: what happened, why, and what to do. Only an internal error shows a stack. The message
  * may quote the system under test, so it is escaped and only the label is coloured.
  */
+
 import { styleText } from 'node:util'
 import { HarnessError, InternalError, messageOf } from '../core/errors.ts'
 import { hideInOwnText, noteSecrets } from '../core/hide-secrets.ts'
 import type { Json } from '../core/json.ts'
+import { hideInStoredError } from '../core/secrets.ts'
 import { visible } from '../core/visible.ts'
 import { withPagesInHint } from './package-paths.ts'
 
@@ -23,7 +25,7 @@ export function errorText(error: unknown, colours: boolean): string {
 /** Formats an error for a report, without colours and without the label 'error:'. */
 export function errorForReport(error: unknown): string {
   noteSecrets(process.env) // The error may be older than the first cluster.
-  return hideInOwnText(errorText(error, false))
+  return hideInStoredError(errorText(error, false), process.env)
     .replace(/^error: /, '')
     .trimEnd()
 }

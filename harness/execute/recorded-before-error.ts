@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import { EnvironmentError } from '../core/errors.ts'
-import { hideInOwnText } from '../core/hide-secrets.ts'
+import { hideInStoredError } from '../core/secrets.ts'
 import { readHistoryFile, readRun } from '../run/store/reader.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/run-plan.ts'
@@ -72,5 +72,5 @@ export function hasHistory(directory: string | undefined): directory is string {
 }
 
 function endedWith({ message, code }: EnvironmentError): string {
-  return hideInOwnText(`the run ended with ${code}: ${message}`)
+  return hideInStoredError(`the run ended with ${code}: ${message}`, process.env)
 }

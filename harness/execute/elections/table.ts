@@ -8,8 +8,8 @@ import { systemNamed } from '../../../systems/index.ts'
 import { resolveSettings } from '../../contracts/options.ts'
 import { USUAL_ELECTION } from '../../core/election.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
-import { hideInOwnText } from '../../core/hide-secrets.ts'
 import type { ElectionRow, ElectionTable } from '../../core/results/election-table.ts'
+import { hideInStoredError } from '../../core/secrets.ts'
 import type { PreparedRun } from '../../scenario/run-plan.ts'
 import { displayPath } from '../display-path.ts'
 import { errorForReport } from '../error-text.ts'
@@ -33,7 +33,7 @@ export function reportedRow(run: FinishedRun, out: string, observer: Observer): 
 export function failedRow({ scenario }: PreparedRun, error: EnvironmentError): ElectionRow {
   return {
     ...rowOfRun(scenario, faultsOf(scenario), []),
-    reason: hideInOwnText(error.message).replace(/\n.*/s, ''),
+    reason: hideInStoredError(error.message, process.env).replace(/\n.*/s, ''),
     error: errorForReport(error),
   }
 }
