@@ -63,7 +63,7 @@ const RULES = {
   'appends-apply-once': [whole, GUESSES.liveSnapshot],
   'write-not-acknowledged': [notAcknowledged, GUESSES.earlyAnswer],
   'write-is-invisible': [isInvisible, GUESSES.earlyApply],
-  'write-stays-rolled-back': [fresh, GUESSES.replayedTail],
+  'write-stays-rolled-back': [staysRolledBack, GUESSES.replayedTail],
   'later-write-survives': [fresh, GUESSES.wrongTruncation],
   'leaders-agree': [leadersAgree, GUESSES.earlyApply],
   'answer-is-true': [answerIsTrue, GUESSES.answerByIndex],
@@ -127,6 +127,14 @@ function isInvisible({ own }: Given): Finding {
   return read === undefined
     ? proved('no read returned the write while its leader was cut off', own.map(shown))
     : witnessed(`a read at ${read.invocation.node} returned the write, which only a minority had`, [shown(read)])
+}
+
+function staysRolledBack(given: Given): Finding {
+  const read = given.own.find(({ completion }) => seenBy(completion) === NEW)
+  if (read === undefined) return fresh(given)
+  return witnessed(`a read at ${read.invocation.node} returned ${NEW}, although that write had been rolled back`, [
+    shown(read),
+  ])
 }
 
 /** The write may still be passed on between the two reads, so only its disappearance is a violation. */

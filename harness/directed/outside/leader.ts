@@ -28,7 +28,7 @@ export function* opening(store: Store, guess?: string): Step<Roles> {
   store.tell.role('L', leader)
   store.note('leader-confirmed', yield* store.put(leader, write(OLD)))
   store.mark(store.members, 'lacks')
-  const sentence = `${leader} leads, and commits a first value with ${listed(followers)}. No packet reaches ${listed(others)}.`
+  const sentence = `${leader} leads, and commits a first value with ${listed(followers)}. A cut isolates ${listed(others)}.`
   yield* store.say(sentence, ['leader-confirmed'])
   return roles
 }

@@ -70,7 +70,8 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    isUnacknowledged(record, history) && UNACKNOWLEDGED_WRITE,
+    // Above a guess at the cause, this lesson would read like an excuse for the violation.
+    record.facts.every(({ guess }) => guess === undefined) && isUnacknowledged(record, history) && UNACKNOWLEDGED_WRITE,
     explanation(record),
     meaning !== '' && html`<p class="lead">${meaning}</p>`,
     missed !== undefined &&
