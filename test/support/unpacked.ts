@@ -1,8 +1,14 @@
-import { gunzipSync } from 'node:zlib'
+import { createReadStream } from 'node:fs'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { createGunzip } from 'node:zlib'
+import { extract } from 'tar-stream'
 
-/** Returns the text of a file or an archive, followed by the gzipped data that is packed into its pages. */
-export function unpacked(bytes: Buffer): string {
-  const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString('latin1')
-  const packed = text.match(/H4sI[A-Za-z0-9+/=]+/g) ?? []
-  return [text, ...packed.map((data) => `unpacked: ${gunzipSync(Buffer.from(data, 'base64'))}`)].join('\n')
+/** Reads a gzipped tar archive, and returns the contents of its files by name, in the order of the archive. */
+export async function unpacked(path: string): Promise<ReadonlyMap<string, Buffer>> {
+  const entries = extract()
+  createReadStream(path).pipe(createGunzip()).pipe(entries)
+  const found = new Map<string, Buffer>()
+  for await (const entry of entries) found.set(entry.header.name, await buffer(Readable.from(entry)))
+  return found
 }

@@ -48,7 +48,7 @@ it.each<[string, Call, Call, string]>([
   expect(check(model, [first])).toMatchObject({ verdict: 'valid' })
   const { verdict, anomalies } = check(model, [first, second])
   expect(verdict).toBe('invalid')
-  expect(anomalies[0]?.sentence).toContain(`${subject}: the model ${model} `)
+  expect(anomalies[0]?.sentence).toMatch(new RegExp(`^${subject}: (.* does not fit; .*; )?the model ${model} `))
 })
 
 it('the reason of an unknown verdict says which operation the model cannot read, and why', () => {

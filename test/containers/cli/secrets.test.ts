@@ -7,10 +7,10 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { NODE_IMAGE } from '../../../harness/runtime/docker/images/runner-image.ts'
+import { allTextOf } from '../../support/all-text.ts'
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
-import { unpacked } from '../../support/unpacked.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 /** Every secret but the two ordinary words has this in it, so a search also finds one that was shortened or escaped. */
@@ -87,7 +87,7 @@ describeWithEngine('secrets that a service prints', () => {
       const bundled = await ordeal(['bundle', join(out, run), '--out', 'out/bundle.tar.gz'], { cwd })
       expect(bundled.exitCode, terminal + bundled.stderr).toBe(0)
 
-      const files = filesOf(out).map((file) => [file, unpacked(readFileSync(join(out, file)))])
+      const files = filesOf(out).map((file) => [file, allTextOf(readFileSync(join(out, file)))])
       const texts = [...files, ['terminal', terminal]]
       const leak = new RegExp(`.{0,60}${MARK}.{0,20}`)
       expect(texts.flatMap(([file, text]) => (text.includes(MARK) ? `${file}: ${leak.exec(text)}` : []))).toEqual([])
@@ -101,7 +101,7 @@ describeWithEngine('secrets that a service prints', () => {
         'bundle.tar.gz',
       ]
       for (const name of [...uploaded, /^attempts.*server.log/m]) expect(quoting, terminal).toMatch(name)
-      const kept = (file) => unpacked(readFileSync(join(out, run, file)))
+      const kept = (file) => allTextOf(readFileSync(join(out, run, file)))
       expect(kept('report.html')).toMatch(/^unpacked: .*1234/m)
       expect(kept('nodes/postgres/server.log')).toContain('{secret:POSTGRES_PASSWORD} {secret:OTHER_PASSWORD}')
       expect(kept('history.jsonl')).toMatch(/^(?=.*"node":"postgres").*"value":1234/m)

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { filesOf } from '../../../harness/run/store/bundle.ts'
+import { allTextOf } from '../../support/all-text.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { LINUX, needs } from '../../support/prerequisites.ts'
-import { unpacked } from '../../support/unpacked.ts'
 
 /** A run keeps a copy of this file, so the file must not spell out the password. */
 const system = (name, end) => `import { defineSystem } from 'ordeal'
@@ -43,7 +43,7 @@ it(
     const { stdout, stderr } = await ordeal(['suite', 'suite.yaml', '--retries', '0', '--out', out], { cwd, env })
     const having = (pattern) =>
       filesOf(out)
-        .filter((file) => pattern.test(unpacked(readFileSync(join(out, file)))))
+        .filter((file) => pattern.test(allTextOf(readFileSync(join(out, file)))))
         .join('\n')
     expect(having(/qzx-/)).toBe('')
     expect(stdout + stderr).not.toContain('qzx-')
