@@ -1,3 +1,4 @@
+import { promisedName } from '../../harness/core/faults/conduct.ts'
 import type { DeclaredFamily } from '../../harness/core/results/declared.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { knownFamily } from '../../nemesis/index.ts'
@@ -13,17 +14,20 @@ type Run = Pick<RunRecord, 'scenario' | 'declared' | 'ownFamilies' | 'isLeaderIn
 export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
   const { scenario } = run
   const { type, nodes, target, chosen, beganNs, flapNs } = summary
-  const partition = partitionOf(summary, run)
+  const family = familyIn(run, type)
+  // A copy of a built-in family is described like its original, unless its author wrote another sentence.
+  const original = familyIn(run, promisedName(type, run.ownFamilies))
+  const isReworded = family?.sentence !== undefined && family.sentence !== original?.sentence
+  const partition = isReworded ? undefined : partitionOf(summary, run)
   if (partition !== undefined)
     return `From ${seconds(startNs)} to ${seconds(endNs)}, ${flapNs === undefined ? '' : 'on and off, '}${partitionText(partition)}.`
-  const family = familyIn(run, type)
   const named = nodes.length === 0 ? target : listed(nodes.map((node) => clipped(node, 40)))
   const isLeader = target === 'leader' && nodes.length > 0 && chosen === undefined
   const text =
     (type === 'partition' && nodes.length === scenario.nodes
       ? 'A partition cut off every node from all others'
       : undefined) ??
-    linkSentence(summary, run.ownFamilies) ??
+    linkSentence(summary, isReworded ? undefined : run.ownFamilies) ??
     family?.sentence?.replaceAll('{was}', nodes.length > 1 ? 'were' : 'was').replaceAll('{nodes}', () => named) ??
     `The fault '${clipped(type, 40)}' hit ${isLeader ? `the ${run.isLeaderInferred ? 'inferred ' : ''}leader ` : ''}${named}`
   if (family?.isInstant === true && (beganNs ?? flapNs) === undefined)
