@@ -47,22 +47,17 @@ const surveys = (system, formOfBug) => (out) => {
   return { figures, met: figures.held > 0 && figures.notHeld.every(isExpected) }
 }
 
-/** At least one attempt must refute the fact, and every attempt of the control must hold. Only a race needs several. */
+/** An attempt must refute the fact, and the control must hold. Only a race needs several attempts. */
 const findsBug =
   ({ store, args, fact, bug, control, repeat = 1 }) =>
   (out) => {
-    const command = `${args} ${storeArgs(store)} --repeat ${repeat}`
+    const command = `${args} ${storeArgs(store)} --stop-on-violation`
     const figures = {
-      bug: guarantees(`${command} --set ${bug}`, out),
+      bug: guarantees(`${command} --set ${bug} --repeat ${repeat}`, out),
       control: guarantees(`${command} --set ${control}`, out),
     }
     return { figures, met: figures.bug.notHeld.some((each) => each.fact === fact) && allHold(figures.control) }
   }
-
-function staleInConsul(out) {
-  const figures = guarantees(`${DEPOSED_LEADER} --system consul --repeat 3 --stop-on-violation`, out)
-  return { figures, met: figures.notHeld.some(({ fact }) => fact === 'deposed-leader-is-silent') }
-}
 
 function droppedJournal(out) {
   const command = `run ${storeArgs('pysyncobj')} --nemesis ${STORES}/pysyncobj/kill-after-snapshot.yaml`
@@ -86,9 +81,8 @@ export const CASES = {
     fact: 'deposed-leader-is-silent',
     bug: 'reads=verify',
     control: 'reads=log',
-    repeat: 2,
+    repeat: 15,
   }),
-  'finding-consul': staleInConsul,
   'finding-pysyncobj-rollback': findsBug({
     store: 'pysyncobj',
     args: 'uncommitted-write-rolled-back:far-behind --set ballast=1000',

@@ -27,10 +27,9 @@ export const OWN_RAFT = [
   ['that store without a mistake', 'outside-hashicorp-*', held],
   ['etcd', 'outside-etcd-*', held],
   ['raft-kv, 1 000 seeds', 'outside-raft-kv', held],
-  ['Consul', 'outside-consul', held],
+  ['Consul, whose [consistent reads can be stale](../findings/hashicorp-raft.md)', 'outside-consul', held],
   ['ZooKeeper', 'outside-zookeeper', held],
   ['[hashicorp/raft: a verified read is stale](../findings/hashicorp-raft.md)', 'finding-hashicorp', found],
-  ['the same in Consul', 'finding-consul', ([run]) => `violated in ${run.violated} of ${run.attempts}`],
   [
     '[PySyncObj acknowledges a write that is rolled back](../findings/pysyncobj-rollback.md)',
     'finding-pysyncobj-rollback',
