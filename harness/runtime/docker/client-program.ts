@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
 import type { ClientProgram, ProgramAnswer } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import { quickRemoval } from './engine/engine.ts'
 import { type Labels, RUN_LABEL } from './labels.ts'
 import { type LogFrame, logFrames } from './logs/log-frames.ts'
 import { CONTAINER_KINDS, hostRights } from './rights.ts'
@@ -41,7 +42,7 @@ export async function startClientProgram(
     User: '65534:65534',
     OpenStdin: true,
     StdinOnce: true,
-    StopTimeout: 0,
+    ...quickRemoval(docker),
     HostConfig: {
       ...hostRights(CONTAINER_KINDS.clients),
       NetworkMode: tunnel === undefined ? 'host' : `container:${prefix}-relay`,

@@ -13,7 +13,7 @@ import { DockerContainerClient } from 'testcontainers/build/container-runtime/cl
 import type { ContainerRights } from '../../contracts/container-system.ts'
 import { messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
-import { traitsOf } from './engine/engine.ts'
+import { quickRemoval, traitsOf } from './engine/engine.ts'
 import type { Labels } from './labels.ts'
 import { logConfig } from './logs/container-logs.ts'
 import { hostRights } from './rights.ts'
@@ -49,8 +49,7 @@ export class NodeContainer extends GenericContainer {
     this.withName(name)
       .withLabels({ ...labels })
       .withWaitStrategy(NO_WAIT)
-    // Podman sends SIGTERM and waits this long even when a container is removed by force.
-    this.createOpts.StopTimeout = 0
+    Object.assign(this.createOpts, quickRemoval(docker))
     // An image's health check would run more programs in the node, and ordeal has its own readiness probe.
     this.createOpts.Healthcheck = { Test: ['NONE'] }
   }

@@ -2,13 +2,11 @@
 import { randomUUID } from 'node:crypto'
 import type Docker from 'dockerode'
 import { undoLater } from '../host/cleanup.ts'
+import { quickRemoval } from './engine/engine.ts'
 import { tolerating } from './engine/engine-errors.ts'
 import { type Labels, RUN_LABEL } from './labels.ts'
 
 export type ShortLived = Omit<Docker.ContainerCreateOptions, 'name' | 'Labels'> & { readonly Labels: Labels }
-
-/** Podman sends SIGTERM and waits for this long even when a container is removed by force. */
-const AT_ONCE = { StopTimeout: 0 }
 
 /**
  * Creates a container named `ordeal-RUN-PURPOSE-XXXXXXXX`, passes it to `use` and removes it. The cleanup is registered
@@ -28,7 +26,7 @@ export async function withContainer<Result>(
     if (container !== undefined) await tolerating([404, 409], container.remove({ force: true, v: true }))
   }, `the container ${name}; remove it with: docker rm --force --volumes ${name}`)
   try {
-    const container = await docker.createContainer({ ...AT_ONCE, ...options, name, Labels: { ...Labels } })
+    const container = await docker.createContainer({ ...quickRemoval(docker), ...options, name, Labels: { ...Labels } })
     created.resolve(container)
     return await use(container)
   } finally {

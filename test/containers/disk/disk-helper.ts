@@ -1,5 +1,5 @@
 import type Docker from 'dockerode'
-import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { connectEngine, quickRemoval } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { DISK_IMAGE } from '../../../harness/runtime/docker/images/disk-image.ts'
 import { runLabels } from '../../../harness/runtime/docker/labels.ts'
@@ -14,7 +14,7 @@ export async function startHelper(): Promise<Docker.Container> {
     name: `ordeal-${run}-disk`,
     Image: await buildImage(docker, DISK_IMAGE),
     Labels: { ...runLabels(run, ownIdentity(), new Date().toISOString()) },
-    StopTimeout: 0,
+    ...quickRemoval(docker),
     HostConfig: {
       NetworkMode: 'none',
       CapAdd: ['SYS_ADMIN'],

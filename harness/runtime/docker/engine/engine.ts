@@ -149,3 +149,12 @@ function newClient(endpoint: Endpoint): Docker {
 export function traitsOf({ modem }: Docker | Docker.Container): EngineTraits | undefined {
   return traitsByModem.get(modem)
 }
+
+/**
+ * Returns the options with which a container is removed at once. Podman waits for the stop timeout even in a forced
+ * removal, so it gets 0. Docker does not wait, and must not get 0: if it kills a container that is just exiting, it then
+ * handles the exit twice (moby, daemon/kill.go). That can fail the removal, or leave a nameless container in its list.
+ */
+export function quickRemoval(docker: Docker): { readonly StopTimeout?: number } {
+  return traitsOf(docker)?.isPodman === true ? { StopTimeout: 0 } : {}
+}

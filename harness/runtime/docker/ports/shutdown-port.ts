@@ -55,7 +55,7 @@ export class ShutdownPort {
   }
 }
 
-/** Returns the service's `stop_grace_period`, or the default. Ordeal's own nodes set 0 only for quick removal, so they get the default too. */
+/** Returns the service's `stop_grace_period`, or the default. On Podman, ordeal's own nodes have 0 for a quick removal, and get the default too. */
 function graceSeconds({ Config }: { readonly Config: object }): number {
   return ('StopTimeout' in Config && Number(Config.StopTimeout)) || GRACE_SECONDS
 }

@@ -10,6 +10,7 @@ import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
+import { quickRemoval } from '../engine/engine.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { CLUSTER_LABEL, type Labels, LEASE_LABEL, type Maker, processOf, RUN_LABEL } from '../labels.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
@@ -50,7 +51,7 @@ export class Lease {
       User: '65534:65534',
       OpenStdin: true,
       StdinOnce: true,
-      StopTimeout: 0, // Podman waits for this long even when a container is removed by force.
+      ...quickRemoval(docker),
       HostConfig: {
         ...hostRights(CONTAINER_KINDS.lease),
         NetworkMode: 'none',

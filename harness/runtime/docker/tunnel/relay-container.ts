@@ -6,6 +6,7 @@
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
+import { quickRemoval } from '../engine/engine.ts'
 import { type Labels, RUN_LABEL } from '../labels.ts'
 import { logFrames } from '../logs/log-frames.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
@@ -36,7 +37,7 @@ export async function startRelay(docker: Docker, { image, labels, network }: Rel
     User: '65534:65534',
     OpenStdin: true,
     StdinOnce: true,
-    StopTimeout: 0, // As process 1 the relay ignores SIGTERM, for whose effect Podman would wait.
+    ...quickRemoval(docker),
     HostConfig: { ...hostRights(CONTAINER_KINDS.relay), NetworkMode: network, LogConfig: { Type: 'none', Config: {} } },
   })
   const streams = { stdin: true, stdout: true, stderr: true }

@@ -32,7 +32,6 @@ export function helperOptions({ image, labels }: HelperKind, server?: Docker.Con
     Cmd: [],
     OpenStdin: true,
     StdinOnce: true,
-    StopTimeout: 0,
     HostConfig: {
       ...rights,
       ...(server && { PidMode: `container:${server.Id}` }),

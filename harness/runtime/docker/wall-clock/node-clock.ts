@@ -6,6 +6,7 @@ import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
 import type { SkewSince } from '../../../core/faults/wall-skew.ts'
+import { quickRemoval } from '../engine/engine.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { InTurn } from '../in-turn.ts'
 import { RUN_LABEL } from '../labels.ts'
@@ -120,7 +121,8 @@ export class NodeClock {
 
   async #join(server: Running): Promise<void> {
     const name = `ordeal-${this.#kind.labels[RUN_LABEL]}-${this.#node.name}-clock`
-    this.#helper = await engineOf(this.#node.server).createContainer({ ...helperOptions(this.#kind, server), name })
+    const docker = engineOf(this.#node.server)
+    this.#helper = await docker.createContainer({ ...helperOptions(this.#kind, server), ...quickRemoval(docker), name })
     this.#program = await startProgram(this.#helper)
     await this.set()
     // The new helper attached, so the server is alive. If it is still the same process, the previous helper died while the server ran.

@@ -8,9 +8,14 @@ import { limitsInForce } from '../../../../../harness/core/node-limits.ts'
 import { conclusionOf, examineMachine } from '../../../../../harness/execute/machine/examine-machine.ts'
 import { examineContainers } from '../../../../../harness/runtime/docker/attached/examine-containers.ts'
 import { restore } from '../../../../../harness/runtime/docker/attached/restore.ts'
+import { startClientProgram } from '../../../../../harness/runtime/docker/client-program.ts'
 import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
 import { LimitWatch } from '../../../../../harness/runtime/docker/limit-watch.ts'
 import { NodeContainer } from '../../../../../harness/runtime/docker/node-container.ts'
+import { Lease } from '../../../../../harness/runtime/docker/reaping/lease.ts'
+import { startRelay } from '../../../../../harness/runtime/docker/tunnel/relay-container.ts'
+import { helperOptions } from '../../../../../harness/runtime/docker/wall-clock/clock-helper.ts'
+import { withContainer } from '../../../../../harness/runtime/docker/with-container.ts'
 import { possibleFamilies, tryWhatIsNeeded } from '../../../../../harness/scenario/possible-families.ts'
 import { faultFamily } from '../../../../../nemesis/index.ts'
 import { etcd } from '../../../../../systems/etcd/system.ts'
@@ -170,5 +175,25 @@ describe('a user’s container on an engine without a freezer', () => {
     const failures = await restore((await connectEngine()).docker, attachment)
     expect(failures).toEqual(hasPauses ? ['db: could not resume its processes: Not Found'] : [])
     expect(bodies.join()).toContain('nft delete table')
+  })
+})
+
+describe.each([
+  ['Docker', undefined, VERSION],
+  ['Podman', 0, PODMAN],
+])('on %s, the stop timeout is %s', (_, seconds, version) => {
+  it.each(
+    Object.entries({
+      'a node': (docker) => new NodeContainer(docker, 'image', 'n1', {}).start(),
+      'a lease': (docker) => Lease.create(docker, 'image', {}),
+      'a relay': (docker) => startRelay(docker, { image: 'image', labels: {}, network: 'n' }),
+      'a client program': (docker) => startClientProgram(docker, 'image', {}, {}),
+      'a clock helper': (docker) => withContainer(docker, 'clock', helperOptions({ image: 'image', labels: {} })),
+    }),
+  )('for %s', async (_, create) => {
+    const bodies = await useEngine({ '/version': version })
+    await expect(create((await connectEngine()).docker)).rejects.toThrow('Not Found')
+    const { Image, StopTimeout } = JSON.parse(bodies.at(-1))
+    expect([Image, StopTimeout]).toEqual([expect.stringMatching(/^image/), seconds])
   })
 })
