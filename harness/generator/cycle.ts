@@ -1,5 +1,6 @@
 /** Restarts a generator whenever it ends. Jepsen calls this `cycle`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
+import { sequence } from './sequence.ts'
 
 /**
  * Starts each round from the original `template`, so its random streams draw the same numbers again and the events of
@@ -7,7 +8,7 @@ import { DONE, type Generator } from '../contracts/generator.ts'
  * done at once.
  */
 export function cycle(template: Generator, rounds = Number.POSITIVE_INFINITY): Generator {
-  return turning(template, rounds - 1, template)
+  return rounds <= 0 ? sequence() : turning(template, rounds - 1, template)
 }
 
 /** `left` is the number of rounds that follow the current one. */

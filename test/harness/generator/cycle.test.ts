@@ -25,6 +25,10 @@ describe('cycle', () => {
     expect(operations.map(({ value }) => value)).toEqual([0, 1, 1, 2, 1, 2])
   })
 
+  it('runs nothing in zero rounds', () => {
+    expect(simulate(cycle(limit(2, counting('a')), 0), { workers: [0] }).operations).toEqual([])
+  })
+
   it('ends if a round has no operation', () => {
     expect(simulate(cycle(nothing), { workers: [0] }).operations).toEqual([])
   })
