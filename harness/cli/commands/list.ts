@@ -11,6 +11,7 @@ import { counted, wrapped } from '../../../reports/format.ts'
 import { table } from '../../../reports/text/table.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 import type { Checker } from '../../contracts/checker.ts'
+import { optionsOfSystem } from '../../contracts/file-system.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { OptionTable, SettingOption } from '../../contracts/options.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
@@ -155,7 +156,7 @@ function systemSummary(system: System): string {
     runsLine(system),
     versions.length === 0 ? '' : `versions\n${lines(versions.join(', '))}`,
     functions.length === 0 ? '' : `functions\n${lines(functions.join(', '))}`,
-    settingsText(system.options, (option) => [valuesText(option, VALUES_SHOWN)]),
+    settingsText(optionsOfSystem(system), (option) => [valuesText(option, VALUES_SHOWN)]),
     promised.length === 0 ? '' : `promises\n${lines([...new Set(promised)].join('; '))}`,
     `more, with sources: ordeal list systems ${name} --all\n`,
   ].join('')
@@ -195,7 +196,7 @@ function lines(text: string): string {
 /** Returns the long text about a system: its settings, and its promises and error outcomes with their sources. */
 function systemDetails(system: System): string {
   const { functions } = system
-  const settings = Object.entries(system.options).flatMap(([name, option]) => [
+  const settings = Object.entries(optionsOfSystem(system)).flatMap(([name, option]) => [
     [name, valuesText(option)],
     ['', option.summary],
   ])

@@ -23,6 +23,11 @@ describe('ordeal list systems', () => {
   it.each(SYSTEMS.map(({ name }) => name))('summarizes %s on one screen', async (name) => {
     expect(await ordealHere(['list', 'systems', name])).toMatchObject({ stdout: ONE_SCREEN })
   })
+
+  it.each([[[]], [['--all']]])('shows the setting file-system only for containers, with %j', async (more) => {
+    expect((await ordealHere(['list', 'systems', 'etcd', ...more])).stdout).toMatch(/file-system +auto \(default\)/)
+    expect((await ordealHere(['list', 'systems', 'raft-kv', ...more])).stdout).not.toContain('file-system')
+  })
 })
 
 describe('the output for a failure', () => {
