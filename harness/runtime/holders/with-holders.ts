@@ -20,7 +20,7 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
       if (!step.nodes.includes(node)) continue
       if (step.do === 'pause') holder.pause()
       else if (step.do === 'resume') holder.resume()
-      else if (step.do === 'kill') void holder.kill()
+      else if (step.do === 'kill' || step.do === 'power') void holder.kill()
       else if (holder.isDead) holders.set(node, start(node))
     }
   }

@@ -40,7 +40,7 @@ function start(answer: (request: ClientRequest) => Json) {
 }
 
 const ask = (f: string, value: Json = null, deadlineMs = 20_000) => cluster.open('n1').invoke({ f, value }, deadlineMs)
-const fault = (what: 'kill' | 'start' | 'pause' | 'resume') =>
+const fault = (what: 'kill' | 'power' | 'start' | 'pause' | 'resume') =>
   cluster.ports.perform({ port: 'process', do: what, nodes: ['n1'] })
 const untilLeader = (leader: string | undefined) => expect.poll(() => cluster.leader?.(), WAIT).toBe(leader)
 
@@ -69,10 +69,10 @@ it('a paused lock holder does not renew its lease, and finishes its pending writ
   expect(requests).toContainEqual({ f: 'commit', value: { token: 7, value: 1, handle: 'key' } })
 })
 
-it('a killed lock holder does not continue work under its old token after a restart', async () => {
+it.each(['kill', 'power'] as const)('a lock holder dies at %s, and restarts without its old token', async (end) => {
   start(() => LOCK)
   await untilLeader('n1')
-  await fault('kill')
+  await fault(end)
   expect(await ask('act', 7)).toMatchObject({ type: 'fail' })
   await fault('start')
   expect(await ask('act', 7)).toEqual({ type: 'ok', value: null })
