@@ -30,7 +30,7 @@ import { candidatesOf, needsLeader } from './node-choice.ts'
 import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
 import { type StepLog, seconds } from './step-log.ts'
-import type { EventSource, Fired } from './triggers.ts'
+import { checkMessageNodes, type EventSource, type Fired } from './triggers.ts'
 import { Group } from './waiting.ts'
 
 /** A dry run executes only this many rounds of a loop whose real number of rounds is not known in advance. */
@@ -178,6 +178,7 @@ export class Interpreter {
     const { host, bell, isOver, hasLeader } = this.#stage
     const { atNs = 0, afterNs = 0, times, duringNs } = step
     if (trigger.on === 'new-leader' && !hasLeader) throw noLeaders()
+    if (trigger.on === 'message') checkMessageNodes(trigger.pattern, host.nodes)
     this.#events.arm(trigger)
     yield* bell.until(isOver, atNs)
     const reachedNs = host.nowNs()

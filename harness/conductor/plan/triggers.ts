@@ -7,6 +7,7 @@ import { type ClientOp, isClientOp, type Op } from '../../core/history/op.ts'
 import { nodeCalled } from '../../core/node-names.ts'
 import type { Trigger } from '../../core/plan/step.ts'
 import { triggerText } from '../../core/plan/text.ts'
+import type { MessagePattern } from '../../core/raft/message.ts'
 import { nodesWithRole, type Roles } from '../../core/roles.ts'
 import type { Host, Task } from '../ask.ts'
 import { Mistake } from './mistake.ts'
@@ -164,6 +165,16 @@ export class Triggers implements EventSource {
       yield { ask: 'park', park: (resume) => host.wakeAt(host.nowNs() + host.leaderPollNs, resume) }
     }
   }
+}
+
+/** Throws Mistake if no node can be the sender, or the receiver. A list may name further nodes, so that it fits larger clusters too. */
+export function checkMessageNodes({ from, to }: MessagePattern, nodes: readonly string[]): void {
+  for (const words of [from, to])
+    if (words?.some((word) => nodes.includes(word)) === false)
+      throw new Mistake(
+        `the trigger can never fire, because no node is called '${words.join("' or '")}'`,
+        `A \`message\` trigger takes only the nodes' own names: ${nodes.join(', ')}.`,
+      )
 }
 
 function watchedOf(trigger: Exclude<Trigger, { on: 'new-leader' | 'operation' }>): Watched {

@@ -63,12 +63,19 @@ describe('a plan as --nemesis', () => {
     ['- { when: { message: vote }, kill: it }', ['--system', 'etcd'], /a\.yaml:2: .*\n.*--set peers=proxied/],
     ['- { when: { operation: { f: wirte } }, kill: it }', [], /a\.yaml:2: .*\n.*Did you mean 'write'/],
     ['- { at: 9s, kill: n1 }', ['--time', '5s'], /a\.yaml:2: the plan takes at least 9s, but the run lasts 5s/],
+    ['- { when: { message: vote, node: leader }, kill: it }', [], /a\.yaml:2: .*'leader'.*\n.*n1, n2, n3/],
+    ['- { when: { message: { type: vote, from: m1 } }, kill: it }', [], /a\.yaml:2: .*no node is called 'm1'/],
     ['- { kill: n4 }', [], /a\.yaml:2: .*'n4'/],
   ])('is refused before anything starts for %s', async (step, args, message) => {
     const path = withFiles({ 'a.yaml': `${KILL}${step}` })
     const { exitCode, stderr } = await ordealHere(['run', '--nemesis', path('a.yaml'), ...args, '--out', path('runs')])
     expect(stderr).toMatch(message)
     expect([exitCode, existsSync(path('runs'))]).toEqual([2, false])
+  })
+
+  it('may wait for a message from a list of nodes of which the cluster has only some', async () => {
+    const steps = '[{ when: { message: { type: append, from: [n1, n2, n3, n4] } }, kill: it, for: 1s }]'
+    expect(familiesOf((await ran('--nemesis', steps, ...LIGHT)).record)).toEqual(['kill'])
   })
 
   it.each([
