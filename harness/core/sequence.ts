@@ -32,7 +32,7 @@ export type NodeState = 'leads' | 'crashed' | 'cut off' | 'candidate' | 'paused'
 export type SequenceStep = {
   /** What happens in this step. If a check named in `facts` did not pass, the report presents the sentence only as an expectation. */
   readonly sentence: string
-  /** The names of the scenario's assertions that support this sentence of the report. Names that this run does not have are ignored. */
+  /** The names of the scenario's assertions that support this sentence of the report. If the run has none of those named, the step is not proved. */
   readonly facts?: readonly string[]
   /** The script's names for the operations whose results this step of the report shows. A name that ends in '-' matches as a prefix. */
   readonly operations?: readonly string[]
@@ -72,7 +72,7 @@ export type RecordedStep = {
   readonly sentence: string
   /** A step of the report is refuted if any claim behind it is, and proved if all are proved and no other doubt remains. */
   readonly status: FactStatus
-  /** Why this step of the report is uncertain, although all the checks listed in `facts` passed. */
+  /** Why this step of the report is uncertain, although no check listed in `facts` failed or is unknown. */
   readonly doubt?: string
   readonly facts: readonly string[]
   readonly answers: readonly StepAnswer[]

@@ -37,7 +37,8 @@ export function leaderCrashSequence(
       logs: each(nodes, { endOfTerm: id.term }),
       committedAt: L,
     },
-    crashes(L, { facts: ['leader-died-first'] }),
+    // Only recorded messages can show that the crash came before the next election.
+    crashes(L, { facts: evidence.raft.trace === undefined ? [] : ['leader-died-first'] }),
     ...(isFull ? [refusal] : []),
     {
       sentence: `${W} is elected, and commits an entry of its own term. Its first read returns the write.`,

@@ -34,7 +34,7 @@ export function sequenceOf(stated: readonly SequenceStep[], parts: SequenceParts
   const steps = stated.map((step): RecordedStep => {
     const cited = facts.filter(({ name }) => step.facts?.includes(name))
     const changed = new Map(Object.entries(step.logs ?? {}).map(([node, point]) => [node, logAt(node, point)]))
-    const doubt = statusOf(cited) === 'proved' ? doubtAbout(step, changed, parts.stopped) : undefined
+    const doubt = statusOf(cited) === 'proved' ? doubtAbout(step, cited, changed, parts.stopped) : undefined
     const status = doubt === undefined ? statusOf(cited) : 'unknown'
     logs = logs.map((before) => {
       const { node } = before
@@ -88,11 +88,14 @@ function statusOf(facts: readonly Fact[]): FactStatus {
 
 function doubtAbout(
   step: SequenceStep,
+  cited: readonly Fact[],
   logs: ReadonlyMap<string, Shown>,
   stopped: string | undefined,
 ): string | undefined {
   if (stopped !== undefined && Object.values(step.logs ?? {}).includes('end'))
     return `the attempt stopped early: ${stopped}`
+  const { facts = [] } = step
+  if (facts.length > 0 && cited.length === 0) return `the attempt has no fact called '${facts.join("' or '")}'`
   const missing = [...logs].flatMap(([node, { entries }]) => (entries === undefined ? [node] : []))
   return missing.length === 0 ? undefined : `the files of ${listed(missing)} do not show it`
 }

@@ -87,6 +87,19 @@ describe('the sequence of an attempt that went wrong', () => {
     expect(steps.at(-1).status).toBe('unknown')
   })
 
+  it('does not prove a step whose facts are all misspelt', () => {
+    const sequence = () => [{ sentence: 'The entry survives.', facts: ['survivs'] }]
+    expect(recordOf({ ...attempt, scenario: { ...attempt.scenario, sequence } }).sequence.steps).toMatchObject([
+      { status: 'unknown', doubt: "the attempt has no fact called 'survivs'" },
+    ])
+  })
+
+  it('proves the crash of the leader without recorded messages too', () => {
+    const evidence = { ...attempt.evidence, raft: { ...attempt.evidence.raft, trace: undefined } }
+    const { steps } = recordOf({ ...attempt, evidence }).sequence
+    expect(steps.find(({ sentence }) => sentence.endsWith('crashes.'))).toMatchObject({ status: 'proved', facts: [] })
+  })
+
   it('keeps the verdict, and warns, if the scenario’s sequence throws', () => {
     const record = recordOf({ ...attempt, scenario: { ...attempt.scenario, sequence: () => [null] } })
     expect(record).toMatchObject({ verdict: 'valid', warnings: [expect.stringContaining('`sequence`')] })
