@@ -58,7 +58,12 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
         'report.html shows all of it; any browser opens it, and it loads nothing.',
       ],
     },
-    { title: 'How to run it again', lines: [again, `or, from ${placeOfReplay(record, own)}:`, record.replay] },
+    {
+      title: 'How to run it again',
+      lines: record.replay.startsWith('#')
+        ? [record.replay]
+        : [again, `or, from ${placeOfReplay(record, own)}:`, record.replay],
+    },
     { title: 'Files', lines: fileLines(files) },
   ])
 }

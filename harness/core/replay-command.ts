@@ -31,12 +31,14 @@ export function scenarioName({
 
 /**
  * Returns the command that repeats the run in `folder`. If the faults came from a stored schedule or from a plan object
- * passed in code, no command-line option can express them, so the command is `ordeal run FOLDER`.
+ * passed in code, no command-line option can express them, so the command is `ordeal run FOLDER`. No command can load
+ * the fault families that such a plan got as objects (`withoutFile`), so the result is then a shell comment that says what to do.
  */
-export function repeatCommand(scenario: Scenario, folder: string): string {
-  const needsFolder =
-    scenario.storedSchedule === true || scenario.plans?.some(({ from }) => from === undefined) === true
-  return needsFolder ? `ordeal run ${quoted(folder)}` : replayCommand(scenario)
+export function repeatCommand(scenario: Scenario, folder: string, withoutFile: readonly string[] = []): string {
+  const hasPlanObject = scenario.plans?.some(({ from }) => from === undefined) === true
+  if (hasPlanObject && withoutFile.length > 0)
+    return `# Run your test or program again with seed ${scenario.seed}: only it has the code of ${withoutFile.join(', ')}.`
+  return hasPlanObject || scenario.storedSchedule === true ? `ordeal run ${quoted(folder)}` : replayCommand(scenario)
 }
 
 /**

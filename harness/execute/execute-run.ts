@@ -5,7 +5,7 @@
 
 import { basename } from 'node:path'
 import { compose, watchOf } from '../../checkers/compose.ts'
-import { faultFamily } from '../../nemesis/index.ts'
+import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
 import { isLocal } from '../contracts/system.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
@@ -144,7 +144,7 @@ async function runOn(
     // The record maps the wall-clock start time to the monotonic clock, so both clocks are read together.
     startedAt: new Date(),
     versions: ownVersions(),
-    replay: repeatCommand(scenario, displayPath(directory)),
+    replay: repeatCommand(scenario, displayPath(directory), familiesWithoutFile(run, rehearsed)),
     ...monotonicClock(),
     ...follower,
     signal,
@@ -178,6 +178,11 @@ async function faultsOf(
     ...(faultPlans.length > 0 && { plans: { plans, triggers } }),
     ...(schedule && { schedule: possiblePart(schedule, families) }),
   }
+}
+
+/** Names the fault families that the plans got as objects, and that no loaded file or plugin exports. */
+function familiesWithoutFile(run: PreparedRun, { families }: Rehearsed): readonly string[] {
+  return families.filter((family) => isUsersFamily(family) && !run.families.includes(family)).map(({ type }) => type)
 }
 
 /** Copies the user's plans and code into the run's folder. Returns the paths of the copies that define fault types, for plan.yaml. */

@@ -20,8 +20,13 @@ export function scenarioText(record: RunRecord, history: History, folder: string
     ...whatBroke(record, history),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
     visibleLine(`report  ${folder}/report.html`),
-    clipped(visibleLine(`replay  npx ${againCommand(record, folder)}`), REPLAY_LENGTH),
+    clipped(visibleLine(`replay  ${npxCommand(record.replay, folder)}`), REPLAY_LENGTH),
   ].join('\n')
+}
+
+/** Returns the command that repeats a run, as it is typed in the user's project. A comment in its place stays as it is. */
+export function npxCommand(replay: string, folder: string | undefined): string {
+  return againCommand({ replay }, folder).replace(/^ordeal /, 'npx ordeal ')
 }
 
 /** Returns the matcher's message. It covers both a history that is not linearizable and, for `not`, one that is. */

@@ -1,6 +1,5 @@
 /** Declares a suite as vitest tests, one for each cell and seed. */
 
-import { againCommand } from '../../reports/run-sentences.ts'
 import { failureText } from '../../reports/suite/rows.ts'
 import { visible } from '../core/visible.ts'
 import { displayPath } from '../execute/display-path.ts'
@@ -10,6 +9,7 @@ import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
 import { declareAtCaller } from './declare.ts'
+import { npxCommand } from './failure-text.ts'
 import {
   checkTime,
   failure,
@@ -54,7 +54,7 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
           if (run.folder !== undefined) indexRuns(out, observerOfTest(signal))
           if (run.failure === undefined) return
           const folder = run.folder && displayPath(run.folder)
-          const repeat = `npx ${againCommand({ replay: run.failure.repeat }, folder)}`
+          const repeat = npxCommand(run.failure.repeat, folder)
           const report = folder === undefined ? '' : `\nReport: ${folder}/report.html`
           throw failure(visible(`${failureText({ ...run.failure, repeat })}${report}`))
         })

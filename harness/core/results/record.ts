@@ -151,7 +151,7 @@ export type RunRecord = {
   readonly leftOut: readonly string[]
   /** The requested families that were left out, because they cannot be injected here. */
   readonly impossibleFaults?: readonly string[]
-  /** The command that repeats this run. */
+  /** The command that repeats this run, or a shell comment with advice if no command can. */
   readonly replay: string
   /** True if the verdict matches `--expect`. It is absent if that option was not given. */
   readonly expectationMet?: boolean
