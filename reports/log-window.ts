@@ -69,11 +69,11 @@ export function shortLine({ timeNs, text }: LogLine): LogLine {
 
 /** Returns the time of a log line in nanoseconds since the run began, or undefined if it has no timestamp. */
 export function stampOf(line: string, zeroMs: number): number | undefined {
-  const stamp = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?Z /.exec(line)
+  const stamp = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d) /.exec(line)
   if (stamp === null) return undefined
-  const [, second, fraction = ''] = stamp
+  const [, second, fraction = '', zone] = stamp
   // Nanoseconds since 1970 exceed the precision of a double, so the run's start is subtracted first.
-  return (Date.parse(`${second}Z`) - zeroMs) * 1e6 + Number(fraction.padEnd(9, '0'))
+  return (Date.parse(`${second}${zone}`) - zeroMs) * 1e6 + Number(fraction.padEnd(9, '0'))
 }
 
 /**

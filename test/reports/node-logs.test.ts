@@ -20,6 +20,8 @@ describe('a line of a node’s log', () => {
     ['2026-08-05T14:13:13.500000001Z x', 1_000_000_001],
     ['2026-08-05T14:13:12.5Z x', 0],
     ['2026-08-05T14:13:12Z x', -500_000_000],
+    ['2026-08-05T16:13:13.500000001+02:00 x', 1_000_000_001],
+    ['2026-08-05T10:43:13-03:30 x', 500_000_000],
     ['no stamp', undefined],
     ['', undefined],
   ])('%j has the time %s in nanoseconds since the start of the run', (text, timeNs) => {

@@ -195,7 +195,7 @@ function outOfProcesses(node: string, limit: number): string {
   return `${node} was refused a process or thread (${why})`
 }
 
-const TIME_STAMPED = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)/s
+const TIME_STAMPED = /^(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)) (.*)/s
 
 /**
  * Returns true if a log line shows that the kernel refused a new process or thread (EAGAIN from clone(2)). The engine

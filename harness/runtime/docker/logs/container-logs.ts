@@ -86,8 +86,8 @@ export function followLog(
   sinceLine: string | undefined,
   bytes: number,
 ): Promise<Readable> {
-  const [seconds = '', fraction = '0'] = sinceLine?.slice(0, -1).split('.') ?? []
-  const since = sinceLine === undefined ? {} : { since: `${Date.parse(`${seconds}Z`) / 1_000}.${fraction}` }
+  const fraction = sinceLine?.match(/\.\d+/)?.[0] ?? '.0'
+  const since = sinceLine === undefined ? {} : { since: `${Math.floor(Date.parse(sinceLine) / 1_000)}${fraction}` }
   const tail = bytes > SCANNED_BYTES_MAX ? { tail: MISSED_LINES_MAX } : {}
   return openLog(container, { timestamps: true, follow: true, ...tail, ...since })
 }
