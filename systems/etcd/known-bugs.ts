@@ -42,7 +42,7 @@ const FIXED: readonly Row[] = [
   [20221, '3.5.16', '3.5.22', 'watch-from-future-revision', 'a watch gets events from before its start'],
   [20418, '3.5.0', '3.5.28', ...STALE_READ],
   [20418, '3.6.0', '3.6.9', ...STALE_READ],
-  [22652, '3.5.35', '3.5.36', 'stale-read-at-removed-leader', 'a leader that removed itself answers stale reads'],
+  [22652, '3.5.16', '3.5.36', 'stale-read-at-removed-leader', 'a leader that removed itself answers stale reads'],
 ]
 
 export const knownBugs: readonly KnownBug[] = [

@@ -55,6 +55,11 @@ describe('the warning of known bugs', () => {
     expect(warnOfKnownBugs(systemNamed('etcd'), run, {})).toEqual([expect.stringContaining('#17780')])
   })
 
+  it.each(['3.5.16', '3.5.30', '3.5.35'])('names the stale read at a removed leader of etcd %s', (version) => {
+    const run = { version, settings: {}, nodes: 2, functions: [], scenario: 'stale-read-at-removed-leader' }
+    expect(warnOfKnownBugs(systemNamed('etcd'), run, {})).toEqual([expect.stringContaining('#22652')])
+  })
+
   it('reaches an observer once, and the record of every run', () => {
     const lines = []
     const observer = { onMessage: (line) => lines.push(line) }
