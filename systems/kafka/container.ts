@@ -192,11 +192,9 @@ function propertiesText(lines: Properties): string {
     .join('')
 }
 
-/**
- * Returns how many replicas must be in sync for a send with acks=all. Throws UsageError REPLICATION like `properties`.
- */
+/** Returns how many replicas must be in sync for a send with acks=all. */
 export function inSyncNeeded(settings: Settings, nodes: number): number {
-  return minInSync(settings, replication(settings, nodes))
+  return minInSync(settings, replicasOf(settings, nodes))
 }
 
 function replication(settings: Settings, nodes: number): number {

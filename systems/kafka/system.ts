@@ -82,6 +82,7 @@ export const kafka: ContainerSystem = {
   raftLog: kafkaRaftLog,
   libraries: ['@platformatic/kafka', 'kafkajs'],
   ready: async ({ address }, deadlineMs) => (await import('./status.ts')).ready(address, deadlineMs),
+  examinesAttached: true,
   examine: async (plan, deadlineMs) => (await import('./topics.ts')).examineTopics(plan, deadlineMs),
   inSync: async ({ address }, deadlineMs) => (await import('./status.ts')).inSync(address, deadlineMs),
   recover: {
@@ -110,14 +111,15 @@ export const kafka: ContainerSystem = {
 }
 
 function refuses(combination: Combination): Refusal | undefined {
-  const { version, settings, nodes } = combination
+  const { version, settings, nodes, attached } = combination
   return (
     ofVersion(version) ??
     ofUpgrade(combination) ??
     ofProducer(settings) ??
     ofSteps(combination) ??
     ofIdempotence(combination) ??
-    (nodes === undefined ? undefined : replicationRefusal(settings, nodes))
+    // A running cluster may have more brokers than the run has nodes, so `examine` counts them.
+    (nodes === undefined || attached?.containers !== undefined ? undefined : replicationRefusal(settings, nodes))
   )
 }
 

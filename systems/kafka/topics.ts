@@ -7,6 +7,7 @@ import type { ClusterLayout } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { settingsOf } from '../../harness/core/configuration.ts'
 import { UsageError } from '../../harness/core/errors.ts'
+import { ACCESS } from './access.ts'
 import { type TopicArguments, topicArguments } from './container.ts'
 import { codesIn } from './error-codes.ts'
 import { PARTITION } from './session.ts'
@@ -47,9 +48,13 @@ export async function ensureTopic(address: string, log: string, settings: Settin
 
 /**
  * Rejects with UsageError TOPIC_ARGUMENTS if a topic other than an internal one differs from the settings. It sends two
- * requests, and also rejects if the node does not reply.
+ * requests, and also rejects if the node does not reply. The topics of a user's cluster are not compared.
  */
 export async function examineTopics({ nodes, settings }: ClusterLayout, deadlineMs: number): Promise<void> {
+  const visited = nodes.map(({ address }) => ACCESS.at(address)).find((each) => each !== undefined)
+  // In a compose project that ordeal has just started, some brokers may not have registered yet.
+  if (visited?.cluster.keyPrefix === '') return
+  if (visited !== undefined) return requireBrokers(settings, new Set(visited.advertised.values()).size)
   const [first] = nodes
   if (first === undefined) return
   const wanted = topicArguments(settings, nodes.length)
@@ -66,6 +71,21 @@ export async function examineTopics({ nodes, settings }: ClusterLayout, deadline
     throw new UsageError('TOPIC_ARGUMENTS', others.join('\n'), {
       hint: 'ask by --set for what is there, or start from an image whose data has no such topic',
     })
+}
+
+/** Throws UsageError NOT_TOGETHER if the settings of topics need more replicas than a running cluster can give them. */
+function requireBrokers(settings: Settings, brokers: number): void {
+  const { 'replication.factor': replicas = brokers, 'min.insync.replicas': inSync = 1 } = settingsOf('topic', settings)
+  const refuse = (message: string, most: number | string): never => {
+    throw new UsageError('NOT_TOGETHER', message, { hint: `Set it to at most ${most}.` })
+  }
+  if (Number(replicas) > brokers)
+    refuse(`topic.replication.factor=${replicas} needs ${replicas} brokers, and the cluster has ${brokers}`, brokers)
+  if (Number(inSync) > Number(replicas))
+    refuse(
+      `topic.min.insync.replicas=${inSync} needs ${inSync} replicas, and a topic can have only ${replicas}`,
+      replicas,
+    )
 }
 
 /** Returns the configuration of each topic by name, except for Kafka's internal topics. */

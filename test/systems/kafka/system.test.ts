@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
-import { properties } from '../../../systems/kafka/container.ts'
+import { ACCESS } from '../../../systems/kafka/access.ts'
+import { inSyncNeeded, properties } from '../../../systems/kafka/container.ts'
 import { polled } from '../../../systems/kafka/records.ts'
 import { notInSync } from '../../../systems/kafka/recover.ts'
 import type { PartitionReport } from '../../../systems/kafka/status.ts'
@@ -57,6 +58,30 @@ describe('a Kafka node', () => {
       'the setting replication=5 needs 5 nodes, and there are 3',
     )
     expect(() => properties(plan({ replication: '2', 'min-insync-replicas': '3' }), FIRST)).toThrow('more than the 2')
+  })
+})
+
+describe('a run on one of three running brokers', () => {
+  const settingsWith = (replicas, inSync) => ({
+    ...plan().settings,
+    'topic.replication.factor': replicas,
+    'topic.min.insync.replicas': inSync,
+  })
+
+  it('may have more replicas than nodes', () => {
+    const settings = settingsWith('3', '2')
+    expect(kafka.refuses?.({ settings, nodes: 1, functions: [], attached: { containers: ['a'] } })).toBeUndefined()
+    expect(inSyncNeeded(settings, 1)).toBe(2)
+  })
+
+  it('is refused if the whole cluster has too few replicas', async () => {
+    const advertised = new Map([1, 2, 3].map((id) => [`broker-${id}:9092`, id]))
+    const known = vi.spyOn(ACCESS, 'at').mockReturnValue({ advertised, cluster: { keyPrefix: 'run-' } } as never)
+    onTestFinished(() => known.mockRestore())
+    const examined = (settings) => kafka.examine?.({ run: 'run', nodes: [FIRST], settings }, 1_000)
+    await examined(settingsWith('3', '3'))
+    await expect(examined(settingsWith('4', '2'))).rejects.toThrow('needs 4 brokers, and the cluster has 3')
+    await expect(examined(settingsWith('2', '3'))).rejects.toThrow('a topic can have only 2')
   })
 })
 
