@@ -9,7 +9,7 @@ import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
 import { isLocal } from '../contracts/system.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
-import { repeatCommand } from '../core/replay-command.ts'
+import { limitArgs, repeatCommand } from '../core/replay-command.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import { RUN_STAGES, type RunStage } from '../core/results/timings.ts'
 import { nodesWithClients } from '../core/roles.ts'
@@ -35,7 +35,7 @@ import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { declareAhead } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
-import { warnOfKnownBugs } from './known-bugs.ts'
+import { sayOnce, warnOfKnownBugs } from './known-bugs.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import type { Observer } from './observer.ts'
 import { withSettingsRead } from './read-settings.ts'
@@ -116,6 +116,8 @@ async function runOn(
       : undefined
   const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
   const known = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
+  if (scenario.attached !== undefined && scenario.limits !== undefined)
+    sayOnce(observer, `warning: ${limitArgs(scenario.limits).join(' ')} is ignored: your own servers keep their limits`)
   const store = RunStore.create(out, scenario, new Date())
   const { directory } = store
   const familyFiles = keepFiles(store, plan, rehearsed)

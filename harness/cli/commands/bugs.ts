@@ -12,7 +12,7 @@ import { pasteable } from '../../execute/pasteable.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { print } from '../terminal/output.ts'
+import { print, printMessage } from '../terminal/output.ts'
 
 export type BugsOptions = {
   readonly search?: boolean
@@ -39,6 +39,8 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
     return `${rows.length} of ${asked.length} bugs were tried`
   }
   const search = options.search === true ? { budget, clientBudget, workers } : undefined
+  if (search === undefined && (options.budget ?? options.clientBudget ?? options.workers) !== undefined)
+    printMessage('warning: --budget, --client-budget and --workers have no effect without --search')
   await interruptible(async (terminal) => {
     for await (const row of huntBugs(asked, search, terminal)) rows.push(row)
   }, afterSignal)

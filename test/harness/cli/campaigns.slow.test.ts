@@ -136,6 +136,11 @@ describe('ordeal bugs', () => {
     expect(JSON.parse(stdout).map(({ standard }) => standard)).toEqual([true, undefined])
   })
 
+  it('warns that a budget needs --search', async () => {
+    const { exitCode, stderr } = await ordealHere(['bugs', BUG, '--budget', '5'])
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('no effect without --search')])
+  })
+
   it('exits with 1 if a bug is not found within the budget', async () => {
     const { exitCode, stdout } = await ordealHere([
       'bugs',

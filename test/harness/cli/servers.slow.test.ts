@@ -94,6 +94,12 @@ describe('ordeal run --servers', () => {
     }
   })
 
+  it('warns that it does not limit the servers', async () => {
+    const { args } = await store('')
+    const { stderr } = await ordealHere([...args, ...'--node-memory 1g --nemesis none --time 1s'.split(' ')])
+    expect(stderr).toContain('warning: --node-memory 1g is ignored')
+  })
+
   it('reports at once that the client command does not exist', async () => {
     const { args } = await store('')
     const wrong = args.map((arg) => (arg.endsWith('client.mjs') ? 'no-such-client' : arg))
@@ -103,6 +109,7 @@ describe('ordeal run --servers', () => {
 
   it.each([
     [['--servers', 'localhost'], '--servers localhost: expected host:port'],
+    [['--servers', 'localhost:1', '--system', 'postgres'], '--system'],
     [['--servers', 'localhost:1', '--port', '1'], 'leave out --port'],
     [['--servers', 'localhost:1', '--kill', 'x'], '--kill and --start go together'],
     [['--servers', 'localhost:1', '--others', 'w-1'], '--others names containers'],
