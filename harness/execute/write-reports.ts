@@ -13,7 +13,7 @@ import { ordealCommand } from './pasteable.ts'
 const PAGE = 'report.html'
 
 /** These renderers put a prefix such as `npx ordeal` into the page's commands, unless it would reveal a path of this machine. */
-export const PASTEABLE_REPORTS: Readonly<Record<string, Renderer>> = {
+const PASTEABLE_REPORTS: Readonly<Record<string, Renderer>> = {
   ...REPORT_FILES,
   [PAGE]: (record, history, logs, folder, hasPlanFile, runLog) => {
     const command = ordealCommand()
@@ -21,9 +21,14 @@ export const PASTEABLE_REPORTS: Readonly<Record<string, Renderer>> = {
   },
 }
 
+/** Writes the reports of a run, and returns those that could not be written. */
+export function writePasteableReports({ directory, record, history }: FinishedRun): readonly FailedReport[] {
+  return writeReports(directory, record, history, PASTEABLE_REPORTS)
+}
+
 /** Writes the reports of a run and updates the index. Returns the path of the page, unless it could not be written. */
 export function writeRunReports({ directory, record, history }: FinishedRun, observer: Observer): string | undefined {
-  const failed = writeReports(directory, record, history, PASTEABLE_REPORTS)
+  const failed = writePasteableReports({ directory, record, history })
   warnOfUnwritten(directory, failed, observer)
   // Update the index page in the root of all runs, which is two folders above a run's folder.
   indexRuns(dirname(dirname(directory)), observer)

@@ -5,7 +5,6 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { counted } from '../../reports/format.ts'
-import { writeReports } from '../../reports/write.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
 import { runCase } from '../campaign/run-case.ts'
@@ -34,7 +33,7 @@ import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
 import { executeKeepingViolation, finalIfRecorded } from '../execute/recorded-before-error.ts'
 import { getImages } from '../execute/with-images.ts'
-import { PASTEABLE_REPORTS, warnOfSkippedChecks, warnOfUnwritten } from '../execute/write-reports.ts'
+import { warnOfSkippedChecks, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
@@ -267,7 +266,7 @@ function imagesKeyOf({
 }
 
 function withReports({ directory, record, history }: FinishedRun, observer: Observer): string {
-  warnOfUnwritten(directory, writeReports(directory, record, history, PASTEABLE_REPORTS), observer)
+  warnOfUnwritten(directory, writePasteableReports({ directory, record, history }), observer)
   return directory
 }
 
