@@ -3,7 +3,7 @@
  * #469, a missing plotting tool made runs unknown). Every report that works is written, and the failures are returned.
  */
 
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -11,6 +11,7 @@ import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import type { Compared, FormAttempts } from './form-attempts.ts'
 import type { LeftOutForm, ReportedForm } from './guarantee-cases.ts'
 import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
+import { withSuiteLinkOf } from './html/document.ts'
 import { htmlReport } from './html/page.ts'
 import { guaranteesPage } from './html/script/guarantees-page.ts'
 import { scriptReport } from './html/script/page.ts'
@@ -114,7 +115,9 @@ export function writeGuaranteesJunit(
 
 function written(directory: string, file: string, render: () => string): readonly FailedReport[] {
   try {
-    writeWhole(join(directory, file), render())
+    const path = join(directory, file)
+    const replacesPage = file === 'report.html' && statSync(path, { throwIfNoEntry: false })?.isFile()
+    writeWhole(path, replacesPage ? withSuiteLinkOf(readFileSync(path, 'utf8'), render()) : render())
     return []
   } catch (error) {
     return [{ file, message: error instanceof Error ? error.message : String(error) }]

@@ -47,8 +47,16 @@ ${script === undefined ? NOTHING : html`<script>${script}</script>`}</body>
 
 /** Gives a finished page a link to the page of its suite, in place of any earlier one. Merging shards changes where that page is. */
 export function withSuiteLink(page: string, address: string): string {
-  const link = html`<a rel="up" href="${address}">← Suite</a> · `
-  return page.replace(/(<header class="brand"><span>)(?:<a rel="up".*?<\/a> · )?/, (_, start) => start + link.text)
+  return withLink(page, html`<a rel="up" href="${address}">← Suite</a> · `.text)
+}
+
+/** Copies the suite's link from an earlier version of the page. That may be a stranger's file, so only a relative link is copied. */
+export function withSuiteLinkOf(earlier: string, page: string): string {
+  return withLink(page, /<a rel="up" href="\.\.\/[^"<>]*">← Suite<\/a> · /.exec(earlier)?.[0] ?? '')
+}
+
+function withLink(page: string, link: string): string {
+  return page.replace(/(<header class="brand"><span>)(?:<a rel="up".*?<\/a> · )?/, (_, start) => start + link)
 }
 
 function policy(style: string, script: Markup | undefined): string {

@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { withSuiteLink } from '../../reports/html/document.ts'
 import { REPORT_FILES, writeReports } from '../../reports/write.ts'
 import { hostileRun } from '../support/sample-hostile.ts'
 import { invalidRun } from '../support/sample-run.ts'
@@ -22,6 +23,19 @@ describe('writeReports', () => {
     expect(writeReports(directory, record, history)).toEqual([])
     expect(readdirSync(directory).sort()).toEqual(['junit.xml', 'record.json', 'report.html'])
     expect(JSON.parse(readFileSync(join(directory, 'record.json'), 'utf8'))).toEqual(record)
+  })
+
+  it.each([
+    ['keeps', '../../../a&b/index.html'],
+    ['drops', 'https://elsewhere.example/'],
+  ])('%s the link to the suite at %s when it writes a page again', (does, address) => {
+    const { record, history } = invalidRun()
+    const path = join(directory, 'report.html')
+    writeReports(directory, record, history)
+    const plain = readFileSync(path, 'utf8')
+    writeFileSync(path, withSuiteLink(plain, address))
+    expect(writeReports(directory, record, history)).toEqual([])
+    expect(readFileSync(path, 'utf8')).toBe(does === 'keeps' ? withSuiteLink(plain, address) : plain)
   })
 
   it('writes the other reports if one renderer throws, and returns the failure', () => {
