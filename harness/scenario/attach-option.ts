@@ -193,7 +193,11 @@ async function containersOf(
     containers: [...called, ...rest],
     roles: [
       ...ofCalled.map((own) => ({ role: joined.includes(own) ? own : role })),
-      ...roles.map((own) => ({ role: own, ...(!joined.includes(own, 1) && { clients: false as const }) })),
+      ...roles.map((own) => ({
+        role: own,
+        ...(!joined.includes(own, 1) && { clients: false as const }),
+        ...(![first, ...further].includes(own) && { needed: 'unknown' as const }),
+      })),
     ],
   }
 }
