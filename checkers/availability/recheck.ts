@@ -40,7 +40,7 @@ export function recheckOutages(
 }
 
 function readings(history: History, conditions: RunFacts['conditions']): readonly Reading[] {
-  const { majorities = [], pauses = [] } = conditions ?? {}
+  const { majorities = [], pauses = [], startingUntilNs = {} } = conditions ?? {}
   const events = [
     ...majorities.map(({ timeNs, nodes }) => ({ time: timeNs, nodes })),
     ...pauses.flatMap(({ fromNs, toNs }) => [
@@ -64,7 +64,9 @@ function readings(history: History, conditions: RunFacts['conditions']): readonl
         awake,
         counted,
         faults,
-        isAside: up.length > 0 && event.node !== undefined && !up.includes(event.node),
+        isAside:
+          event.time < (startingUntilNs[event.process] ?? 0) ||
+          (up.length > 0 && event.node !== undefined && !up.includes(event.node)),
       })
   }
   return found

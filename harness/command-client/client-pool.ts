@@ -7,11 +7,11 @@
  * first request only when it has started, and a process that got no request is used again.
  */
 import { setTimeout as later } from 'node:timers/promises'
-import type { AsyncClient } from '../contracts/client.ts'
+import { type AsyncClient, CLIENT_STARTING } from '../contracts/client.ts'
 import type { CommandClient } from './command-client.ts'
 
 const LOOK_AGAIN_MS = 20
-const STILL_STARTING = { code: 'CLIENT_STARTING', message: 'the process of the client was still starting' }
+const STILL_STARTING = { code: CLIENT_STARTING, message: 'the process of the client was still starting' }
 
 export class ClientPool {
   /** These processes have had no request. The oldest comes first. */
@@ -30,7 +30,7 @@ export class ClientPool {
       if (isClosed) return
       isHeld = false
       while (this.#spares.length < this.#open) this.#spares.push(start())
-    })()
+    })().catch(() => {}) // A spare is optional. If no process can be started, a later `open` throws.
     return {
       invoke: async (request, deadlineMs) => {
         if (isHeld) await released

@@ -37,3 +37,5 @@ export interface AsyncClient {
 
 /** The error code of an operation whose client runs as a separate process and has exited. */
 export const CLIENT_DIED = 'CLIENT_DIED'
+/** The error code of an operation that was never sent, because its client was closed while its process was starting. */
+export const CLIENT_STARTING = 'CLIENT_STARTING'

@@ -75,6 +75,18 @@ describe('the limit on outages', () => {
     expect(availability.check(timedHistory(down()), { maxOutageMs, conditions }).verdict).toBe(verdict)
   })
 
+  it.each([
+    ['valid', 'service begins before the first fault', down().slice(1), [8000]],
+    ['unknown', 'a fault begins meanwhile', down().slice(1), [2000]],
+    ['unknown', 'no write ever succeeds', [...down().slice(1, -1), ...up({ f: 'read' })], []],
+  ])('is %s if the clients may be starting for longer than the limit, and %s', (verdict, _, requests, faults) => {
+    const history = timedHistory(requests, faults)
+    const conditions = { ...conditionsOf(), startingUntilNs: requests.map(() => 7110 * MS) }
+    expect(findOutages(history, conditions)).toEqual([])
+    expect(availability.twin(history, { maxOutageMs: 1000, conditions })).toEqual([])
+    expect(availability.check(history, { maxOutageMs: 1000, conditions }).verdict).toBe(verdict)
+  })
+
   it('is unknown if nothing says when a majority was running', () => {
     expect(availability.check(timedHistory(down()), { maxOutageMs: 1000 }).verdict).toBe('unknown')
   })

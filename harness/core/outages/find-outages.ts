@@ -30,7 +30,7 @@ type Evidence = Conditions & {
 /** Returns the outages of the cluster, of each node and of each topic or queue, the longest first. */
 export function findOutages(
   history: History,
-  { majorities, pauses }: Conditions = { majorities: [], pauses: [] },
+  { majorities, pauses, startingUntilNs }: Conditions = { majorities: [], pauses: [] },
 ): readonly Outage[] {
   const { time, type, pair, process, f, node, key, functions, nodes, keys } = history.columns
   const evidence: Evidence = {
@@ -65,6 +65,8 @@ export function findOutages(
     if (op && isPhaseOp(op) && op.value.phase === 'final') finalNs = op.time
     const of = serviceAsked(history, index)
     if (of === undefined) continue
+    const isStarting = (time[index] as number) < (startingUntilNs?.[process[index] as number] ?? -Infinity)
+    if (isStarting && !isSuccess(history, index)) continue
     const [n, k] = [node[index] as number, key[index] as number]
     note(index, NO_NAME, { of })
     // With only one node or one queue, its outages equal the cluster's and are not listed separately.

@@ -47,6 +47,8 @@ export type Conditions = {
   readonly majorities: readonly Majority[]
   /** The periods in which ordeal's own process did not run. */
   readonly pauses: readonly Period[]
+  /** The time until which the client of a process may have been starting. Its earlier requests may not have reached a server. */
+  readonly startingUntilNs?: { readonly [process: number]: number }
   /** The periods in which a node cannot have led: from its kill until it was next seen as leader, or until the run's end. */
   readonly notLeading?: readonly (Period & { readonly node: string })[]
 }

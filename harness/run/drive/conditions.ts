@@ -28,6 +28,7 @@ export class ConditionLog {
   readonly #roles: Roles | undefined
   readonly #changes: (Change & { readonly timeNs: number })[] = []
   readonly #pauses: Period[] = []
+  readonly #startingUntilNs: Record<number, number> = {}
   #awakeNs = 0
 
   constructor(nodes: readonly string[], roles: Roles | undefined) {
@@ -44,6 +45,10 @@ export class ConditionLog {
   noteAwake(nowNs: number): void {
     if (nowNs - this.#awakeNs >= PAUSE_NS) this.#pauses.push({ fromNs: this.#awakeNs, toNs: nowNs })
     this.#awakeNs = nowNs
+  }
+
+  noteStarting(process: number, untilNs: number): void {
+    this.#startingUntilNs[process] = untilNs
   }
 
   conclude(leaders: LeaderLog, endNs: number): Conditions {
@@ -66,7 +71,7 @@ export class ConditionLog {
       if (nodes.join() !== last?.nodes.join() || possibly.join() !== (last.possibly ?? []).join())
         majorities.push({ timeNs, nodes, ...(possibly.length > 0 && { possibly }) })
     }
-    return { majorities, pauses: this.#pauses, notLeading }
+    return { majorities, pauses: this.#pauses, notLeading, startingUntilNs: this.#startingUntilNs }
   }
 
   /** Returns the nodes in a connected majority. With `isStrict`, a blocked TCP port or a dead service that may be needed can break it. */

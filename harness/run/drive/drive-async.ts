@@ -8,7 +8,7 @@ import type { Host } from '../../conductor/ask.ts'
 import type { Conductor } from '../../conductor/conductor.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
-import type { AsyncClient, Completion } from '../../contracts/client.ts'
+import { type AsyncClient, CLIENT_STARTING, type Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { PluginError } from '../../core/errors.ts'
 import { hideInError } from '../../core/hide-secrets.ts'
@@ -77,6 +77,8 @@ class AsyncDriver {
   readonly #host: AsyncHost
   readonly #clients = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
   readonly #closing = new Set<Promise<void>>()
+  /** The workers that have had an answer from a client. The clients of the others may still be starting. */
+  readonly #started = new Set<number>()
   readonly #settle: { readonly resolve: () => void; readonly reject: (error: unknown) => void }
   #over = false
   #wakeTimer: NodeJS.Timeout | undefined
@@ -166,21 +168,25 @@ class AsyncDriver {
   }
 
   async #invoke({ worker, process, node, request }: Command & { type: 'invoke' }): Promise<void> {
-    const { deadlineMs } = this.#drive
+    const { deadlineMs, conditions, nowNs } = this.#drive
     const { promise: timedOut, resolve } = Promise.withResolvers<Completion>()
-    const unknown = (code: string, message: string): Completion => ({
+    const unanswered: Completion = {
       type: 'info',
       value: request.value,
-      error: { code, message },
-    })
-    const timer = setTimeout(
-      () => resolve(unknown('deadline', `no answer within ${deadlineMs} ms`)),
-      deadlineMs + GRACE_MS,
-    )
+      error: { code: 'deadline', message: `no answer within ${deadlineMs} ms` },
+    }
+    const timer = setTimeout(() => resolve(unanswered), deadlineMs + GRACE_MS)
     try {
-      const answered = this.#client(worker, process, node).invoke(request, deadlineMs)
-      const completion = hideInError(await Promise.race([answered, timedOut]))
-      this.#dispatch({ type: 'completed', worker, process, completion })
+      const answered = (async () => {
+        const answer = await this.#client(worker, process, node).invoke(request, deadlineMs)
+        // This answer comes after the deadline, when the client is closed.
+        if (answer?.error?.code === CLIENT_STARTING) conditions?.noteStarting(process, nowNs())
+        return answer
+      })()
+      const completion = await Promise.race([answered, timedOut])
+      if (!this.#started.has(worker)) conditions?.noteStarting(process, nowNs())
+      if (completion !== unanswered) this.#started.add(worker)
+      this.#dispatch({ type: 'completed', worker, process, completion: hideInError(completion) })
     } catch (error) {
       // End the run and blame the client. It must report the system's failures as completions, so any exception is its
       // own bug.

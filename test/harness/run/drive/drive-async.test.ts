@@ -5,6 +5,7 @@ import { Nemesis } from '../../../../harness/conductor/nemesis-script.ts'
 import type { AsyncClient, Completion } from '../../../../harness/contracts/client.ts'
 import type { Context, Generator, Step } from '../../../../harness/contracts/generator.ts'
 import type { Op } from '../../../../harness/core/history/op.ts'
+import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { type AsyncDrive, driveAsync } from '../../../../harness/run/drive/drive-async.ts'
 import { rollingRestart } from '../../../../nemesis/families/restarts.ts'
 import { nemesisGenerator } from '../../../../nemesis/schedule/nemesis-generator.ts'
@@ -84,6 +85,20 @@ describe('the driver of asynchronous clusters', () => {
     await run()
     expect(shown(ops).slice(1)).toEqual(['0 invoke 1', '0 info 1', '1 invoke 2', '1 ok 0'])
     expect(opened).toEqual(['n1', 'n1'])
+  })
+
+  it('notes that a client may be starting until its worker’s first answer, and later only if it says so', async () => {
+    const conditions = new ConditionLog(['n1'], undefined)
+    const held = Promise.withResolvers<Completion>()
+    const invoke = async (value: number): Promise<Completion> => {
+      if (value === 1 || value === 3 || value === 4) return new Promise(() => undefined)
+      if (value === 6) held.resolve({ type: 'info', value: 5, error: { code: 'CLIENT_STARTING', message: '' } })
+      return value === 5 ? held.promise : ok
+    }
+    const { drive, ops } = setUp(puts(6), invoke, { conditions })
+    const { startingUntilNs = {} } = conditions.conclude(await driveAsync(drive), 0)
+    const early = ops.filter((op) => op.type === 'invoke' && op.time < (startingUntilNs[op.process] ?? 0))
+    expect(early.map(({ value }) => value)).toEqual([1, 2, 5])
   })
 
   it('ignores an answer that arrives after the deadline', async () => {
