@@ -1,7 +1,6 @@
 /** Checks `--max-outage`. It counts only time in which service was definitely down although clients could reach a connected majority. */
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
-import { isFaultOp } from '../../harness/core/history/op.ts'
 import { findOutages } from '../../harness/core/outages/find-outages.ts'
 import { boundsText, LONG_OUTAGE, type Outage, requestText } from '../../harness/core/outages/outage.ts'
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
@@ -18,7 +17,7 @@ const IN_DOUBT =
   'Cut whole links, or give that service `x-ordeal: { needed: true }` or `false` in the compose file. If it is already running and needed, add it to --port'
 const SILENT_CLIENTS =
   'an outage exceeded the limit only if clients that had not answered yet are counted, and they may have been starting. ' +
-  'Make the client start faster, and answer by its deadline'
+  'Make the client start faster and answer by its deadline, or raise --max-outage'
 
 const [SERVED, REFUSED] = [{ f: 'write' }, { f: 'write', type: 'fail', afterMs: 600 }] as const
 
@@ -69,10 +68,9 @@ export const availability: Checker = {
       nodes: possibly ?? nodes,
     }))
     if (findOutages(history, { ...conditions, majorities }).some(isLong)) return unknown(NAME, IN_DOUBT)
-    // A slow start looks the same as a store that hangs. Assume a slow start only if service began before the first fault.
-    const silent = findOutages(history, { ...conditions, majorities, startingUntilNs: {} }).filter(isLong)
-    const followsFault = ({ toNs }: Outage) => [...history.ops()].some((op) => isFaultOp(op) && op.time < toNs)
-    if (silent.some((each) => each.mostNs === undefined || followsFault(each))) return unknown(NAME, SILENT_CLIENTS)
+    // A client that starts slowly looks the same as a store that hangs.
+    if (findOutages(history, { ...conditions, majorities, startingUntilNs: {} }).some(isLong))
+      return unknown(NAME, SILENT_CLIENTS)
     const hasServed = history.columns.type.some((_, index) => isSuccess(history, index) && serviceAsked(history, index))
     return hasServed ? { ...result, verdict: 'valid' } : unknown(NAME, 'no write and no read succeeded')
   },

@@ -76,15 +76,15 @@ describe('the limit on outages', () => {
   })
 
   it.each([
-    ['valid', 'service begins before the first fault', down().slice(1), [8000]],
-    ['unknown', 'a fault begins meanwhile', down().slice(1), [2000]],
-    ['unknown', 'no write ever succeeds', [...down().slice(1, -1), ...up({ f: 'read' })], []],
-  ])('is %s if the clients may be starting for longer than the limit, and %s', (verdict, _, requests, faults) => {
+    ['service begins before the first fault', down().slice(1), [8000]],
+    ['a fault begins meanwhile', down().slice(1), [2000]],
+    ['no write ever succeeds', [...down().slice(1, -1), ...up({ f: 'read' })], []],
+  ])('is unknown if the clients may be starting for longer than the limit, and %s', (_, requests, faults) => {
     const history = timedHistory(requests, faults)
     const conditions = { ...conditionsOf(), startingUntilNs: requests.map(() => 7110 * MS) }
     expect(findOutages(history, conditions)).toEqual([])
     expect(availability.twin(history, { maxOutageMs: 1000, conditions })).toEqual([])
-    expect(availability.check(history, { maxOutageMs: 1000, conditions }).verdict).toBe(verdict)
+    expect(availability.check(history, { maxOutageMs: 1000, conditions }).verdict).toBe('unknown')
   })
 
   it('is unknown if nothing says when a majority was running', () => {
