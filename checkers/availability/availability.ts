@@ -39,7 +39,8 @@ export const availability: Checker = {
   applies: ({ maxOutageMs }) => maxOutageMs !== undefined || 'the run has no --max-outage',
   check(history, { maxOutageMs = Infinity, conditions }) {
     if (conditions === undefined) return unknown(NAME, 'the run did not record when a connected majority was reachable')
-    const outages = findOutages(history, conditions).filter(({ node }) => node === undefined)
+    const { startingUntilNs } = conditions
+    const outages = findOutages(history, conditions, startingUntilNs).filter(({ node }) => node === undefined)
     const isLong = ({ node, majorityNs = 0 }: Outage) => node === undefined && majorityNs > maxOutageMs * 1e6
     const long = outages.filter(isLong)
     const pauses = conditions.pauses.filter(({ fromNs, toNs }) => toNs - fromNs >= HARMFUL_PAUSE_NS)
@@ -67,10 +68,10 @@ export const availability: Checker = {
       timeNs,
       nodes: possibly ?? nodes,
     }))
-    if (findOutages(history, { ...conditions, majorities }).some(isLong)) return unknown(NAME, IN_DOUBT)
+    if (findOutages(history, { ...conditions, majorities }, startingUntilNs).some(isLong))
+      return unknown(NAME, IN_DOUBT)
     // A client that starts slowly looks the same as a store that hangs.
-    if (findOutages(history, { ...conditions, majorities, startingUntilNs: {} }).some(isLong))
-      return unknown(NAME, SILENT_CLIENTS)
+    if (findOutages(history, { ...conditions, majorities }).some(isLong)) return unknown(NAME, SILENT_CLIENTS)
     const hasServed = history.columns.type.some((_, index) => isSuccess(history, index) && serviceAsked(history, index))
     return hasServed ? { ...result, verdict: 'valid' } : unknown(NAME, 'no write and no read succeeded')
   },

@@ -12,7 +12,7 @@ const MOST_FAULTS = 3
 /** Names the faults of an outage that exceeded its limit, and says whether another node took over. */
 export function outageCause(record: RunRecord, history: History, { name, key, ops }: Anomaly): Cause | undefined {
   if (name !== LONG_OUTAGE) return undefined
-  const outage = findOutages(history, record.conditions).find(
+  const outage = findOutages(history, record.conditions, record.conditions?.startingUntilNs).find(
     (each) => each.node === undefined && each.key === key && each.ops[0] === ops[0],
   )
   if (outage === undefined) return undefined

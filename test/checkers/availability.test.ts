@@ -82,7 +82,7 @@ describe('the limit on outages', () => {
   ])('is unknown if the clients may be starting for longer than the limit, and %s', (_, requests, faults) => {
     const history = timedHistory(requests, faults)
     const conditions = { ...conditionsOf(), startingUntilNs: requests.map(() => 7110 * MS) }
-    expect(findOutages(history, conditions)).toEqual([])
+    expect(findOutages(history, conditions)[0]?.leastNs).toBeGreaterThan(1000 * MS) // Reports still show the outage.
     expect(availability.twin(history, { maxOutageMs: 1000, conditions })).toEqual([])
     expect(availability.check(history, { maxOutageMs: 1000, conditions }).verdict).toBe('unknown')
   })

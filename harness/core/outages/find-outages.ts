@@ -27,10 +27,14 @@ type Evidence = Conditions & {
   readonly faultsNs: number[]
 }
 
-/** Returns the outages of the cluster, of each node and of each topic or queue, the longest first. */
+/**
+ * Returns the outages of the cluster, of each node and of each topic or queue, the longest first. A caller that blames the store for them
+ * gives `startingUntilNs`, which leaves out the requests of clients that may have been starting.
+ */
 export function findOutages(
   history: History,
-  { majorities, pauses, startingUntilNs }: Conditions = { majorities: [], pauses: [] },
+  { majorities, pauses }: Conditions = { majorities: [], pauses: [] },
+  startingUntilNs?: Conditions['startingUntilNs'],
 ): readonly Outage[] {
   const { time, type, pair, process, f, node, key, functions, nodes, keys } = history.columns
   const evidence: Evidence = {
