@@ -31,8 +31,10 @@ export type Combination = {
   readonly upgradeTo?: string | undefined
   /** The number of nodes. It is absent if it is not known yet. */
   readonly nodes?: number
-  /** The user's running containers, if the run attaches to any. They may be only a part of their cluster. */
-  readonly attached?: { readonly containers?: readonly string[] | undefined } | undefined
+  /** The user's own containers. Unless they come from a compose file, they may be only a part of their cluster. */
+  readonly attached?:
+    | { readonly containers?: readonly string[] | undefined; readonly compose?: string | undefined }
+    | undefined
   readonly settings: Settings
   /** The client functions that the workload or script uses. */
   readonly functions: readonly string[]

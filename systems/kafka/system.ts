@@ -112,14 +112,15 @@ export const kafka: ContainerSystem = {
 
 function refuses(combination: Combination): Refusal | undefined {
   const { version, settings, nodes, attached } = combination
+  // A running cluster may have more brokers than the run has nodes, so `examine` counts them.
+  const isRunning = attached?.containers !== undefined && attached.compose === undefined
   return (
     ofVersion(version) ??
     ofUpgrade(combination) ??
     ofProducer(settings) ??
     ofSteps(combination) ??
     ofIdempotence(combination) ??
-    // A running cluster may have more brokers than the run has nodes, so `examine` counts them.
-    (nodes === undefined || attached?.containers !== undefined ? undefined : replicationRefusal(settings, nodes))
+    (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes))
   )
 }
 

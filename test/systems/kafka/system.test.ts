@@ -61,7 +61,7 @@ describe('a Kafka node', () => {
   })
 })
 
-describe('a run on one of three running brokers', () => {
+describe('a run on one of the user’s brokers', () => {
   const settingsWith = (replicas, inSync) => ({
     ...plan().settings,
     'topic.replication.factor': replicas,
@@ -72,6 +72,12 @@ describe('a run on one of three running brokers', () => {
     const settings = settingsWith('3', '2')
     expect(kafka.refuses?.({ settings, nodes: 1, functions: [], attached: { containers: ['a'] } })).toBeUndefined()
     expect(inSyncNeeded(settings, 1)).toBe(2)
+  })
+
+  it('is refused before the start if that broker is the only one of a compose file', () => {
+    const attached = { containers: ['a'], compose: 'compose.yaml' }
+    const refusal = kafka.refuses?.({ settings: settingsWith('3', '2'), nodes: 1, functions: [], attached })
+    expect(refusal?.message).toContain('needs 3 nodes')
   })
 
   it('is refused if the whole cluster has too few replicas', async () => {
