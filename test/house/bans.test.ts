@@ -132,7 +132,7 @@ describe('the bans on source code', () => {
 
   it('keep registry hosts, private IP addresses and machine-specific folders out of all tracked files', () => {
     const files = execFileSync('git', ['ls-files'], { cwd: ROOT, encoding: 'utf8' }).trim().split('\n')
-    const pattern = String.raw`(ghcr|quay|gcr|docker)\.io|registry\.npmjs|proxy\.golang|maven\.org|deb\.debian|192\.168\.[0-9]|\b10\.[0-9]+\.[0-9]+\.[0-9]+\b|/work/(main|shared)`
+    const pattern = String.raw`(ghcr|quay|gcr|docker)\.io|registry\.npmjs|proxy\.golang|maven\.org|deb\.debian|192\.168\.[0-9]|\b10\.[0-9]+\.[0-9]+\.[0-9]+\b|/work/[a-z]`
     const scanned = files.filter((file) => !file.startsWith('test/house/') && file !== 'package-lock.json')
     let hits = ''
     try {
