@@ -9,7 +9,7 @@ import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fau
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { FaultFamily } from '../../../harness/contracts/nemesis.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { connectEngine, quickRemoval } from '../../../harness/runtime/docker/engine/engine.ts'
 import { helperOptions, startProgram } from '../../../harness/runtime/docker/wall-clock/clock-helper.ts'
 import type { ClockProgram } from '../../../harness/runtime/docker/wall-clock/clock-program.ts'
 import { clock } from '../../../nemesis/families/clock.ts'
@@ -45,7 +45,9 @@ describeWithEngine('clock faults on containers', () => {
         const name = `ordeal-${options.run}-${node}`
         const { Image: image, Labels: labels } = (await docker.getContainer(`${name}-clock`).inspect()).Config
         const server = await docker.getContainer(name).inspect()
-        return startProgram(await docker.createContainer(helperOptions({ image, labels }, server)))
+        return startProgram(
+          await docker.createContainer({ ...helperOptions({ image, labels }, server), ...quickRemoval(docker) }),
+        )
       }),
     )
   })
