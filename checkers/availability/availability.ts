@@ -16,7 +16,7 @@ const IN_DOUBT =
   'an outage exceeded the limit while the servers lacked only a port or a service without clients, and ordeal cannot tell whether they need it. ' +
   'Cut whole links, or give that service `x-ordeal: { needed: true }` or `false` in the compose file. If it is already running and needed, add it to --port'
 const SILENT_CLIENTS =
-  'an outage exceeded the limit only if clients that had not answered yet are counted, and they may have been starting. ' +
+  'an outage exceeded the limit, but its clients may still have been starting. ' +
   'Make the client start faster and answer by its deadline, or raise --max-outage'
 
 const [SERVED, REFUSED] = [{ f: 'write' }, { f: 'write', type: 'fail', afterMs: 600 }] as const
