@@ -30,6 +30,10 @@ describe('a row of the table of figures', () => {
     expect(rowOf('a-*', results)).toBe(row)
   })
 
+  it('marks only the case that missed its target', () => {
+    expect(rowOf('a-1 a-2', [{ ...FIRST, met: false }, SECOND])).toContain('| `a-1` (**missed**), `a-2` |')
+  })
+
   it('throws if it names a case that does not exist', () => {
     expect(() => rowOf('a-3', [FIRST])).toThrow("'a-3', which selects no case")
   })

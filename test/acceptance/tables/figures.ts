@@ -9,12 +9,12 @@ export function figuresTable(sections, suites, results) {
     ...rows.map(([what, names, phrase]) => {
       const stored = names.split(' ').flatMap((name) => resultsNamed(name, suites, results))
       const commits = new Set(stored.map(({ commit }) => commit.slice(0, 7)))
+      const isMissed = (name) => resultsNamed(name, suites, results).some(({ met }) => !met)
       const cases = names
         .split(' ')
-        .map((name) => `\`${name}\``)
+        .map((name) => `\`${name}\`${isMissed(name) ? ' (**missed**)' : ''}`)
         .join(', ')
-      const isMissed = stored.some(({ met }) => !met)
-      return [what, figureOf(stored, phrase), isMissed ? `${cases} (**missed**)` : cases, [...commits].join(', ')]
+      return [what, figureOf(stored, phrase), cases, [...commits].join(', ')]
     }),
   ])
   return markdownTableLines(['what', 'figure', 'cases', 'commits'], rows).join('\n')
