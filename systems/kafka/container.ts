@@ -221,19 +221,20 @@ function replicasOf(settings: Settings, nodes: number): number {
  * Returns the reason to reject the settings if there are fewer nodes than replicas, or fewer replicas than
  * min.insync.replicas.
  */
-export function replicationRefusal(settings: Settings, nodes: number): Refusal | undefined {
+export function replicationRefusal(settings: Settings, nodes: number, isCompose = false): Refusal | undefined {
+  const grow = (to: unknown): string => (isCompose ? `Put ${to} brokers into the compose file` : `Give --nodes ${to}`)
   const [name, needed] =
     Object.entries(settings).find(([key, value]) => key.endsWith('.replication.factor') && Number(value) > nodes) ?? []
   if (name !== undefined)
     return {
       message: `${name}=${needed} needs ${needed} nodes, and there are ${nodes}`,
-      hint: `Give --nodes ${needed}, or --set ${name}=${nodes}.`,
+      hint: `${grow(needed)}, or give --set ${name}=${nodes}.`,
     }
   const replicas = replicasOf(settings, nodes)
   if (replicas > nodes)
     return {
       message: `the setting replication=${replicas} needs ${replicas} nodes, and there are ${nodes}`,
-      hint: `Give --nodes ${replicas}, or a smaller replication.`,
+      hint: `${grow(replicas)}, or give a smaller replication.`,
     }
   const inSync = minInSync(settings, replicas)
   if (inSync <= replicas) return undefined

@@ -112,15 +112,16 @@ export const kafka: ContainerSystem = {
 
 function refuses(combination: Combination): Refusal | undefined {
   const { version, settings, nodes, attached } = combination
+  const isCompose = attached?.compose !== undefined
   // A running cluster may have more brokers than the run has nodes, so `examine` counts them.
-  const isRunning = attached?.containers !== undefined && attached.compose === undefined
+  const isRunning = attached?.containers !== undefined && !isCompose
   return (
     ofVersion(version) ??
     ofUpgrade(combination) ??
     ofProducer(settings) ??
     ofSteps(combination) ??
     ofIdempotence(combination) ??
-    (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes))
+    (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes, isCompose))
   )
 }
 
