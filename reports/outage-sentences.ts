@@ -69,17 +69,24 @@ export function outageLine(
   return { text: `${outageText(outage)}${beside.join('')}${majority}`, isWarning: long !== undefined, outage }
 }
 
-/** Returns extra notes: a healthy node that served nothing for long, and what `--max-outage` could not decide. */
+/** Returns extra notes: a client's start, a healthy node that served nothing for long, and what `--max-outage` could not decide. */
 export function outageNotes(record: RunRecord): readonly string[] {
   const { maxOutageMs = Infinity } = record.scenario
   const shared = sharedOutages(record)
   const isAlone = (own: Outage) => shared.every((each) => 2 * overlapNs(each, own) < own.toNs - own.fromNs)
   const node = record.service?.outages.find((each) => isLong(record, each) && isAlone(each))
   const open = shared.find(
-    (each) => each.toNs - each.fromNs > maxOutageMs * 1e6 && majorityShare(record, each) === 'throughout',
+    (each) =>
+      each.toNs - each.fromNs > maxOutageMs * 1e6 &&
+      !isLong(record, each) &&
+      majorityShare(record, each) === 'throughout',
   )
+  const long = shared.find((each) => isLong(record, each))
+  const startsNs = Object.values(record.conditions?.startingUntilNs ?? {})
+  const hasStart = long !== undefined && startsNs.some((untilNs) => untilNs > long.fromNs && untilNs <= long.toNs)
   const advice = 'A shorter --deadline or more clients narrow the bounds'
   return [
+    ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined
       ? []
       : [`${outageText(node)}; it was in a connected majority ${majorityShare(record, node)}`]),

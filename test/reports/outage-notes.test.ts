@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest'
+import { serviceFields } from '../../harness/run/judge/availability.ts'
+import { outageNotes } from '../../reports/outage-sentences.ts'
+import { conditionsOf, steady, timedHistory } from '../support/timed-requests.ts'
+
+const NOTE = 'a client may still have been starting during the outage at 0.0 s'
+
+it.each([
+  ['during a long outage', 3e9, undefined, [NOTE]],
+  ['during an outage above the limit', 3e9, 1000, [NOTE]],
+  ['during an outage below the limit', 3e9, 20_000, []],
+  ['only after the outage', 9e9, undefined, []],
+])('has the right notes if a client was starting %s', (_, untilNs, maxOutageMs, notes) => {
+  const history = timedHistory([...steady(0, 7000, 'info'), ...steady(7100, 10_000, 'ok')])
+  const conditions = { ...conditionsOf(), startingUntilNs: { 0: untilNs } }
+  const run = { scenario: { maxOutageMs, concurrency: 1 }, faults: [], durationNs: 1e10, conditions, results: [] }
+  expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual(notes)
+})
