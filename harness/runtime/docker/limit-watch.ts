@@ -29,7 +29,7 @@ export class LimitWatch {
   readonly #ending = new AbortController()
   readonly #streams = new Set<Readable>()
   readonly #printed = new Map<string, Printed>()
-  readonly #shortages = new Map<string, { times: number; readonly since: string; readonly what: string }>()
+  readonly #firstSeen = new Map<string, string>()
   #isOver = false
 
   private constructor(docker: Docker, run: WatchedRun) {
@@ -58,11 +58,12 @@ export class LimitWatch {
     return this.#ending.signal
   }
 
-  /** Returns a sentence for each limit that a node reached, which names the option that raises it. */
+  /**
+   * Returns a sentence for each limit that a node reached, which names the option that raises it. It gives no count,
+   * because the engine may send several events for one kill, and a server may log several lines for one refusal.
+   */
   reached(): readonly string[] {
-    return [...this.#shortages.values()].map(({ times, since, what }) =>
-      times === 1 ? `${what}, at ${since}` : `${what}, ${times} times since ${since}`,
-    )
+    return [...this.#firstSeen].map(([what, at]) => `${what}, first at ${at}`)
   }
 
   /** Stops watching. Calling it again is harmless. */
@@ -101,7 +102,7 @@ export class LimitWatch {
   async #noteKilled(node: string, container: Docker.Container, at: Date): Promise<void> {
     const limit = await container.inspect().then(
       ({ HostConfig }) => HostConfig.Memory ?? 0,
-      () => 0, // The container is gone, so its memory limit is unknown.
+      () => undefined, // The container is gone, so its memory limit is unknown.
     )
     this.#note(outOfMemory(node, limit), at)
   }
@@ -138,9 +139,7 @@ export class LimitWatch {
   }
 
   #note(what: string, at: Date): void {
-    const known = this.#shortages.get(what)
-    if (known === undefined) this.#shortages.set(what, { times: 1, since: at.toISOString(), what })
-    else known.times++
+    if (!this.#firstSeen.has(what)) this.#firstSeen.set(what, at.toISOString())
   }
 }
 
@@ -178,12 +177,14 @@ export function limitsThatEnded(
 }
 
 /** Describes an out-of-memory kill. A `limit` of 0 means that the node had no memory limit. */
-function outOfMemory(node: string, limit: number): string {
+function outOfMemory(node: string, limit: number | undefined): string {
+  const killed = `the kernel killed a process of ${node} for want of memory`
+  if (limit === undefined) return killed
   const why =
     limit === 0
       ? 'the machine has no more'
       : `it may have ${formatBytes(limit)}, and ${LIMIT_OPTIONS.memoryBytes} allows more`
-  return `the kernel killed a process of ${node} for want of memory (${why})`
+  return `${killed} (${why})`
 }
 
 /** Describes a refused fork. A `limit` of 0 means that the node had no limit of its own. */

@@ -70,7 +70,7 @@ describeWithEngine('the resource limits of a node', () => {
     await ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] })
     await expect.poll(() => limitsReached?.(), { timeout: WAIT_MS }).toHaveLength(1)
     expect(limitsReached?.()[0]).toMatch(
-      /^the kernel killed a process of n1 for want of memory \(it may have 40m, and --node-memory allows more\), at 20\S+Z$/,
+      /^the kernel killed a process of n1 for want of memory \(it may have 40m, and --node-memory allows more\), first at 20\S+Z$/,
     )
   })
 
@@ -79,7 +79,7 @@ describeWithEngine('the resource limits of a node', () => {
     const { limitsReached } = await start(`[ "$HOSTNAME" = n1 ] && ${fork}; sleep infinity`, { processes: 5 })
     await expect.poll(() => limitsReached?.(), { timeout: WAIT_MS }).toHaveLength(1)
     expect(limitsReached?.()[0]).toMatch(
-      /^n1 was refused a process or thread \(it may have 5, and --node-processes allows more\), \d+ times since 20\S+Z$/,
+      /^n1 was refused a process or thread \(it may have 5, and --node-processes allows more\), first at 20\S+Z$/,
     )
   })
 
