@@ -82,21 +82,29 @@ export function outageNotes(record: RunRecord): readonly string[] {
       majorityShare(record, each) === 'throughout',
   )
   const long = shared.find((each) => isLong(record, each))
-  const startsNs = Object.values(record.conditions?.startingUntilNs ?? {})
-  const hasStart = long !== undefined && startsNs.some((untilNs) => untilNs > long.fromNs && untilNs <= long.toNs)
+  const isProven = kindsOf(record).includes(LONG_OUTAGE)
+  const hasStart = long !== undefined && !isProven && mayBeClientStart(record, long)
   const advice = 'A shorter --deadline or more clients narrow the bounds'
   return [
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined
       ? []
       : [`${outageText(node)}; it was in a connected majority ${majorityShare(record, node)}`]),
-    ...(open === undefined || kindsOf(record).includes(LONG_OUTAGE)
+    ...(open === undefined || isProven
       ? []
       : [
           `the outage at ${seconds(open.fromNs, 1)} may have exceeded the limit of ${formatDurationMs(maxOutageMs)}. ${advice}`,
         ]),
     ...suspensionNotes(record),
   ]
+}
+
+/** Returns true if a client finished starting during a long outage, and the rest of the outage is not long. */
+function mayBeClientStart(record: RunRecord, outage: Outage): boolean {
+  const { fromNs, toNs, majorityNs = 0 } = outage
+  return Object.values(record.conditions?.startingUntilNs ?? {}).some(
+    (untilNs) => untilNs <= toNs && !isLong(record, { ...outage, majorityNs: majorityNs - (untilNs - fromNs) }),
+  )
 }
 
 function suspensionNotes({ scenario: { maxOutageMs }, conditions, durationNs }: RunRecord): readonly string[] {

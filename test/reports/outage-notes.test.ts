@@ -7,12 +7,22 @@ const NOTE = 'a client may still have been starting during the outage at 0.0 s'
 
 it.each([
   ['during a long outage', 3e9, undefined, [NOTE]],
-  ['during an outage above the limit', 3e9, 1000, [NOTE]],
+  ['for most of an outage above the limit', 6.5e9, 1000, [NOTE]],
+  ['too briefly to explain an outage above the limit', 3e9, 1000, []],
+  ['too briefly to explain a long outage', 5e6, undefined, []],
   ['during an outage below the limit', 3e9, 20_000, []],
-  ['only after the outage', 9e9, undefined, []],
+  ['when the outage had ended', 9e9, undefined, []],
 ])('has the right notes if a client was starting %s', (_, untilNs, maxOutageMs, notes) => {
   const history = timedHistory([...steady(0, 7000, 'info'), ...steady(7100, 10_000, 'ok')])
   const conditions = { ...conditionsOf(), startingUntilNs: { 0: untilNs } }
   const run = { scenario: { maxOutageMs, concurrency: 1 }, faults: [], durationNs: 1e10, conditions, results: [] }
   expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual(notes)
+})
+
+it('does not mention a client’s start if other clients proved the outage', () => {
+  const history = timedHistory([...steady(0, 7000, 'info'), ...steady(7100, 10_000, 'ok')])
+  const conditions = { ...conditionsOf(), startingUntilNs: { 99: 6.5e9 } }
+  const results = [{ verdict: 'invalid', anomalies: [{ name: 'long-outage' }] }]
+  const run = { scenario: { maxOutageMs: 1000, concurrency: 2 }, faults: [], durationNs: 1e10, conditions, results }
+  expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual([])
 })
