@@ -5,6 +5,7 @@
  * All data comes from the engine's event stream and log streams, because a remote engine's log files and control groups
  * cannot be read.
  */
+import { constants } from 'node:os'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
@@ -59,8 +60,8 @@ export class LimitWatch {
   }
 
   /**
-   * Returns a sentence for each limit that a node reached, which names the option that raises it. It gives no count,
-   * because the engine may send several events for one kill, and a server may log several lines for one refusal.
+   * Returns a sentence for each limit that a node reached. It gives no count, because the engine may send several
+   * events for one kill, and a server may log several lines for one refusal.
    */
   reached(): readonly string[] {
     return [...this.#firstSeen].map(([what, at]) => `${what}, first at ${at}`)
@@ -170,13 +171,21 @@ export function limitsThatEnded(
   { State, HostConfig }: Pick<Docker.ContainerInspectInfo, 'State' | 'HostConfig'>,
   lastLines: readonly string[],
 ): readonly string[] {
+  const memory = HostConfig.Memory ?? 0
+  // The engine can miss an out-of-memory kill that ends the container (podman#21749).
+  const isSuspect = !State.OOMKilled && State.ExitCode === 128 + constants.signals.SIGKILL && memory > 0
   return [
-    ...(State.OOMKilled ? [outOfMemory(node, HostConfig.Memory ?? 0)] : []),
+    ...(State.OOMKilled ? [outOfMemory(node, memory)] : []),
+    ...(isSuspect
+      ? [
+          `${node} may have reached its memory limit of ${formatBytes(memory)}, which ${LIMIT_OPTIONS.memoryBytes} raises`,
+        ]
+      : []),
     ...(lastLines.some(isRefusal) ? [outOfProcesses(node, HostConfig.PidsLimit ?? 0)] : []),
   ]
 }
 
-/** Describes an out-of-memory kill. A `limit` of 0 means that the node had no memory limit. */
+/** Describes an out-of-memory kill. `limit` is 0 if the node had no memory limit, and undefined if that is unknown. */
 function outOfMemory(node: string, limit: number | undefined): string {
   const killed = `the kernel killed a process of ${node} for want of memory`
   if (limit === undefined) return killed

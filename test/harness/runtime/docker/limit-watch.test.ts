@@ -1,7 +1,7 @@
 import { PassThrough, Readable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { limitsInForce } from '../../../../harness/core/node-limits.ts'
-import { isRefusal, LimitWatch } from '../../../../harness/runtime/docker/limit-watch.ts'
+import { isRefusal, LimitWatch, limitsThatEnded } from '../../../../harness/runtime/docker/limit-watch.ts'
 
 const WAIT = { timeout: 5_000 }
 
@@ -63,6 +63,22 @@ it('two log lines about one refused thread are not reported as two refusals', as
     .toEqual([
       'n1 was refused a process or thread (it may have 5, and --node-processes allows more), first at 2026-01-01T00:00:00.000Z',
     ])
+})
+
+it.each([
+  ['is blamed if the engine saw memory run out', true, 137, 2 ** 30, [/^the kernel killed .*--node-memory/]],
+  [
+    'is suspected if the server was killed for no known reason',
+    false,
+    137,
+    2 ** 30,
+    [/^n1 may have .*1g.*--node-memory/],
+  ],
+  ['is not mentioned if the server exited by itself', false, 1, 2 ** 30, []],
+  ['is not mentioned if there is none', false, 137, 0, []],
+])('the memory limit of a dead server %s', (_, OOMKilled, ExitCode, Memory, patterns) => {
+  const hints = limitsThatEnded('n1', { State: { OOMKilled, ExitCode }, HostConfig: { Memory } }, [])
+  expect(hints).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)))
 })
 
 // These lines were printed in containers whose process limit was too low.
