@@ -70,7 +70,9 @@ describeWithEngine('a cluster that the user started', () => {
     await expect.poll(() => seen, { timeout: 20_000 }).toEqual([`${second}: got watched`])
     await users.container(second).restart({ t: 0 })
     const all = ['got watched', 'exit', 'start', 'start 2'].map((text) => `${second}: ${text}`)
-    await expect.poll(() => seen, { timeout: 20_000 }).toEqual(all)
+    // The log and the engine's events are separate streams, so the new line may overtake the events.
+    await expect.poll(() => seen.toSorted(), { timeout: 20_000 }).toEqual(all.toSorted())
+    expect(seen.filter((text) => text !== all[3])).toEqual(all.slice(0, 3))
     await process('start', second) // This waits until the helper has followed the restart.
   })
 

@@ -44,7 +44,9 @@ describeWithEngine('the disks of nodes', () => {
       const options = await optionsOf(1, run)
       const base = await docker.createContainer({ Image: options.image })
       await base.commit({ repo: image, changes: 'VOLUME /data/a/b' }).finally(() => base.remove())
-      cluster = await startCluster({ ...LISTENER, container }, { ...options, image, ports: ['disk'] })
+      // The server writes a file as it starts, and that write must belong to the set-up.
+      const ready = async () => expect(String(await server().logs({ stdout: true }))).toContain('start 1')
+      cluster = await startCluster({ ...LISTENER, container, ready }, { ...options, image, ports: ['disk'] })
     })
     afterAll(async () => {
       await cluster?.stop()

@@ -75,11 +75,12 @@ describeWithEngine('the resource limits of a node', () => {
   })
 
   it('are reported if the node could not start another process', async () => {
-    const fork = `perl -e 'for (1..9) { my $p = fork; if (!defined $p) { print "fork: $!\\n" } elsif (!$p) { sleep 9; exit } }'`
-    const { limitsReached } = await start(`[ "$HOSTNAME" = n1 ] && ${fork}; sleep infinity`, { processes: 5 })
+    // The limit leaves room for runc's own threads, which count while the container starts.
+    const fork = `perl -e 'for (1..60) { my $p = fork; if (!defined $p) { print "fork: $!\\n" } elsif (!$p) { sleep 9; exit } }'`
+    const { limitsReached } = await start(`[ "$HOSTNAME" = n1 ] && ${fork}; sleep infinity`, { processes: 40 })
     await expect.poll(() => limitsReached?.(), { timeout: WAIT_MS }).toHaveLength(1)
     expect(limitsReached?.()[0]).toMatch(
-      /^n1 was refused a process or thread \(it may have 5, and --node-processes allows more\), first at 20\S+Z$/,
+      /^n1 was refused a process or thread \(it may have 40, and --node-processes allows more\), first at 20\S+Z$/,
     )
   })
 

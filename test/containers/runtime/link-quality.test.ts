@@ -34,14 +34,18 @@ describeWithEngine('a degraded link between containers', () => {
 
   /**
    * Measures, independently of the fault port, how many milliseconds a TCP connection to a closed port takes to be
-   * refused.
+   * refused. It returns the shortest of five tries, because a busy machine can delay any one of them.
    */
   async function refusedAfterMs(from: string, to: string): Promise<number> {
     // The script uses only bash built-ins, because on a busy machine starting a process can alone exceed the test's
     // time bounds.
     const script = `s=$EPOCHREALTIME; echo > /dev/tcp/${await listeners.addressOf(to)}/81; echo $s $EPOCHREALTIME`
-    const [start, end] = (await inHelper(from, ['bash', '-c', script])).stdout.split(' ')
-    return (Number(end) - Number(start)) * 1_000
+    const { stdout } = await inHelper(from, ['bash', '-c', `for _ in {1..5}; do ${script}; done`])
+    const tries = stdout
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' ').map(Number))
+    return Math.min(...tries.map(([start, end]) => end - start)) * 1_000
   }
 
   it('is not detected before any fault is injected', async () => {

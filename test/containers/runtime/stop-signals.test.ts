@@ -34,8 +34,8 @@ describeWithEngine('a pause by signals', () => {
       ticking(`container:${server.id}`, async (sidecar) => {
         await expect(stopProcesses(sidecar, helper)).rejects.toThrow('no process namespace of its own')
         await stopProcesses(server, helper)
-        const before = { server: await linesOf(server), sidecar: await linesOf(sidecar) }
         expect(await countThreads(server, helper)).toEqual({ stopped: 2, running: 0 })
+        const before = { server: await linesOf(server), sidecar: await linesOf(sidecar) }
         await vi.waitFor(async () => expect(await linesOf(sidecar)).toBeGreaterThan(before.sidecar + 4), 20_000)
         expect(await linesOf(server)).toBe(before.server)
         await resumeProcesses(server, helper)
