@@ -174,7 +174,7 @@ export function limitsThatEnded(
   const memory = HostConfig.Memory ?? 0
   // The engine can miss an out-of-memory kill that ends the container (podman#21749).
   const isSuspect = !State.OOMKilled && State.ExitCode === 128 + constants.signals.SIGKILL && memory > 0
-  return [
+  const reached = [
     ...(State.OOMKilled ? [outOfMemory(node, memory)] : []),
     ...(isSuspect
       ? [
@@ -183,6 +183,9 @@ export function limitsThatEnded(
       : []),
     ...(lastLines.some(isRefusal) ? [outOfProcesses(node, HostConfig.PidsLimit ?? 0)] : []),
   ]
+  return reached.length === 0
+    ? []
+    : [...reached, 'with --compose or --attach, set limits on your own containers instead']
 }
 
 /** Describes an out-of-memory kill. `limit` is 0 if the node had no memory limit, and undefined if that is unknown. */

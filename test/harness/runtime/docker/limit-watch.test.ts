@@ -66,13 +66,19 @@ it('two log lines about one refused thread are not reported as two refusals', as
 })
 
 it.each([
-  ['is blamed if the engine saw memory run out', true, 137, 2 ** 30, [/^the kernel killed .*--node-memory/]],
+  [
+    'is blamed if the engine saw memory run out',
+    true,
+    137,
+    2 ** 30,
+    [/^the kernel killed .*--node-memory/, /--compose/],
+  ],
   [
     'is suspected if the server was killed for no known reason',
     false,
     137,
     2 ** 30,
-    [/^n1 may have .*1g.*--node-memory/],
+    [/^n1 may have .*1g.*--node-memory/, /--compose/],
   ],
   ['is not mentioned if the server exited by itself', false, 1, 2 ** 30, []],
   ['is not mentioned if there is none', false, 137, 0, []],
