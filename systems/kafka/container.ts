@@ -222,7 +222,8 @@ function replicasOf(settings: Settings, nodes: number): number {
  * min.insync.replicas.
  */
 export function replicationRefusal(settings: Settings, nodes: number, isCompose = false): Refusal | undefined {
-  const grow = (to: unknown): string => (isCompose ? `Define ${to} brokers in the compose file` : `Give --nodes ${to}`)
+  const grow = (to: unknown): string =>
+    isCompose ? `Define a total of ${to} brokers in the compose file` : `Give --nodes ${to}`
   const [name, needed] =
     Object.entries(settings).find(([key, value]) => key.endsWith('.replication.factor') && Number(value) > nodes) ?? []
   if (name !== undefined)

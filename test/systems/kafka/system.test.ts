@@ -78,7 +78,7 @@ describe('a run on one of the user’s brokers', () => {
     const attached = { containers: ['a'], compose: 'compose.yaml' }
     const refusal = kafka.refuses?.({ settings: settingsWith('3', '2'), nodes: 1, functions: [], attached })
     expect(refusal?.message).toContain('needs 3 nodes')
-    expect(refusal?.hint).toMatch(/^Define 3 brokers in the compose file, or /)
+    expect(refusal?.hint).toMatch(/^Define a total of 3 brokers in the compose file, or /)
   })
 
   it('is refused if the whole cluster has too few replicas', async () => {
