@@ -34,7 +34,7 @@ describeWithEngine('a degraded link between containers', () => {
 
   /**
    * Measures, independently of the fault port, how many milliseconds a TCP connection to a closed port takes to be
-   * refused. It returns the shortest of five tries, because a busy machine can delay any one of them.
+   * refused. It returns the median of five tries, because a busy machine can delay any one of them.
    */
   async function refusedAfterMs(from: string, to: string): Promise<number> {
     // The script uses only bash built-ins, because on a busy machine starting a process can alone exceed the test's
@@ -45,7 +45,7 @@ describeWithEngine('a degraded link between containers', () => {
       .trim()
       .split('\n')
       .map((line) => line.split(' ').map(Number))
-    return Math.min(...tries.map(([start, end]) => end - start)) * 1_000
+    return tries.map(([start, end]) => (end - start) * 1_000).sort((a, b) => a - b)[2]
   }
 
   it('is not detected before any fault is injected', async () => {
