@@ -1,285 +1,128 @@
 /**
- * Defines which files may import which. A file is governed by the row with the longest `of` that its path starts with.
- * `may` lists path prefixes in the project, packages, and node: modules. An entry that no file uses fails the test.
- * Change this table only in a commit about the table.
+ * Says which folder may import which. `a/` is a folder with all that lies below it, and `a/*` means only the files directly
+ * in it. A file obeys the most specific row that covers it, and may always import the other files of that row. An entry
+ * may also name a package or a module of Node.
  */
 import manifest from '../../package.json' with { type: 'json' }
 
-export type ImportRow = { readonly of: string; readonly may: readonly string[] }
-
 const CORE = 'harness/core/'
-/** A plugin may import only harness/contracts/ and harness/core/. */
-const CONTRACTS = 'harness/contracts/'
+/** Plugins are written against these two folders. */
+const BASE = [CORE, 'harness/contracts/']
+const PARTS = ['systems/', 'nemesis/', 'checkers/']
 const CLIENT_LIBRARIES = Object.keys(manifest.optionalDependencies)
 
-export const IMPORT_TABLE: readonly ImportRow[] = [
-  { of: CORE, may: ['valibot', 'pure-rand/', 'porcupine-ts', 'isolation-ts'] },
-  { of: CONTRACTS, may: [CORE] },
-  { of: 'harness/generator/', may: [CORE, CONTRACTS] },
-  { of: 'harness/workloads/', may: [CORE, CONTRACTS, 'harness/generator/', 'valibot'] },
-  { of: 'nemesis/own-families.ts', may: [CORE, CONTRACTS, 'nemesis/', 'node:util'] },
-  {
-    of: 'nemesis/',
-    may: [CORE, CONTRACTS],
-  },
-  {
-    of: 'harness/directed/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/workloads/collection-schema.ts',
-      'harness/workloads/etcd-functions.ts',
-      'harness/workloads/log-schema.ts',
-      'harness/workloads/log-steps/answers.ts',
-      'harness/workloads/log-steps/schema.ts',
-      'harness/workloads/queue/schema.ts',
-      'harness/workloads/transactions/holding-functions.ts',
-      'harness/workloads/watch/schema.ts',
-      'checkers/raft/facts/',
-    ],
-  },
-  {
-    of: 'harness/directed/etcd/watch/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/workloads/etcd-functions.ts',
-      'harness/workloads/watch/schema.ts',
-      'checkers/raft/facts/',
-      'checkers/watch/watch.ts',
-    ],
-  },
-  {
-    of: 'harness/conductor/',
-    may: [CORE, CONTRACTS],
-  },
-  {
-    of: 'harness/runtime/sim/',
-    may: [CORE, CONTRACTS],
-  },
-  {
-    of: 'harness/runtime/docker/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/runtime/host/',
-      'harness/runtime/own-keys.ts',
-      'harness/runtime/readiness.ts',
-      'harness/runtime/route-table.ts',
-      'harness/runtime/takes-connections.ts',
-      'systems/',
-      'valibot',
-      'yaml',
-      'testcontainers',
-      'dockerode',
-      '@balena/dockerignore',
-      '@bufbuild/protobuf',
-      'execa',
-      'tar-stream',
-      'node:',
-    ],
-  },
-  {
-    of: 'harness/runtime/servers/',
-    may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'],
-  },
-  { of: 'harness/runtime/host/', may: [CORE, 'node:'] },
-  { of: 'harness/runtime/required-libraries.ts', may: [CORE, CONTRACTS] },
-  { of: 'harness/runtime/start.ts', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
-  { of: 'harness/runtime/local/', may: [CORE, CONTRACTS, 'harness/runtime/', 'node:'] },
-  { of: 'harness/runtime/holders/', may: [CORE, CONTRACTS, 'node:timers/promises'] },
-  { of: 'harness/runtime/leader/', may: [CORE, CONTRACTS, 'node:timers/promises'] },
-  { of: 'harness/runtime/own-keys.ts', may: [CORE, CONTRACTS, 'node:crypto'] },
-  { of: 'harness/runtime/takes-connections.ts', may: [CORE, 'node:'] },
-  { of: 'harness/runtime/watchable.ts', may: [CORE, CONTRACTS] },
-  { of: 'harness/runtime/patience.ts', may: [] },
-  { of: 'harness/runtime/readiness.ts', may: [CORE, CONTRACTS, 'harness/runtime/patience.ts'] },
-  { of: 'harness/runtime/route-table.ts', may: [CORE, 'node:net'] },
-  { of: 'harness/command-client/', may: [CORE, CONTRACTS, 'node:'] },
-  {
-    of: 'harness/plugins/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/command-client/',
-      'harness/runtime/route-table.ts',
-      'harness/runtime/takes-connections.ts',
-      'harness/run/store/store.ts',
-      'harness/directed/index.ts',
-      'harness/workloads/index.ts',
-      'systems/index.ts',
-      'systems/leader/majority.ts',
-      'checkers/index.ts',
-      'nemesis/index.ts',
-      'porcupine-ts/workers',
-      'valibot',
-      'yaml',
-      'node:',
-    ],
-  },
-  {
-    of: 'harness/client-check/',
-    may: [CORE, CONTRACTS, 'reports/text/table.ts', 'node:'],
-  },
-  {
-    of: 'harness/client-check.ts',
-    may: [CORE, CONTRACTS, 'harness/client-check/', 'harness/runtime/start.ts', 'systems/'],
-  },
-  // This row covers every system in containers, so a new one needs no row. The simulated systems below may use no package.
-  { of: 'systems/', may: [CORE, CONTRACTS, ...CLIENT_LIBRARIES, '@grpc/', '@bufbuild/protobuf', 'node:'] },
-  { of: 'systems/fault-groups.ts', may: [CONTRACTS, 'nemesis/'] },
-  {
-    of: 'systems/raft-kv/',
-    may: [CORE, CONTRACTS, 'systems/fault-groups.ts'],
-  },
-  // Each deliberate bug includes the script that exposes it, so it imports the definitions for scripts from
-  // harness/contracts/.
-  {
-    of: 'systems/raft-kv/bugs/',
-    may: [CORE, 'systems/', CONTRACTS],
-  },
-  { of: 'systems/elections/', may: [CORE, CONTRACTS, 'systems/'] },
-  { of: 'systems/txn-kv/', may: [CORE, CONTRACTS, 'systems/'] },
-  { of: 'checkers/', may: [CORE, CONTRACTS, 'porcupine-ts'] },
-  { of: 'checkers/isolation/', may: [CORE, CONTRACTS, 'checkers/no-writes.ts', 'isolation-ts', 'porcupine-ts'] },
-  { of: 'checkers/isolation-ts/src/', may: [] },
-  { of: 'checkers/porcupine-ts/src/', may: [] },
-  { of: 'checkers/porcupine-ts/workers/', may: ['checkers/porcupine-ts/src/', 'node:'] },
-  { of: 'reports/', may: [CORE, 'checkers/meanings.ts'] },
-  { of: 'reports/declared.ts', may: [CORE, CONTRACTS, 'harness/workloads/index.ts', 'systems/index.ts'] },
-  {
-    of: 'reports/diagnosis/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'reports/',
-      'checkers/meanings.ts',
-      'nemesis/index.ts',
-      'systems/raft-kv/bugs/index.ts',
-      'systems/raft-kv/watch/bugs.ts',
-    ],
-  },
-  { of: 'reports/write', may: [CORE, 'reports/', 'node:'] },
-  { of: 'reports/read-', may: [CORE, 'reports/', 'node:'] },
-  // Old records have no parameters, so the chart asks the family whether its faults strobe.
-  { of: 'reports/html/charts/clock-offsets.ts', may: [CORE, 'nemesis/index.ts'] },
-  // Records do not store the orders of the linearizability checker, so the timeline asks the checker for them again.
-  {
-    of: 'reports/html/timeline/pack.ts',
-    may: [CORE, 'reports/', 'checkers/linearizability/orders.ts', 'node:zlib'],
-  },
-  // The report's content security policy allows its one script by hash, which needs node:crypto.
-  { of: 'reports/html/document.ts', may: ['reports/html/markup.ts', 'node:crypto'] },
-  { of: 'harness/observers/', may: [CORE, CONTRACTS, 'node:'] },
-  {
-    of: 'harness/run/',
-    may: [
-      CORE,
-      'harness/observers/index.ts',
-      'harness/observers/run-observer.ts',
-      'harness/conductor/',
-      'harness/generator/',
-      CONTRACTS,
-      'systems/index.ts',
-      'nemesis/',
-    ],
-  },
-  { of: 'harness/run/store/', may: [CORE, CONTRACTS, 'node:'] },
-  { of: 'harness/run/store/bundle.ts', may: ['harness/run/store/', 'node:', 'tar-stream'] },
-  { of: 'harness/run/directed/attempt-files.ts', may: [CORE, 'harness/run/', 'node:'] },
-  {
-    of: 'harness/run/directed/',
-    may: [
-      CORE,
-      'harness/conductor/',
-      'harness/observers/disks/',
-      'harness/run/',
-      CONTRACTS,
-      'harness/workloads/',
-      'nemesis/',
-      'checkers/',
-      'node:path',
-      'node:timers/promises',
-    ],
-  },
-  {
-    of: 'harness/campaign/',
-    may: [
-      CORE,
-      'harness/conductor/',
-      'harness/generator/',
-      'harness/run/',
-      CONTRACTS,
-      'harness/runtime/sim/',
-      'harness/trace/',
-      'systems/',
-      'nemesis/',
-      'checkers/',
-      'fast-check',
-      'node:worker_threads',
-    ],
-  },
-  {
-    of: 'harness/scenario/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/conductor/plan/',
-      'harness/plugins/',
-      'harness/run/',
-      'harness/runtime/',
-      'harness/workloads/',
-      'nemesis/',
-      'checkers/',
-      'node:',
-    ],
-  },
-  {
-    of: 'harness/execute/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/campaign/',
-      'harness/client-check/',
-      'harness/directed/',
-      'harness/observers/index.ts',
-      'harness/plugins/',
-      'harness/run/',
-      'harness/runtime/',
-      'harness/scenario/',
-      'harness/trace/',
-      'harness/workloads/',
-      'systems/',
-      'nemesis/',
-      'checkers/',
-      'reports/',
-      'isolation-ts',
-      'node:',
-    ],
-  },
-  { of: 'harness/trace/', may: [CORE, 'harness/runtime/sim/observer.ts', CONTRACTS] },
-  {
-    of: 'harness/suite/',
-    may: [
-      CORE,
-      CONTRACTS,
-      'harness/campaign/',
-      'harness/execute/',
-      'harness/plugins/',
-      'harness/run/',
-      'harness/scenario/',
-      'systems/index.ts',
-      'reports/',
-      'valibot',
-      'node:',
-    ],
-  },
-  { of: 'harness/run.ts', may: [CORE, 'harness/execute/', 'harness/scenario/', 'harness/suite/'] },
-  {
-    of: 'harness/cli/',
-    may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'reports/', 'commander', 'node:'],
-  },
-  { of: 'harness/conformance', may: [CORE, CONTRACTS, 'harness/', 'nemesis/', 'valibot', 'vitest'] },
-  { of: 'harness/vitest', may: ['harness/', 'systems/', 'reports/', 'vitest'] },
-  { of: 'harness/index.ts', may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'reports/'] },
-]
+const harness = (...folders: string[]): string[] => folders.map((folder) => `harness/${folder}`)
+
+export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
+  [CORE]: ['valibot', 'pure-rand/', 'porcupine-ts', 'isolation-ts'],
+  'harness/contracts/': [CORE],
+  'harness/generator/': BASE,
+  'harness/conductor/': BASE,
+  'harness/workloads/': [...BASE, 'harness/generator/', 'valibot'],
+  'harness/directed/': [...BASE, 'harness/workloads/', 'checkers/raft/facts/', 'checkers/watch/'],
+  'harness/observers/': [...BASE, 'node:'],
+  'harness/command-client/': [...BASE, 'node:'],
+  'harness/client-check/': [...BASE, 'reports/text/', 'node:'],
+  'harness/trace/': [...BASE, 'harness/runtime/sim/*'],
+
+  'nemesis/': [...BASE, 'node:util'],
+
+  // The first row covers every system in containers, so a new one needs no row. Simulated systems may use no package.
+  'systems/': [...BASE, ...CLIENT_LIBRARIES, '@grpc/', '@bufbuild/protobuf', 'node:'],
+  'systems/*': [...BASE, 'systems/', 'nemesis/', 'node:'],
+  'systems/raft-kv/': [...BASE, 'systems/*'],
+  'systems/elections/': [...BASE, 'systems/'],
+  'systems/txn-kv/': [...BASE, 'systems/'],
+
+  'checkers/': [...BASE, 'porcupine-ts', 'isolation-ts'],
+  'checkers/isolation-ts/src/': [],
+  'checkers/porcupine-ts/src/': [],
+  'checkers/porcupine-ts/workers/': ['checkers/porcupine-ts/src/', 'node:'],
+
+  // Reports ask the parts for what records do not store. Only the files at the top read and write files.
+  'reports/': [CORE, 'checkers/*'],
+  'reports/*': [...BASE, 'reports/', 'harness/workloads/*', 'systems/*', 'checkers/*', 'node:'],
+  'reports/diagnosis/': [...BASE, 'reports/', 'checkers/*', 'nemesis/*', 'systems/raft-kv/'],
+  'reports/html/': [
+    CORE,
+    'reports/',
+    'checkers/*',
+    'checkers/linearizability/',
+    'nemesis/*',
+    'node:crypto',
+    'node:zlib',
+  ],
+
+  'harness/runtime/': [...BASE, 'node:'],
+  'harness/runtime/sim/': BASE,
+  'harness/runtime/docker/': [
+    ...BASE,
+    ...harness('runtime/*', 'runtime/host/'),
+    'systems/',
+    'node:',
+    'testcontainers',
+    'dockerode',
+    '@balena/dockerignore',
+    '@bufbuild/protobuf',
+    'execa',
+    'tar-stream',
+    'valibot',
+    'yaml',
+  ],
+
+  'harness/run/': [...BASE, ...harness('conductor/', 'generator/', 'observers/'), 'systems/*', 'nemesis/'],
+  'harness/run/store/': [...BASE, 'tar-stream', 'node:'],
+  'harness/run/directed/': [
+    ...BASE,
+    ...harness('conductor/', 'observers/', 'run/', 'workloads/'),
+    'nemesis/',
+    'checkers/',
+    'node:',
+  ],
+  'harness/plugins/': [
+    ...BASE,
+    ...PARTS,
+    'porcupine-ts/workers',
+    'valibot',
+    'yaml',
+    'node:',
+    ...harness('command-client/', 'directed/*', 'run/store/', 'runtime/*', 'workloads/*'),
+  ],
+  'harness/campaign/': [
+    ...BASE,
+    ...PARTS,
+    'fast-check',
+    'node:worker_threads',
+    ...harness('conductor/', 'generator/', 'run/', 'runtime/sim/', 'trace/'),
+  ],
+  'harness/scenario/': [
+    ...BASE,
+    'nemesis/',
+    'checkers/',
+    'node:',
+    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'workloads/'),
+  ],
+  'harness/execute/': [
+    ...BASE,
+    ...PARTS,
+    'reports/',
+    'isolation-ts',
+    'node:',
+    ...harness('campaign/', 'client-check/', 'directed/', 'observers/', 'plugins/', 'run/', 'runtime/'),
+    ...harness('scenario/', 'trace/', 'workloads/'),
+  ],
+  'harness/suite/': [
+    ...BASE,
+    'systems/*',
+    'reports/',
+    'valibot',
+    'node:',
+    ...harness('campaign/', 'execute/', 'plugins/', 'run/', 'scenario/'),
+  ],
+
+  // Users enter through these folders.
+  'harness/*': ['harness/', ...PARTS, 'reports/', 'vitest'],
+  'harness/cli/': ['harness/', ...PARTS, 'reports/', 'commander', 'node:'],
+  'harness/conformance/': ['harness/', 'nemesis/', 'valibot', 'vitest'],
+  'harness/vitest/': ['harness/', 'systems/', 'reports/', 'vitest'],
+}

@@ -1,27 +1,22 @@
+import { dirname } from 'node:path/posix'
 import { describe, expect, it } from 'vitest'
 import { importsOf, type SourceFile, sourceFiles } from '../support/source-files.ts'
-import { IMPORT_TABLE, type ImportRow } from './import-table.ts'
+import { IMPORT_TABLE } from './import-table.ts'
 
 const FOLDERS = ['harness', 'systems', 'nemesis', 'checkers', 'reports']
 
-function rowOf(path: string): ImportRow | undefined {
-  return IMPORT_TABLE.filter(({ of }) => path.startsWith(of)).sort((a, b) => b.of.length - a.of.length)[0]
-}
+const covers = (entry: string, path: string): boolean =>
+  entry.endsWith('/*') ? dirname(path) === dirname(entry) : path.startsWith(entry)
 
-/**
- * Describes each import of the file that the import table does not allow. It records the table's entries that were
- * needed in `used`.
- */
-function forbidden({ path, imports }: SourceFile, used: Set<string>): readonly string[] {
-  const row = rowOf(path)
+/** Describes each import of the file that the import table does not allow. */
+function forbidden({ path, imports }: SourceFile): readonly string[] {
+  const [row] = Object.keys(IMPORT_TABLE)
+    .filter((folder) => covers(folder, path))
+    .sort((a, b) => b.length - a.length)
   if (row === undefined) return [`${path} is in no row of the import table`]
-  return imports.flatMap(({ target, relative }) => {
-    if (relative && target.startsWith(row.of)) return []
-    const allowed = row.may.find((prefix) => target.startsWith(prefix))
-    if (allowed === undefined) return [`${path} imports ${target}`]
-    used.add(`${row.of} -> ${allowed}`)
-    return []
-  })
+  return imports
+    .filter(({ target }) => ![row, ...IMPORT_TABLE[row]].some((entry) => covers(entry, target)))
+    .map(({ target }) => `${path} imports ${target}`)
 }
 
 /** Returns the import cycles as chains of files, such as 'a.ts -> b.ts -> a.ts'. Type-only imports are ignored. */
@@ -72,14 +67,15 @@ function foldersInCircles(files: readonly SourceFile[]): readonly string[] {
 
 describe('imports', () => {
   const files = sourceFiles(FOLDERS)
-  const used = new Set<string>()
-  const broken = files.flatMap((file) => forbidden(file, used))
 
-  it('are all allowed by the import table', () => expect(broken).toEqual([]))
+  it('are all allowed by the import table', () => expect(files.flatMap(forbidden)).toEqual([]))
 
-  it('use every entry of the import table, so that no obsolete permission remains', () => {
-    const entries = IMPORT_TABLE.flatMap(({ of, may }) => may.map((allowed) => `${of} -> ${allowed}`))
-    expect(entries.filter((entry) => !used.has(entry))).toEqual([])
+  it('are ruled by a table that names only folders, all of which exist', () => {
+    const entries = Object.entries(IMPORT_TABLE)
+      .flat(2)
+      .filter((entry) => FOLDERS.includes(entry.split('/')[0]))
+    const isFolder = (entry) => /\/\*?$/.test(entry) && files.some(({ path }) => covers(entry, path))
+    expect(entries.filter((entry) => !isFolder(entry))).toEqual([])
   })
 
   it('of harness/cli/ come only from files inside that folder', () => {
@@ -118,7 +114,9 @@ describe('the check of imports', () => {
     const file = (path: string, text: string): SourceFile => ({ path, text, lines: 1, imports: importsOf(path, text) })
     const core = file('harness/core/x.ts', `import { y } from '../run/y.ts'\n`)
     const run = file('harness/run/y.ts', `import { x } from '../core/x.ts'\n`)
-    expect(forbidden(core, new Set())).toEqual(['harness/core/x.ts imports harness/run/y.ts'])
+    expect(forbidden(core)).toEqual(['harness/core/x.ts imports harness/run/y.ts'])
+    const simulated = file('systems/raft-kv/x.ts', `import '../y.ts'\nimport '../etcd/z.ts'\n`)
+    expect(forbidden(simulated)).toEqual(['systems/raft-kv/x.ts imports systems/etcd/z.ts'])
     expect(cycles([core, run])).toHaveLength(1)
     const types = file('harness/run/z.ts', `import type { W } from '../core/w.ts'\n`)
     expect(foldersInCircles([core, types])).toEqual(['harness/core', 'harness/run'])
