@@ -7,8 +7,8 @@ import type { Observer } from './execute/observer.ts'
 import { withPagesInHint } from './execute/package-paths.ts'
 import { removingOnSignals } from './execute/removing-on-signals.ts'
 import { writeRunReports } from './execute/write-reports.ts'
+import { loadRunPreparer } from './scenario/prepare-run.ts'
 import { randomSeed } from './scenario/random-seed.ts'
-import { runPlanner } from './scenario/run-plan.ts'
 import { asTyped, type CellOptions, cellOptions } from './suite/cell-options.ts'
 import { RUN_OPTIONS, type RunDefinition } from './suite/definition.ts'
 
@@ -51,14 +51,14 @@ export async function run(options: RunOptions = {}): Promise<FinishedRun> {
 async function planAndExecute(options: RunOptions): Promise<FinishedRun> {
   refuseUnknown('run()', options, OPTIONS)
   const { seed = randomSeed(), out = 'runs', signal, onProgress, onMessage, ...definition } = options
-  const planner = await runPlanner({ ...asTyped(checked(definition)), seed: String(seed) })
+  const preparer = await loadRunPreparer({ ...asTyped(checked(definition)), seed: String(seed) })
   return removingOnSignals(signal, async (stop) => {
     const observer: Observer = {
       signal: stop,
       ...(onProgress && { onStep: onProgress, onProgress: (text) => onProgress(text()) }),
       ...(onMessage && { onMessage }),
     }
-    const finished = await executeRun(await planner.plan(seed, observer), out, observer)
+    const finished = await executeRun(await preparer.prepare(seed, observer), out, observer)
     writeRunReports(finished, observer)
     return finished
   })

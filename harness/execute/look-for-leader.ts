@@ -7,7 +7,7 @@ import { dependsOnLeader } from '../core/faults/fault.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { electionOf } from '../run/judge/election-of.ts'
 import { leaderFactsIn, plansNeedLeader } from '../scenario/check-plans.ts'
-import type { PreparedRun } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 /** Time limits for inferring the leader from traffic: with silent nodes, with active ones (1 s heartbeats fit), and if faults need it. */
 const LOOK_MS = { ifSilent: 1_300, ifTalking: 6_000, ifNeeded: 10_000 }

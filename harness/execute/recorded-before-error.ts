@@ -8,7 +8,7 @@ import { EnvironmentError } from '../core/errors.ts'
 import { hideInStoredError } from '../core/secrets.ts'
 import { readHistoryFile, readRun } from '../run/store/reader.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
-import type { PreparedRun } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { displayPath } from './display-path.ts'
 import { executeRun } from './execute-run.ts'
 import { type FinishedRun, withRecheck } from './finished-run.ts'
@@ -23,13 +23,13 @@ export function mayRetry(error: unknown): error is EnvironmentError {
 
 /** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
 export async function executeKeepingViolation(
-  plan: PreparedRun,
+  prepared: PreparedRun,
   out: string,
   observer: Observer,
 ): Promise<FinishedRun> {
   let directory: string | undefined
   try {
-    return await executeRun(plan, out, {
+    return await executeRun(prepared, out, {
       ...observer,
       onBegun: (begun) => {
         directory = begun
@@ -38,19 +38,19 @@ export async function executeKeepingViolation(
     })
   } catch (error) {
     if (observer.signal?.aborted || !mayRetry(error) || !hasHistory(directory)) throw error
-    const recorded = judgeRecorded(plan, directory, error)
+    const recorded = judgeRecorded(prepared, directory, error)
     if (recorded.record.verdict !== 'invalid') throw error
     observer.onMessage?.(`warning: ${endedWith(error)}`)
     return recorded
   }
 }
 
-function judgeRecorded(plan: PreparedRun, directory: string, error: EnvironmentError): FinishedRun {
+function judgeRecorded(prepared: PreparedRun, directory: string, error: EnvironmentError): FinishedRun {
   try {
     const { history } = readHistoryFile(join(directory, HISTORY_FILE))
-    const judged = judgeAgain(readRun(directory), history, undefined, undefined, plan.system)
-    const declared = declaredBy({ ...plan, own: plan.families.filter(isUsersFamily) }, plan.scenario)
-    const record = withRecheck({ ...judged, declared }, history, plan.workload)
+    const judged = judgeAgain(readRun(directory), history, undefined, undefined, prepared.system)
+    const declared = declaredBy({ ...prepared, own: prepared.families.filter(isUsersFamily) }, prepared.scenario)
+    const record = withRecheck({ ...judged, declared }, history, prepared.workload)
     return { directory, history, record: { ...record, leftOut: [...record.leftOut, endedWith(error)] } }
   } catch {
     throw finalIfRecorded(error, directory)

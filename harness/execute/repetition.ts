@@ -5,11 +5,11 @@ import { parseAttemptSpec } from '../core/results/attempt-schema.ts'
 import { systemsOf } from '../plugins/load-plugins.ts'
 import { inFile } from '../run/store/reader.ts'
 import { SCRIPT_FILE, storedKind } from '../run/store/store.ts'
-import type { PreparedRun } from '../scenario/run-plan.ts'
-import { planStoredRun } from '../scenario/stored-plan.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
+import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import { partsOf } from './campaign/campaign-parts.ts'
 import { keepCase, readCase } from './campaign/stored-case.ts'
-import { type PreparedAttempt, planAgain } from './directed/plan-attempts.ts'
+import { type PreparedAttempt, prepareAgain } from './directed/prepare-attempts.ts'
 import type { FinishedRun } from './finished-run.ts'
 import { admit, openStored, type Trust } from './stored-folder.ts'
 
@@ -22,7 +22,7 @@ export type Repetition =
 export async function repetitionOf(path: string, trust: Trust): Promise<Repetition> {
   // Read only the run's scenario file, so that a run can be repeated even if its results file is damaged.
   if ((storedKind(path) ?? 'run') === 'run')
-    return { kind: 'run', prepared: await planStoredRun(path, trust.trustPlugins === true, trust.onMessage) }
+    return { kind: 'run', prepared: await prepareStoredRun(path, trust.trustPlugins === true, trust.onMessage) }
   const stored = openStored(path)
   if (stored.kind === 'attempt') {
     const file = join(path, SCRIPT_FILE)
@@ -30,7 +30,7 @@ export async function repetitionOf(path: string, trust: Trust): Promise<Repetiti
     const { spec, plugins } = await admit(path, parsed, trust)
     return {
       kind: 'attempt',
-      prepared: { ...inFile(file, () => planAgain(spec, systemsOf(plugins))), copies: plugins },
+      prepared: { ...inFile(file, () => prepareAgain(spec, systemsOf(plugins))), copies: plugins },
     }
   }
   const { spec, plugins } = await admit(path, stored.scenario, trust)

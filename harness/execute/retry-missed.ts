@@ -11,7 +11,7 @@ import type { RunRecord, Schedule } from '../core/results/record.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
 import { possibleFamilies } from '../scenario/possible-families.ts'
-import type { PreparedRun } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 
@@ -20,16 +20,16 @@ import type { Observer } from './observer.ts'
  * is judged like any other, and stays unknown if a family still never took effect.
  */
 export async function retryingMissed(
-  plan: PreparedRun,
+  prepared: PreparedRun,
   observer: Observer,
-  execute: (plan: PreparedRun) => Promise<FinishedRun>,
+  execute: (prepared: PreparedRun) => Promise<FinishedRun>,
 ): Promise<FinishedRun> {
-  let finished = await execute(plan)
-  if (!mayRetry(plan)) return finished
-  const { scenario, system, families } = plan
+  let finished = await execute(prepared)
+  if (!mayRetry(prepared)) return finished
+  const { scenario, system, families } = prepared
   const first: string[] = []
-  while (lacksOnlyFaults(plan, finished)) {
-    const drawn = drawSchedule(plan, possibleFamilies(scenario, system, families).families)
+  while (lacksOnlyFaults(prepared, finished)) {
+    const drawn = drawSchedule(prepared, possibleFamilies(scenario, system, families).families)
     const missed = missedIn(drawn, finished.record).filter((type) => !first.includes(type))
     first.push(...missed)
     const schedule = missed.length === 0 ? undefined : withMissedFirst(drawn, first, scenario.timeMs * 1e6)
@@ -38,7 +38,7 @@ export async function retryingMissed(
     const what = `with seed ${scenario.seed}, ${missed.join(', ')} never took effect`
     observer.onMessage?.(`note: ${what}, so the run starts again with ${which} first`)
     rmSync(finished.directory, { recursive: true, force: true })
-    finished = await execute({ ...plan, scenario: { ...scenario, storedSchedule: true }, schedule })
+    finished = await execute({ ...prepared, scenario: { ...scenario, storedSchedule: true }, schedule })
   }
   return finished
 }
@@ -51,10 +51,10 @@ function mayRetry({ scenario, system, retriesMissed }: PreparedRun): boolean {
 }
 
 /** Any other reason for the verdict unknown, such as a system that did not recover, is a finding that a retry must not erase. */
-function lacksOnlyFaults(plan: PreparedRun, { record, history }: FinishedRun): boolean {
+function lacksOnlyFaults(prepared: PreparedRun, { record, history }: FinishedRun): boolean {
   if (record.verdict !== 'unknown' || record.expectationMet === true) return false
   if (record.results.some(({ checker, verdict }) => verdict === 'unknown' && checker !== stats.name)) return false
-  const facts = factsOfRun({ ...plan, workload: workloadFor(plan.workload, plan.system) })
+  const facts = factsOfRun({ ...prepared, workload: workloadFor(prepared.workload, prepared.system) })
   return stats.check(history, { ...facts, requestedFaults: [] }, DEFAULT_BUDGET).verdict === 'valid'
 }
 

@@ -5,15 +5,15 @@
 import { rmSync } from 'node:fs'
 import { faultFamily } from '../../nemesis/index.ts'
 import { HarnessError } from '../core/errors.ts'
-import type { PreparedRun } from '../scenario/run-plan.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 
 /** Reruns without clock faults if servers refuse them and the user named none. The refusal comes before any op, so no history is lost. */
 export async function retryingWithoutClocks(
-  plan: PreparedRun,
+  prepared: PreparedRun,
   observer: Observer,
-  execute: (plan: PreparedRun, observer: Observer) => Promise<FinishedRun>,
+  execute: (prepared: PreparedRun, observer: Observer) => Promise<FinishedRun>,
 ): Promise<FinishedRun> {
   let directory: string | undefined
   const onBegun = (begun: string): void => {
@@ -21,12 +21,12 @@ export async function retryingWithoutClocks(
     observer.onBegun?.(begun)
   }
   try {
-    return await execute(plan, { ...observer, onBegun })
+    return await execute(prepared, { ...observer, onBegun })
   } catch (error) {
     const clocks = error instanceof HarnessError ? error.facts['clocks'] : undefined
-    const again = typeof clocks === 'string' ? plan.replan?.({ clocks }) : undefined
+    const again = typeof clocks === 'string' ? prepared.prepareWithout?.({ clocks }) : undefined
     if (again === undefined || clockFamilies(again).length > 0) throw error
-    observer.onMessage?.(`note: ${clocks}, so the run starts again without ${clockFamilies(plan).join(', ')}`)
+    observer.onMessage?.(`note: ${clocks}, so the run starts again without ${clockFamilies(prepared).join(', ')}`)
     if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
     return execute(again, observer)
   }

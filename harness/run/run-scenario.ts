@@ -45,7 +45,7 @@ import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { factsOfRun } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
-import { type PlanParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
+import { type ScheduleParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
 import { readHistoryFile } from './store/reader.ts'
@@ -315,7 +315,7 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
  * Repeats a simulated run on a new cluster, and writes nothing. It yields from time to time, so that the caller can
  * stop.
  */
-export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
+export function repeatInSimulator(parts: ScheduleParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
   const actors = createActors(parts, cluster.nodes, scheduleOf(parts), append)
   return driveSim({ ...actors, cluster, deadlineMs: parts.scenario.deadlineMs })
 }

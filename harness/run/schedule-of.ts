@@ -5,9 +5,9 @@ import type { Schedule } from '../core/results/record.ts'
 import type { ActorParts } from './drive/actors.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 
-export type PlanParts = ActorParts & { readonly schedule?: Schedule }
+export type ScheduleParts = ActorParts & { readonly schedule?: Schedule }
 
-export function scheduleOf(parts: PlanParts): Schedule {
+export function scheduleOf(parts: ScheduleParts): Schedule {
   const { scenario, families, runtime, schedule } = parts
   if (schedule !== undefined) return schedule
   const drawing = families.map((family) => familyOn(runtime.kind, family))
@@ -22,7 +22,7 @@ export function scheduleOf(parts: PlanParts): Schedule {
  * Redraws the random faults to aim at a leader that was inferred from traffic. The inferred node may be a primary that
  * is never replaced, so a fault waits for a failover for at most a third of the run.
  */
-export function scheduleForFoundLeader(parts: PlanParts): Schedule {
+export function scheduleForFoundLeader(parts: ScheduleParts): Schedule {
   const mostNs = Math.round(parts.scenario.timeMs / 3) * 1e6
   return (
     parts.schedule ??

@@ -5,7 +5,7 @@ import type { Scenario } from '../core/scenario.ts'
 import { rehearsePlans } from './check-plans.ts'
 import { drawSchedule } from './check-scenario.ts'
 import { possiblePart, requirePossible } from './possible-families.ts'
-import type { PreparedRun } from './run-plan.ts'
+import type { PreparedRun } from './prepare-run.ts'
 
 /** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
 export type Moment = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {

@@ -13,7 +13,7 @@ import {
   SUITE_FORMAT,
   type SuiteResult,
 } from '../core/results/suite-result.ts'
-import type { Attempt, Journal } from './journal.ts'
+import type { Journal, JournalEntry } from './journal.ts'
 
 type ComparedCell = {
   readonly name: string
@@ -52,7 +52,7 @@ export function parseBaseline(json: unknown): Baseline {
  * Returns a function that marks a failed run as passed if each of its anomalies is listed as known, or occurred in
  * the same cell of the baseline. If one of the run's checks was undecided, it becomes unknown instead.
  */
-export function excusedBy(baseline: Baseline, { cells }: Journal['plan']): (attempt: Attempt) => Attempt {
+export function excusedBy(baseline: Baseline, { cells }: Journal['plan']): (attempt: JournalEntry) => JournalEntry {
   const before = new Map(baseline.cells.map((cell) => [cell.name, cell]))
   const old = cells.map(({ name, known = {} }) => [...kindsIn(before.get(name)), ...Object.keys(known)])
   return (attempt) => {

@@ -5,7 +5,7 @@ import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { storedKind } from '../run/store/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
-import { planStoredRun } from '../scenario/stored-plan.ts'
+import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import type { Search } from './bisect-text.ts'
 import { bisectVersions, type Certainty } from './bisection.ts'
 import { type CellRunner, cellRunner, runAsCell } from './cell-runner.ts'
@@ -45,7 +45,7 @@ export async function runnerOf(
       'SCENARIO_AND_OPTIONS',
       `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
     )
-  const plan = await planStoredRun(subjectName, trustPlugins)
+  const plan = await prepareStoredRun(subjectName, trustPlugins)
   const { version: _, image: __, sameImages: ___, expect: ____, ...stored } = plan.scenario
   if (stored.attached !== undefined)
     throw new UsageError(

@@ -27,7 +27,7 @@ import {
 } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
 import { withProject } from '../execute/directed/own-project.ts'
-import { type PreparedAttempt, planScripts } from '../execute/directed/plan-attempts.ts'
+import { type PreparedAttempt, prepareAttempts } from '../execute/directed/prepare-attempts.ts'
 import { reportedForm, runForms } from '../execute/directed/run-forms.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -40,7 +40,7 @@ import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { expectationOf, integer } from '../scenario/option-values.ts'
-import { type PreparedRun, runPlanner } from '../scenario/run-plan.ts'
+import { loadRunPreparer, type PreparedRun } from '../scenario/prepare-run.ts'
 import { asTyped, withSystemName } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type Asked, type CellRun, failureOfRun, failureOfScript, isKnown, judgedRun } from './judged-run.ts'
@@ -96,19 +96,19 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     throw new UsageError('BAD_SUITE', `compose must name a file, not '${options.compose}'`, {
       hint: 'The runs of a suite cannot share a running project. Example: compose: ./compose.yaml',
     })
-  const planner = await runPlanner(asTyped(options))
-  const draft = planner.draft()
-  const { system } = planner
+  const preparer = await loadRunPreparer(asTyped(options))
+  const draft = preparer.draft()
+  const { system } = preparer
   return {
     system,
-    code: planner.code,
+    code: preparer.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
     length: draft,
     ...(draft.configuration && { configured: draft.settings }),
     imagesKey: imagesKeyOf(draft),
     getImages: (observer) => getImages(system, draft, observer),
-    run: async (seed, context) => runAsCell(await planner.plan(seed, context), context, options.known),
+    run: async (seed, context) => runAsCell(await preparer.prepare(seed, context), context, options.known),
   }
 }
 
@@ -135,7 +135,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const { names, options: named } = await loadNamedScripts([scenario], asTyped(typed))
   const options = await withProject(named)
   const expected = expect === undefined ? undefined : expectationOf(expect)
-  const [first, ...others] = planScripts(names, options, 0)
+  const [first, ...others] = prepareAttempts(names, options, 0)
   invariant(first !== undefined, 'a scenario has a form')
   const { system, plan } = first
   return {
@@ -147,7 +147,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
     imagesKey: imagesKeyOf(plan),
     getImages: (observer) => getImages(system, plan, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
-      const plans = planScripts(names, options, seed, (note) => observer.onMessage?.(note))
+      const plans = prepareAttempts(names, options, seed, (note) => observer.onMessage?.(note))
       const forms = await formsUntilInvalid(plans, { expected, known }, out, observer)
       const { verdict } = foundIn(forms)
       const worst =

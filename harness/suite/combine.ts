@@ -13,7 +13,7 @@ import {
   type TimedRun,
   worstStatus,
 } from '../core/results/suite-result.ts'
-import type { Attempt, CutOff, Journal, SuiteOutline } from './journal.ts'
+import type { CutOff, Journal, JournalEntry, SuiteOutline } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
@@ -27,7 +27,7 @@ const HANG = { times: 3, seconds: 10 }
  * One attempt to run a cell with a seed, and the shard journal that recorded it. `isReplaced` is true if that shard was
  * later run again and finished.
  */
-type Made = Attempt & { readonly journal: Journal; readonly isReplaced: boolean }
+type Made = JournalEntry & { readonly journal: Journal; readonly isReplaced: boolean }
 
 /** This maps each missing or unfinished shard to a sentence that says so. A shard that finished has no entry. */
 type Absences = ReadonlyMap<number, string>

@@ -46,7 +46,7 @@ export type CutOff = {
   readonly repeat?: string
 }
 
-export type Attempt = { readonly cell: number; readonly seed: number } & (
+export type JournalEntry = { readonly cell: number; readonly seed: number } & (
   | TimedRun
   // `mayRetry` marks an environment error. If a later attempt at the same seed reaches a verdict, that verdict counts
   // instead.
@@ -59,7 +59,7 @@ type Heading = { readonly id: string; readonly plan: SuiteOutline; readonly shar
 
 export type Journal = Heading & {
   readonly directory: string
-  readonly attempts: readonly Attempt[]
+  readonly attempts: readonly JournalEntry[]
   readonly isFinished: boolean
 }
 
@@ -133,7 +133,7 @@ export function beginJournal(out: string, heading: Heading): string {
 /** Throws EnvironmentError STORE_FULL or STORE_UNWRITABLE. */
 export function appendToJournal(
   directory: string,
-  line: Attempt | { readonly finished: true } | (Heading & { readonly format: number }),
+  line: JournalEntry | { readonly finished: true } | (Heading & { readonly format: number }),
 ): void {
   try {
     mkdirSync(directory, { recursive: true })

@@ -13,7 +13,7 @@ import { type Observer, prefixed } from '../execute/observer.ts'
 import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
 import { isSystem } from './cell-options.ts'
 import { GuaranteePages } from './guarantee-pages.ts'
-import { type Attempt, appendToJournal } from './journal.ts'
+import { appendToJournal, type JournalEntry } from './journal.ts'
 import type { Ending, Scheduler, Turn } from './scheduler.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 
@@ -40,7 +40,7 @@ export type Execution = ReadySuite & {
   /** The command that runs the suite again, with the options that change its runs. */
   readonly command: string
   /** Lets the progress line show a failure as known if the baseline had it too. The stored run stays failed, as a merge may use another baseline. */
-  readonly excuse?: ((attempt: Attempt) => Attempt) | undefined
+  readonly excuse?: ((attempt: JournalEntry) => JournalEntry) | undefined
 }
 
 /** The clock of a shard's time budget. */
@@ -132,7 +132,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   }
 }
 
-function progressText(label: string, attempt: Attempt & JudgedRun, { excuse }: Execution): string {
+function progressText(label: string, attempt: JournalEntry & JudgedRun, { excuse }: Execution): string {
   const run = (excuse?.(attempt) ?? attempt) as JudgedRun
   const outcome = outcomeOfRun(run)
   const what = outcome === 'known' ? `known ${run.found?.join(', ')}` : (run.failure?.kind ?? run.verdict)
@@ -154,7 +154,7 @@ async function runTurn(
   { cells, directory, command, pages }: Execution & { readonly pages: GuaranteePages },
   observer: Abortable,
   images: Promise<unknown>,
-): Promise<{ readonly attempt: Attempt; readonly ending: Ending }> {
+): Promise<{ readonly attempt: JournalEntry; readonly ending: Ending }> {
   const { name, options, system, run, needsSuiteToRepeat } = cells[cell] as ReadyCell
   const startMs = performance.now()
   const seconds = () => Math.round(performance.now() - startMs) / 1000

@@ -8,7 +8,7 @@ import { formText } from '../../reports/text/guarantees.ts'
 import { CONFIG_OPTIONS, type ConfigOptions } from '../core/configuration.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { withProject } from '../execute/directed/own-project.ts'
-import { planScripts } from '../execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../execute/directed/prepare-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
@@ -94,7 +94,7 @@ export function guarantee(name: string, options: GuaranteeTest): void {
       const expected = expectationOf(expect ?? 'valid')
       const typed = { ...asTyped(cellOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const plans = planScripts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
+      const plans = prepareAttempts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
       for (const { system } of plans) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []

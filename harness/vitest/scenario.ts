@@ -12,7 +12,7 @@ import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
-import { runPlanner } from '../scenario/run-plan.ts'
+import { loadRunPreparer } from '../scenario/prepare-run.ts'
 import { asTyped, cellOptions } from '../suite/cell-options.ts'
 import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'
 import { declareAtCaller } from './declare.ts'
@@ -53,15 +53,15 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
       systemNamed(system)
     checkTime(options)
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
-      const planner = await runPlanner({ ...asTyped(options), seed: String(seed) })
-      const draft = planner.draft()
-      await skipWithoutEngine(planner.system, skip)
+      const preparer = await loadRunPreparer({ ...asTyped(options), seed: String(seed) })
+      const draft = preparer.draft()
+      await skipWithoutEngine(preparer.system, skip)
       const finished = await runInTest(
         { signal, onTestFinished },
         {
           timeoutMs: timeoutOf(options, draft),
-          getImages: (observer) => getImages(planner.system, draft, observer),
-          run: async (observer) => executeRun(await planner.plan(seed), out, observer),
+          getImages: (observer) => getImages(preparer.system, draft, observer),
+          run: async (observer) => executeRun(await preparer.prepare(seed), out, observer),
         },
       )
       writeRunReports(finished, observerOfTest(signal))

@@ -6,7 +6,7 @@ import { readFailedRun } from '../../harness/execute/shrink/failed-run.ts'
 import { openStored } from '../../harness/execute/stored-folder.ts'
 import { dataMounts } from '../../harness/runtime/docker/ports/data-port.ts'
 import { qualityOf } from '../../harness/runtime/docker/quality/qualities.ts'
-import { keepPlanDigest } from '../../harness/scenario/stored-plan.ts'
+import { keepPlanDigest } from '../../harness/scenario/prepare-stored-run.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 import { FAMILY, familiesOf, LIGHT, ran, withFiles } from '../support/plan-runs.ts'
 

@@ -6,7 +6,7 @@ import { createProgram } from '../../harness/cli/program/program.ts'
 import { UsageError } from '../../harness/core/errors.ts'
 import { defineSystem } from '../../harness/plugins/define-system.ts'
 import { requirePossible } from '../../harness/scenario/possible-families.ts'
-import { runPlanner } from '../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../harness/scenario/prepare-run.ts'
 import { cellRunner } from '../../harness/suite/cell-runner.ts'
 import { expandSuite } from '../../harness/suite/cells.ts'
 import { knownFamily } from '../../nemesis/index.ts'
@@ -47,7 +47,7 @@ function optionsOf(kind) {
   }[kind]
 }
 
-const planned = async (options) => (await runPlanner(options)).planOffline(1)
+const planned = async (options) => (await loadRunPreparer(options)).prepareOffline(1)
 
 function takes(command, { ownSystems, ...typed }) {
   const { options } = createProgram(() => {}).commands.find((each) => each.name() === command)

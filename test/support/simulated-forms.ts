@@ -1,12 +1,12 @@
 /** Runs forms of the directed scenarios on raft-kv in memory, for tests of their records and pages. */
-import { planScripts } from '../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../../harness/execute/directed/simulated-attempt.ts'
 import { recordOf } from '../../harness/run/directed/judge-attempt.ts'
 import { formOf } from '../../reports/form-attempts.ts'
 import { guaranteesPage } from '../../reports/html/script/guarantees-page.ts'
 
 export function simulatedForms(names: string[], bug?: string) {
-  return planScripts(names, { system: 'raft-kv', set: bug === undefined ? [] : [`bug=${bug}`] }, 1).map((each) => {
+  return prepareAttempts(names, { system: 'raft-kv', set: bug === undefined ? [] : [`bug=${bug}`] }, 1).map((each) => {
     const { scenario, plan } = each
     const attempt = simulateTry(each)
     const record = recordOf(attempt)

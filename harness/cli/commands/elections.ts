@@ -15,7 +15,7 @@ import {
   tableOf,
   writeTable,
 } from '../../execute/elections/table.ts'
-import type { PreparedRun } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { EXIT, worstExitCode } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
 import { MESSAGES, print, printError } from '../terminal/output.ts'

@@ -14,8 +14,8 @@ import {
   writeGuaranteesPage,
 } from '../../../reports/write.ts'
 import { withProject } from '../../execute/directed/own-project.ts'
-import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/plan-attempts.ts'
-import { planOnSystems } from '../../execute/directed/plan-on-systems.ts'
+import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
+import { prepareOnSystems } from '../../execute/directed/prepare-on-systems.ts'
 import { type FormResult, repeatTry, reportedForm, runForms } from '../../execute/directed/run-forms.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
@@ -47,7 +47,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const { names, options } = await loadNamedScripts(args, ofAll)
   const leftOut: LeftOutForm[] = []
   const onCluster = await withProject({ ...options, ...(systems[0] !== undefined && { system: systems[0] }) })
-  const plans = planOnSystems(names, systems, onCluster, randomSeed(), (note, form) => {
+  const plans = prepareOnSystems(names, systems, onCluster, randomSeed(), (note, form) => {
     printMessage(note)
     if (form !== undefined) leftOut.push(form)
   })

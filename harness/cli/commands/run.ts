@@ -16,8 +16,8 @@ import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { integer } from '../../scenario/option-values.ts'
+import { loadRunPreparer, type PreparedRun } from '../../scenario/prepare-run.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
-import { type PreparedRun, runPlanner } from '../../scenario/run-plan.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
@@ -58,7 +58,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   if (paths.length > 0) refuseTogether(scenarioOptions)
   const plans =
     paths.length === 0
-      ? [withPaceOfReplay(await planFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
+      ? [withPaceOfReplay(await prepareFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
       : []
   for (const { scenario, system, refusals } of plans) {
     notePlainWorkload(scenarioOptions.workload, scenario.workload)
@@ -113,17 +113,17 @@ function notePlainWorkload(asked: string | undefined, chosen: string): void {
   printMessage(`workload   '${asked}' runs as '${chosen}', because the client has plain values${late}`)
 }
 
-async function planFromOptions(
+async function prepareFromOptions(
   options: ScenarioOptions & AttachOptions,
   trustPlugins: boolean,
   isDry: boolean,
 ): Promise<PreparedRun> {
-  const planner = await runPlanner(options, trustPlugins)
+  const preparer = await loadRunPreparer(options, trustPlugins)
   const seed = randomSeed()
-  if (isDry) return planner.planOffline(seed)
-  if (!asksForAll(options.nemesis ?? '')) return planner.plan(seed)
+  if (isDry) return preparer.prepareOffline(seed)
+  if (!asksForAll(options.nemesis ?? '')) return preparer.prepare(seed)
   const plan = await interruptible(
-    (terminal) => planner.plan(seed, terminal),
+    (terminal) => preparer.prepare(seed, terminal),
     () => 'removing what was started',
   )
   const { scenario, system, refusals } = plan

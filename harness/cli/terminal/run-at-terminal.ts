@@ -1,7 +1,7 @@
 import { displayPath } from '../../execute/display-path.ts'
 import { executeRun } from '../../execute/execute-run.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
-import type { PreparedRun } from '../../scenario/run-plan.ts'
+import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { interruptible, removingAndKeptIn } from './interruptible.ts'
 import { printMessage } from './output.ts'
 

@@ -13,7 +13,7 @@ import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { clientFileOf } from '../../plugins/vendor-config.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
-import { writePlan } from '../../run/directed/attempt-files.ts'
+import { writeSpec } from '../../run/directed/attempt-files.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
@@ -29,21 +29,21 @@ import { withSettingsRead } from '../read-settings.ts'
 import { ownVersions } from '../version.ts'
 import { testedVersion, withImages } from '../with-images.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './plan-attempts.ts'
+import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
 
 /**
  * Runs the script on fresh clusters until it forces its intended situation or the retries run out, and resolves with
  * every execution. Rejects as `executeRun` does.
  */
 export function attemptInContainers(
-  attemptPlan: PreparedAttempt,
+  prepared: PreparedAttempt,
   system: ContainerSystem,
   out: string,
   observer: Observer,
 ): Promise<Tries> {
   return tryUntilReached(async (attempt) => {
     const onStep = (step: string) => observer.onStep?.(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-    const tried = await tryOnce({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } }, system, out, {
+    const tried = await tryOnce({ ...prepared, plan: { ...prepared.plan, attempt } }, system, out, {
       ...observer,
       onStep,
     })
@@ -81,7 +81,7 @@ async function tryOnce(
   const warnings = warnOfKnownBugs(system, exposure, observer)
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
-  writePlan(store, plan)
+  writeSpec(store, plan)
   keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
   onBegun?.(store.directory)
   onStep('starting')

@@ -7,7 +7,7 @@ import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
 import { Waits } from '../waits.ts'
 import { attemptInContainers } from './container-attempts.ts'
-import type { PreparedAttempt } from './plan-attempts.ts'
+import type { PreparedAttempt } from './prepare-attempts.ts'
 import { simulateAndKeep } from './simulated-attempt.ts'
 import { type SimulatedForm, type SimulatedOptions, simulatedForms } from './simulated-attempts.ts'
 

@@ -26,7 +26,7 @@ import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { attemptPlanOf, type PreparedAttempt, replayOf } from './plan-attempts.ts'
+import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attempts.ts'
 
 type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings'>
 
@@ -37,7 +37,7 @@ export type SimulationTask = { readonly plan: AttemptSpec; readonly first: numbe
 
 export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
   // A new worker thread has none of the plan's plugins yet.
-  const prepared = attemptPlanOf(plan, systemsOf(await loadPlugins(plan.plugins ?? [])))
+  const prepared = resolveAttempt(plan, systemsOf(await loadPlugins(plan.plugins ?? [])))
   return Array.from({ length: count }, (_, i) => simulate({ ...prepared, plan: nthAttempt(plan, first + i) }))
 }
 
@@ -51,12 +51,12 @@ export function nthAttempt(plan: AttemptSpec, i: number): AttemptSpec {
  * times with derived seeds.
  */
 export function simulate(
-  attemptPlan: PreparedAttempt,
+  prepared: PreparedAttempt,
   judgeTry: (tryPlan: PreparedAttempt) => JudgedTry = judgeInMemory,
 ): AttemptResult {
   const reasons: string[] = []
   return simulateUntilReached((attempt) => {
-    const judged = judgeTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
+    const judged = judgeTry({ ...prepared, plan: { ...prepared.plan, attempt } })
     const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
@@ -75,13 +75,13 @@ function judgeInMemory(tryPlan: PreparedAttempt): JudgedTry {
 
 /** Executes the script once in the simulator, and writes its files and reports into a new folder below `out`. */
 export function simulateAndKeep(
-  attemptPlan: PreparedAttempt,
+  prepared: PreparedAttempt,
   out: string,
   observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
-  const { scenario, plan, copies } = attemptPlan
-  const finished = simulateTry(attemptPlan, startedAt, ownVersions())
+  const { scenario, plan, copies } = prepared
+  const finished = simulateTry(prepared, startedAt, ownVersions())
   const name = `${scenario.name}-${plan.form}`
   const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
   try {

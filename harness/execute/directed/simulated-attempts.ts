@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { AttemptResult, FormAttempts, Tries } from '../../../reports/form-attempts.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
 import type { Observer } from '../observer.ts'
-import type { PreparedAttempt } from './plan-attempts.ts'
+import type { PreparedAttempt } from './prepare-attempts.ts'
 import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'
 
 /** A worker thread gets this many attempts at a time, which is about 100 ms of work. */
@@ -68,12 +68,12 @@ export async function* simulatedForms(
 }
 
 function keepAttempt(
-  attemptPlan: PreparedAttempt,
+  prepared: PreparedAttempt,
   out: string,
   observer: Observer,
 ): { readonly result: AttemptResult; readonly tries: Tries } {
   const tries: Tries[number][] = []
-  const result = simulate(attemptPlan, (tryPlan) => {
+  const result = simulate(prepared, (tryPlan) => {
     const kept = simulateAndKeep(tryPlan, out, observer)
     tries.push(kept)
     return kept.record

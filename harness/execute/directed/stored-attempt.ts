@@ -10,7 +10,7 @@ import { type JudgedScript, judgeStoredAttempt } from '../../run/directed/judge-
 import { readHistoryFile } from '../../run/store/reader.ts'
 import { HISTORY_FILE, RECORD_FILE } from '../../run/store/store.ts'
 import { raftLogOf } from '../checkers-of-run.ts'
-import { attemptPlanOf } from './plan-attempts.ts'
+import { resolveAttempt } from './prepare-attempts.ts'
 
 /**
  * Judges the attempt without loading plugins. If its scenario or system comes from a plugin that is not loaded, it
@@ -19,7 +19,7 @@ import { attemptPlanOf } from './plan-attempts.ts'
 export function judgeStored(directory: string): JudgedScript {
   const { plan } = readAttempt(directory)
   if (lacksPlugins(plan)) return storedScript(directory)
-  const parts = attemptPlanOf(plan)
+  const parts = resolveAttempt(plan)
   return judgeStoredAttempt(directory, parts, raftLogOf(parts.system).raftLog)
 }
 

@@ -21,8 +21,8 @@ import { factsOfRun } from '../../run/judge/run-facts.ts'
 import type { StoredRun } from '../../run/store/reader.ts'
 import { PLAN_FILE, SHRUNK_FILE } from '../../run/store/store.ts'
 import { writtenPlan } from '../../run/written-plan.ts'
-import type { PreparedRun } from '../../scenario/run-plan.ts'
-import { isPlanEdited, planStoredRun } from '../../scenario/stored-plan.ts'
+import type { PreparedRun } from '../../scenario/prepare-run.ts'
+import { isPlanEdited, prepareStoredRun } from '../../scenario/prepare-stored-run.ts'
 import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type ClusterShape, stepsOf } from './roles.ts'
 import type { Witnesses } from './suspects.ts'
@@ -46,7 +46,7 @@ export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly
 /** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid, and whatever `ordeal run FOLDER` would throw. */
 export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): Promise<FailedRun> {
   const folder = run.directory
-  const stored = await planStoredRun(folder, options.trustPlugins === true, undefined, false)
+  const stored = await prepareStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { record, history } = recorded(run)
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))

@@ -44,7 +44,7 @@ export type AttemptFacts = Retrying & {
   readonly monitors?: readonly CheckResult[]
 }
 
-export function writePlan(store: RunStore, plan: AttemptSpec): void {
+export function writeSpec(store: RunStore, plan: AttemptSpec): void {
   store.writeJson(SCRIPT_FILE, plan as unknown as Json)
 }
 

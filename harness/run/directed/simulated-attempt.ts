@@ -13,7 +13,7 @@ import { Random } from '../../core/random.ts'
 import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import type { Attempted } from './attempt-clients.ts'
-import { writeAttempt, writePlan } from './attempt-files.ts'
+import { writeAttempt, writeSpec } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import type { FinishedAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
@@ -83,7 +83,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
 /** Writes an attempt to its files: script.json, history.jsonl, play.json and evidence/. */
 export function storeAttempt({ plan, details, evidence }: FinishedAttempt, store: RunStore): void {
   const { story: notes, ...facts } = details
-  writePlan(store, plan)
+  writeSpec(store, plan)
   for (const op of evidence.history.ops()) store.append(op)
   store.flush()
   storeEvidence(evidence.raft, store)

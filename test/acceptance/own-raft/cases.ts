@@ -1,7 +1,7 @@
 /** The forms from outside must hold on correct stores, convict planted mistakes, and find the bugs of three Raft libraries. */
 
 import { isRetried } from '../../../harness/core/results/script-record.ts'
-import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../../../harness/execute/directed/simulated-attempt.ts'
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
 import { besideBusyLoops } from '../support/busy-loops.ts'
@@ -35,7 +35,9 @@ function simulatedTries(prepared, attempt = 1) {
 
 /** The command prints only counts for a simulated form, which would hide a try that the logs contradict. */
 function simulated() {
-  const plans = Array.from({ length: SEEDS }, (_, i) => planScripts([], { system: 'raft-kv', by: 'outside' }, i + 1))
+  const plans = Array.from({ length: SEEDS }, (_, i) =>
+    prepareAttempts([], { system: 'raft-kv', by: 'outside' }, i + 1),
+  )
   const figures = { seeds: SEEDS, ...figuresOf(plans.flat().map((prepared) => simulatedTries(prepared))) }
   return { figures, met: isConfirmedByLogs(figures) }
 }

@@ -12,7 +12,7 @@ import type { DirectedScenario, Script, ScriptCommand } from '../../../harness/c
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../harness/core/results/script-record.ts'
 import { leaderCrashAfterCommit } from '../../../harness/directed/raft/leader-crash-after-commit.ts'
 import { minorityWriteCommittedLater } from '../../../harness/directed/raft/minority-write-committed-later.ts'
-import { writePlan } from '../../../harness/run/directed/attempt-files.ts'
+import { writeSpec } from '../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../harness/run/directed/judge-stored-attempt.ts'
 import { RunStore } from '../../../harness/run/store/store.ts'
@@ -41,7 +41,7 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
     attempt: 1,
   }
   const store = RunStore.createNamed(root, scenario.name, 'try1', new Date())
-  writePlan(store, plan)
+  writeSpec(store, plan)
   await runContainerAttempt({
     scenario,
     system,

@@ -6,13 +6,13 @@ import { readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../harness/core/random.ts'
-import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { ordeal, ordealHere } from '../../support/ordeal-command.ts'
 import { renamedSystem, withFiles } from '../../support/plan-runs.ts'
 
 const SAMPLES = Number(process.env.STORED_SAMPLES ?? 6)
 const BUGS = ['none', 'none', 'ack-on-leader-write', 'log-before-fsync', 'vote-without-log-check']
-const FORMS = planScripts([], { system: 'raft-kv' }, 0)
+const FORMS = prepareAttempts([], { system: 'raft-kv' }, 0)
 
 /** The kinds take turns, and the first three of every twelve samples have a plugin, so six have every combination. */
 const hasPlugin = (seed) => seed % 12 < 3

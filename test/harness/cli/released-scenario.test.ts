@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { planStoredRun } from '../../../harness/scenario/stored-plan.ts'
+import { prepareStoredRun } from '../../../harness/scenario/prepare-stored-run.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 /** The configuration of a run, exactly as ordeal 0.1.0 stored it. */
@@ -32,7 +32,7 @@ it('runs a stored scenario with the defaults of settings that were added later',
   const file = join(temporaryFolder(), 'scenario.json')
   writeFileSync(file, JSON.stringify(STORED))
   // It names an image, so it needs trust.
-  const { scenario } = await planStoredRun(file, true)
+  const { scenario } = await prepareStoredRun(file, true)
   expect(scenario).toMatchObject(STORED)
   expect(scenario.settings['compaction']).toBe('default')
 })

@@ -3,11 +3,12 @@ import { nodesLedBy } from '../../../harness/core/roles.ts'
 import { lookForLeader } from '../../../harness/execute/look-for-leader.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { scheduleForFoundLeader } from '../../../harness/run/schedule-of.ts'
-import { runPlanner } from '../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 const own = defineSystem({ name: 'own', image: 'own', port: 1, client: () => ({}) })
-const planned = async (options) => (await runPlanner({ system: 'own', ownSystems: [own], ...options })).planOffline(1)
+const planned = async (options) =>
+  (await loadRunPreparer({ system: 'own', ownSystems: [own], ...options })).prepareOffline(1)
 
 async function usesLeader(run, leader) {
   const cluster = { nodes: NODES, isLeaderInferred: true, leader: async () => leader }

@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
 import { judge, run } from '../../../harness/index.ts'
 import { circumstancesOf } from '../../../harness/run/judge/judge.ts'
@@ -119,7 +119,7 @@ describe('the monitors', () => {
 
 describe('an attempt whose facts hold despite a defect', () => {
   const FORM = 'leader-crash-after-commit:small'
-  const prepare = () => planScripts([FORM], { system: 'raft-kv', set: ['bug=log-before-fsync'] }, 1)[0]
+  const prepare = () => prepareAttempts([FORM], { system: 'raft-kv', set: ['bug=log-before-fsync'] }, 1)[0]
 
   it('is invalid, also when it is checked or repeated, but its guarantee is not called violated', async () => {
     const out = temporaryFolder()

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { run, SYSTEMS } from '../../../harness/index.ts'
-import { runPlanner } from '../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { guarantee, scenario, scenarios } from '../../../harness/vitest.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
@@ -118,9 +118,9 @@ it('plugins that load at the same time keep their own folders and files, and eac
     )
     return join(out, name, 'server.mjs')
   })
-  const planners = await Promise.all([...files, files[0]].map((system) => runPlanner({ system })))
+  const preparers = await Promise.all([...files, files[0]].map((system) => loadRunPreparer({ system })))
   expect(
-    planners.map(({ system, code }) => [system.open({ address: '127.0.0.1' }, {}).folder, code[0].files.length]),
+    preparers.map(({ system, code }) => [system.open({ address: '127.0.0.1' }, {}).folder, code[0].files.length]),
   ).toEqual(['a', 'b', 'a'].map((name) => [join(out, name), 3]))
 })
 
@@ -131,8 +131,8 @@ it('a system that one run has registered can be named by the next', async () => 
 
 it('each attached cluster keeps its own system, and registers none', async () => {
   // A plan contacts no server and starts no client.
-  const plan = (workload) => runPlanner({ servers: '127.0.0.1:1', client: 'true', workload })
-  const planners = [await plan('register'), await plan('set')]
-  expect(planners.map((each) => each.planOffline(1).system.functions.includes('add'))).toEqual([false, true])
+  const plan = (workload) => loadRunPreparer({ servers: '127.0.0.1:1', client: 'true', workload })
+  const preparers = [await plan('register'), await plan('set')]
+  expect(preparers.map((each) => each.prepareOffline(1).system.functions.includes('add'))).toEqual([false, true])
   expect(SYSTEMS.map(({ name }) => name)).not.toContain('attached')
 })

@@ -9,7 +9,7 @@ import { readComposeFile } from '../../../harness/runtime/docker/compose/compose
 import { runCompose } from '../../../harness/runtime/docker/compose/compose-program.ts'
 import { isolateProject } from '../../../harness/runtime/docker/compose/isolate-project.ts'
 import { projectPreview } from '../../../harness/scenario/attach-option.ts'
-import { runPlanner } from '../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { asTyped } from '../../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
@@ -32,7 +32,7 @@ describe('a compose file', needs(COMPOSE), () => {
   let folder = ''
   let compose = ''
   const planned = async (options = {}) =>
-    (await runPlanner({ compose, ...OPTIONS, ...options })).planOffline(1).scenario
+    (await loadRunPreparer({ compose, ...OPTIONS, ...options })).prepareOffline(1).scenario
   beforeEach(() => {
     vi.stubEnv('PATH', withCompose().PATH)
     folder = join(temporaryFolder(), 'my shop')
@@ -98,17 +98,17 @@ describe('a compose file', needs(COMPOSE), () => {
       worker: { image, 'x-ordeal': { needed: true } },
     }
     writeFileSync(compose, JSON.stringify({ services }))
-    const { roles } = (await runPlanner({ compose, nemesis: 'none', ...options })).draft()
+    const { roles } = (await loadRunPreparer({ compose, nemesis: 'none', ...options })).draft()
     expect(Object.fromEntries(roles.map(({ role, needed }) => [role, needed]))).toEqual({ ui: unnamed, logs: 'no' })
   })
 
   it('takes a plan for two leaders in a row if each member is a service', async () => {
     writeFileSync(compose, 'services: { a: { image: etcd }, b: { image: etcd }, c: { image: etcd } }')
-    expect((await runPlanner({ compose, system: 'etcd', nemesis: 'failover' })).draft().plans).toHaveLength(1)
+    expect((await loadRunPreparer({ compose, system: 'etcd', nemesis: 'failover' })).draft().plans).toHaveLength(1)
   })
 
   it("is not reported under the version of ordeal's own image", async () => {
-    const scenario = (await runPlanner({ compose, system: 'etcd', nemesis: 'none' })).draft()
+    const scenario = (await loadRunPreparer({ compose, system: 'etcd', nemesis: 'none' })).draft()
     expect(runFacts({ scenario, versions: {} })[0]).toBe('etcd')
   })
 
@@ -154,7 +154,7 @@ describe('a compose file', needs(COMPOSE), () => {
     const client = `while read -r line; do echo '{"id":1,"type":"ok","value":"'$(env | grep ^AWS_)'"}'; done`
     expect(replayCommand(await planned({ port: '80', client }))).not.toMatch(/standIn|object/)
     const node = { name: 'orders', address: '127.0.0.2', services: { bus: '127.0.0.3:4566' } }
-    const { system } = await runPlanner({ compose, ...OPTIONS, port: '80', client })
+    const { system } = await loadRunPreparer({ compose, ...OPTIONS, port: '80', client })
     const opened = system.open(node, {})
     const { value } = await opened.invoke({ f: 'read', value: null }, 30_000).finally(() => opened.close())
     expect(value).not.toContain('=own')
@@ -213,7 +213,7 @@ describe('a compose file', needs(COMPOSE), () => {
   })
 
   it('gives a client the address of each service, and during the client check only the closed one', async () => {
-    const { system } = await runPlanner({ compose, ...OPTIONS })
+    const { system } = await loadRunPreparer({ compose, ...OPTIONS })
     const seen = async (node) => {
       const client = system.open({ name: 'orders', ...node }, {})
       return (await client.invoke({ f: 'read', value: null }, 30_000).finally(() => client.close())).value
@@ -239,12 +239,12 @@ describe('a compose file', needs(COMPOSE), () => {
   it('is found beside a suite, whose cells keep their own variables and clients', async () => {
     const matrix = { env: [{ REPLICAS: 1 }, { REPLICAS: 2 }], workload: ['eventually', 'register'] }
     const { cells } = expandSuite({ ...OPTIONS, compose: 'compose.yaml', client: 'true', matrix })
-    const planners = []
+    const preparers = []
     for (const { options } of cells)
-      planners.push(await runPlanner(asTyped(withPathsFromHere(options, join(folder, 'suite.yaml')))))
+      preparers.push(await loadRunPreparer(asTyped(withPathsFromHere(options, join(folder, 'suite.yaml')))))
     expect(cells[3]?.name).toBe('register kill:orders REPLICAS=2')
-    expect(planners.map((planner) => planner.draft().nodes)).toEqual([2, 2, 3, 3])
-    expect(planners[0].draft().attached.client).toMatch(/^cd '.*my shop' .*; true$/)
+    expect(preparers.map((preparer) => preparer.draft().nodes)).toEqual([2, 2, 3, 3])
+    expect(preparers[0].draft().attached.client).toMatch(/^cd '.*my shop' .*; true$/)
   })
 })
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../../harness/contracts/declared-by.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
-import { planAgain, planScripts } from '../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAgain, prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { withSettingsRead } from '../../../harness/execute/read-settings.ts'
 import { readConfigFile } from '../../../harness/plugins/vendor-config.ts'
 import { checkScenario } from '../../../harness/scenario/check-scenario.ts'
@@ -176,10 +176,10 @@ describe('the user’s settings', () => {
   })
 
   it('lose only the tuning that a directed scenario needs, also when its attempt is repeated', () => {
-    const { plan } = planScripts([], PRODUCTION.etcd, 1).find((each) => each.plan.settings.elections === 'slow')
+    const { plan } = prepareAttempts([], PRODUCTION.etcd, 1).find((each) => each.plan.settings.elections === 'slow')
     expect(started(plan).environment).toMatchObject({ ETCD_SNAPSHOT_COUNT: '5000' })
     expect(started(plan).environment).not.toHaveProperty('ETCD_ELECTION_TIMEOUT')
-    expect(planAgain(plan, []).plan).toEqual(plan)
+    expect(prepareAgain(plan, []).plan).toEqual(plan)
   })
 
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { defaultWorkload } from '../../../harness/scenario/default-workload.ts'
-import { runPlanner } from '../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { timelineOf } from '../../../harness/scenario/timeline.ts'
 import { SHIPPED_SYSTEMS } from '../../../systems/index.ts'
 
@@ -9,7 +9,7 @@ describe('the default workload', () => {
   it('lets every shipped system run with no other option', async () => {
     const workloads = {}
     for (const { name } of SHIPPED_SYSTEMS)
-      workloads[name] = timelineOf((await runPlanner({ system: name })).planOffline(1)).scenario.workload
+      workloads[name] = timelineOf((await loadRunPreparer({ system: name })).prepareOffline(1)).scenario.workload
     expect(workloads).toMatchObject({
       'raft-kv': 'register',
       'txn-kv': 'append',

@@ -4,7 +4,7 @@ import { DataPort } from '../../../harness/runtime/docker/ports/data-port.ts'
 import { InsidePort } from '../../../harness/runtime/docker/ports/inside-port.ts'
 import { rehearsePlans } from '../../../harness/scenario/check-plans.ts'
 import { requireMishapsPossible } from '../../../harness/scenario/mishap-steps.ts'
-import { runPlanner } from '../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 
@@ -31,7 +31,7 @@ it.each([
   ['exec: n3, command: ls', /^possible$/],
   ['exec: n2, command: [ls]', /^possible$/],
 ])('before the clients begin, { %s } gives %s', async (step, expected) => {
-  const run = (await runPlanner({ system: 'etcd', nodes: '3', nemesis: `[{ ${step} }]` })).planOffline(1)
+  const run = (await loadRunPreparer({ system: 'etcd', nodes: '3', nemesis: `[{ ${step} }]` })).prepareOffline(1)
   const of = { data: new DataPort(nodesOf()), inside: new InsidePort(nodesOf()) }
   const cluster = { nodes: NAMES, ports: { obstacle: (each, node) => of[each.port].obstacle(each, node) } }
   const error = await requireMishapsPossible(cluster, rehearsePlans(run, run.faultPlans)).catch((thrown) => thrown)

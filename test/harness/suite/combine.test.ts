@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { changesSince } from '../../../harness/suite/baseline.ts'
 import { combine } from '../../../harness/suite/combine.ts'
-import type { Attempt, Journal } from '../../../harness/suite/journal.ts'
+import type { Journal, JournalEntry } from '../../../harness/suite/journal.ts'
 import { suiteJunit } from '../../../reports/suite/junit.ts'
 import { suitePage } from '../../../reports/suite/page.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
@@ -13,7 +13,7 @@ const BROKEN = { cell: 0, seed: 1, error: 'a plugin threw' }
 const CUT_OFF = { cell: 0, seed: 2, cutOff: true, seconds: 2 } as const
 const HUNG = { ...CUT_OFF, seconds: 60 }
 
-function failed(text: string, seed = 1): Attempt {
+function failed(text: string, seed = 1): JournalEntry {
   return {
     ...PASSED,
     seed,
@@ -24,7 +24,7 @@ function failed(text: string, seed = 1): Attempt {
   }
 }
 
-function journal(id: string, attempts: readonly Attempt[], seeds?: readonly number[], name = 'c'): Journal {
+function journal(id: string, attempts: readonly JournalEntry[], seeds?: readonly number[], name = 'c'): Journal {
   const plan = { name, file: name, identity: {}, cells: [{ name, line: 1, ...(seeds && { seeds }) }] }
   return { id, directory: id, plan, shard: { index: 1, total: 1 }, attempts, isFinished: true }
 }

@@ -10,11 +10,11 @@ import { connect, type Socket } from 'node:net'
  * - refused: nothing listens on the port, but packets passed in both directions.
  * - silent: no reply arrived in time.
  */
-export type Attempt = 'connected' | 'refused' | 'silent'
+export type ConnectResult = 'connected' | 'refused' | 'silent'
 
 export type Address = { readonly address: string; readonly port: number }
 
-export async function attempt(to: Address, withinMs: number): Promise<Attempt> {
+export async function attempt(to: Address, withinMs: number): Promise<ConnectResult> {
   const { end, socket } = await open(to, withinMs)
   // Close an established connection with a TCP reset, and destroy one that is still connecting. Node would delay the
   // reset until it connects, which may be after the fault.
@@ -62,11 +62,11 @@ export class Witness {
 function open(
   { address, port }: Address,
   withinMs: number,
-): Promise<{ readonly end: Attempt; readonly socket: Socket }> {
+): Promise<{ readonly end: ConnectResult; readonly socket: Socket }> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port })
     const timer = setTimeout(() => done('silent'), withinMs)
-    const done = (end: Attempt) => {
+    const done = (end: ConnectResult) => {
       clearTimeout(timer)
       resolve({ end, socket })
     }

@@ -1,9 +1,9 @@
 /** Judges from probe results whether the links between clients and nodes are cut, stalled or reset as requested. */
-import type { Attempt } from './attempts.ts'
+import type { ConnectResult } from './attempts.ts'
 import type { ClientRule } from './rules.ts'
 
 export type Finding = {
-  readonly newConnection: Attempt
+  readonly newConnection: ConnectResult
   readonly oldConnection: 'none' | 'open' | 'reset'
   readonly packetsMet: number
   /**

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { crashPointsPlan, itemOfPoint } from '../../../../harness/core/crash-points.ts'
 import { withDamage } from '../../../../harness/core/results/crash-points.ts'
 import { checkCrashPoints } from '../../../../harness/scenario/check-crash-points.ts'
-import { runPlanner } from '../../../../harness/scenario/run-plan.ts'
+import { loadRunPreparer } from '../../../../harness/scenario/prepare-run.ts'
 import { cut } from '../../../../nemesis/families/cut.ts'
 import { htmlReport } from '../../../../reports/html/page.ts'
 import { textReport } from '../../../../reports/text/run.ts'
@@ -172,7 +172,7 @@ describe('crash points', () => {
     ['--system etcd --nemesis crash-points:n1:n2', 'names no crash points'],
   ])('refuse %s', async (options, message) => {
     const typed = Object.fromEntries([...options.matchAll(/--(\w+) (\S+)/g)].map(([, name, value]) => [name, value]))
-    await expect(runPlanner(typed).then(({ draft }) => draft())).rejects.toThrow(message)
+    await expect(loadRunPreparer(typed).then(({ draft }) => draft())).rejects.toThrow(message)
   })
 
   it('need servers in containers', async () => {

@@ -1,5 +1,5 @@
 /** Runs forms from outside on the simulated store. A disguise changes what they see of it, so that it behaves like other stores. */
-import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
@@ -11,7 +11,7 @@ export const [SURVIVES, ROLLED_BACK, LATER] = [
 ]
 
 export function finished(name, { disguise = () => ({}), scenario = {}, seed = 1, ...options } = {}) {
-  const [prepared] = planScripts([name], { system: 'raft-kv', ...options }, seed)
+  const [prepared] = prepareAttempts([name], { system: 'raft-kv', ...options }, seed)
   const { system, plan } = prepared
   const real = startSimCluster(system, { nodes: plan.nodes, settings: plan.settings, seed })
   const changed = disguise(real)

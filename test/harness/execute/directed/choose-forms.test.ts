@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { planAgain, planScripts, replayOf } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { defineSystem } from '../../../../harness/plugins/define-system.ts'
 import { expandSuite } from '../../../../harness/suite/cells.ts'
 import { SHIPPED_SYSTEMS } from '../../../../systems/index.ts'
@@ -16,7 +16,7 @@ const mine = (fields = {}) => ({
 /** Returns the number of nodes of each form, or the reason why it is left out. */
 function planned(options, names = []) {
   const leftOut = []
-  const plans = planScripts(names, options, 1, (_, { name, reason }) => leftOut.push([name, reason]))
+  const plans = prepareAttempts(names, options, 1, (_, { name, reason }) => leftOut.push([name, reason]))
   return Object.fromEntries([...plans.map(({ plan }) => [`${plan.scenario}:${plan.form}`, plan.nodes]), ...leftOut])
 }
 
@@ -64,9 +64,9 @@ describe('the forms from outside', () => {
   })
 
   it('keep a chosen size when they are repeated', () => {
-    const [{ plan }] = planScripts([FIRST], { nodes: '5' }, 1)
+    const [{ plan }] = prepareAttempts([FIRST], { nodes: '5' }, 1)
     expect(replayOf(plan)).toContain('--nodes 5')
-    expect(planAgain(plan, []).plan).toEqual(plan)
+    expect(prepareAgain(plan, []).plan).toEqual(plan)
   })
 
   it('cut the power in containers only on request', () => {

@@ -5,7 +5,12 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { acceptsAnyFunction } from '../../../../harness/contracts/workload.ts'
 import { parseAttemptSpec } from '../../../../harness/core/results/attempt-schema.ts'
 import { withProject } from '../../../../harness/execute/directed/own-project.ts'
-import { attemptPlanOf, planAgain, planScripts, replayOf } from '../../../../harness/execute/directed/plan-attempts.ts'
+import {
+  prepareAgain,
+  prepareAttempts,
+  replayOf,
+  resolveAttempt,
+} from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { cellRunner } from '../../../../harness/suite/cell-runner.ts'
 import { COMPOSE, withCompose } from '../../../support/compose-program.ts'
 import { ordeal, temporaryFolder } from '../../../support/ordeal-command.ts'
@@ -17,7 +22,7 @@ const ALWAYS_OK = `while read -r line; do echo '{"id":1,"type":"ok","value":null
 
 describe('the guarantees of a compose file', needs(COMPOSE), () => {
   let compose = ''
-  const planned = async (options = {}) => planScripts([], await withProject({ compose, ...OPTIONS, ...options }), 1)
+  const planned = async (options = {}) => prepareAttempts([], await withProject({ compose, ...OPTIONS, ...options }), 1)
   beforeEach(() => {
     vi.stubEnv('PATH', withCompose().PATH)
     vi.stubEnv('KV_TOKEN', 'correct-horse')
@@ -43,13 +48,13 @@ describe('the guarantees of a compose file', needs(COMPOSE), () => {
     expect(replayOf(plan)).toContain(
       `${compose} --others dashboard --port 80 --client 'client --token {secret:KV_TOKEN}'`,
     )
-    expect(planAgain(parseAttemptSpec(plan), []).plan).toEqual(plan)
-    expect(() => planAgain({ ...plan, attached: { ...plan.attached, compose: undefined } }, [])).toThrow(
+    expect(prepareAgain(parseAttemptSpec(plan), []).plan).toEqual(plan)
+    expect(() => prepareAgain({ ...plan, attached: { ...plan.attached, compose: undefined } }, [])).toThrow(
       'fresh cluster',
     )
     vi.stubEnv('KV_TOKEN', undefined)
-    expect(() => planAgain(plan, [])).toThrow(expect.objectContaining({ code: 'SECRET_MISSING' }))
-    for (const each of [system, attemptPlanOf(plan).system]) {
+    expect(() => prepareAgain(plan, [])).toThrow(expect.objectContaining({ code: 'SECRET_MISSING' }))
+    for (const each of [system, resolveAttempt(plan).system]) {
       expect(each.roles).toMatchObject([...Array(3).fill({ role: 'kv' }), { role: 'dashboard', clients: false }])
       expect(acceptsAnyFunction(each)).toBe(true)
     }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { NotReached } from '../../../../harness/contracts/script.ts'
-import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 
@@ -19,7 +19,11 @@ it('stops at the first violation on request, and every report names the form tha
 })
 
 it('leaves out only the forms from outside after one of them has found no leader', async () => {
-  const [first, ...others] = planScripts([FIRST, SECOND, 'leader-crash-after-commit:small'], { system: 'raft-kv' }, 1)
+  const [first, ...others] = prepareAttempts(
+    [FIRST, SECOND, 'leader-crash-after-commit:small'],
+    { system: 'raft-kv' },
+    1,
+  )
   function* script() {
     yield { do: 'sleep', ms: 1 }
     throw new NotReached('no node leads', { triesMax: 1, isHopeless: true })

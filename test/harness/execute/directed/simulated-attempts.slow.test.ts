@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { simulate } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { type SimulatedForm, simulatedForms } from '../../../../harness/execute/directed/simulated-attempts.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
@@ -12,12 +12,12 @@ const SMALL = 'leader-crash-after-commit:small'
 
 async function forms(names: readonly string[], repeat: number, out = temporaryFolder()): Promise<SimulatedForm[]> {
   const found: SimulatedForm[] = []
-  for await (const form of simulatedForms(planScripts(names, SYSTEM, 1), { repeat, out }, {})) found.push(form)
+  for await (const form of simulatedForms(prepareAttempts(names, SYSTEM, 1), { repeat, out }, {})) found.push(form)
   return found
 }
 
 describe('every form of every guarantee on raft-kv', () => {
-  const names = planScripts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+  const names = prepareAttempts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
   it.each(names)('%s reaches its situation at the first try and holds, for each of ten seeds', async (name) => {
     const [form] = await forms([name], 10)
@@ -53,11 +53,11 @@ describe('a directed scenario catches a planted bug and names the affected log e
 
 describe('simulated attempts', () => {
   it('give the same result for the same seed, and a different duration for another seed', () => {
-    const [attemptPlan] = planScripts([SMALL], { ...SYSTEM, seed: '7' }, 1)
-    if (attemptPlan === undefined) throw new Error('nothing was planned')
-    expect(simulate(attemptPlan)).toEqual(simulate(attemptPlan))
-    const other = { ...attemptPlan, plan: { ...attemptPlan.plan, seed: 8 } }
-    expect(simulate(other).seconds).not.toBe(simulate(attemptPlan).seconds)
+    const [prepared] = prepareAttempts([SMALL], { ...SYSTEM, seed: '7' }, 1)
+    if (prepared === undefined) throw new Error('nothing was planned')
+    expect(simulate(prepared)).toEqual(simulate(prepared))
+    const other = { ...prepared, plan: { ...prepared.plan, seed: 8 } }
+    expect(simulate(other).seconds).not.toBe(simulate(prepared).seconds)
   })
 
   it('arrive in the order of their seeds, with and without worker threads', async () => {
@@ -78,7 +78,7 @@ describe('simulated attempts', () => {
 
   it.each([50, 400])('stop early when the signal aborts a series of %i', async (repeat) => {
     const stop = new AbortController()
-    const plans = planScripts([SMALL], SYSTEM, 1)
+    const plans = prepareAttempts([SMALL], SYSTEM, 1)
     let finished = 0
     const onProgress = () => {
       finished++

@@ -11,7 +11,7 @@ import {
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
-import { readAttempt, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
+import { readAttempt, writeSpec } from '../../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
 import { RunStore, storedKind } from '../../../../harness/run/store/store.ts'
@@ -64,7 +64,7 @@ async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scri
     attempt: 1,
   }
   const store = RunStore.createNamed(root, 'sample', 'try1', new Date(0))
-  writePlan(store, plan)
+  writeSpec(store, plan)
   await runContainerAttempt({
     scenario: directed,
     system: etcd,

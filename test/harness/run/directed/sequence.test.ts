@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { CONVICTIONS } from '../../../../systems/raft-kv/bugs/convictions.ts'
@@ -75,7 +75,7 @@ describe('the sequence of an attempt that held', () => {
 })
 
 describe('the sequence of an attempt that went wrong', () => {
-  const attempt = simulateTry(planScripts(['leader-crash-after-commit:small'], { system: 'raft-kv' }, 1)[0])
+  const attempt = simulateTry(prepareAttempts(['leader-crash-after-commit:small'], { system: 'raft-kv' }, 1)[0])
 
   it('does not claim that the nodes restarted if the healing stopped', () => {
     const details = { ...attempt.details, stopped: 'healing: n1 did not start', stoppedAfterScript: true }

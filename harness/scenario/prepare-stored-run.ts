@@ -1,4 +1,4 @@
-/** Plans a run again from a scenario file or from the folder of a run, and obeys what a user has edited there. */
+/** Prepares a run again from a scenario file or from the folder of a run, and obeys what a user has edited there. */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -18,7 +18,7 @@ import { loadFaults, pathFromHere } from './load-faults.ts'
 import { refuseOtherKinds } from './other-folders.ts'
 import type { Parts } from './parts.ts'
 import { partsOfScenario } from './parts.ts'
-import { type PreparedRun, runPlanOf } from './run-plan.ts'
+import { type PreparedRun, prepareRun } from './prepare-run.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
 const DIGEST_FILE = 'plan.sha256'
@@ -44,7 +44,7 @@ export function isPlanEdited(directory: string): boolean {
  * Prepares a rerun of a stored run. Without `trustPlugins`, it refuses the run's code, images and servers unless a run on this machine
  * signed them. If the user edited the stored faults, it uses the edits and calls `onMessage`, unless `obeysEdits` is false.
  */
-export async function planStoredRun(
+export async function prepareStoredRun(
   path: string,
   trustPlugins: boolean,
   onMessage: (line: string) => void = () => {},
@@ -69,10 +69,10 @@ export async function planStoredRun(
   const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
   const tested = inFile(file, () => partsOfScenario(stored, [attached ?? [], systemsOf(plugins)].flat()))
   if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
-    const plan = await fromWrittenPlan(folder, stored, tested, trustPlugins)
+    const prepared = await fromWrittenPlan(folder, stored, tested, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'
     onMessage(`${join(folder, PLAN_FILE)} ${why}, so it runs in place of the scenario's faults and of ${SCHEDULE_FILE}`)
-    return { ...plan, plugins }
+    return { ...prepared, plugins }
   }
   const { nemeses, plans = [] } = stored
   const randomFiles = nemeses.flatMap(({ from }) => from ?? [])
@@ -86,10 +86,10 @@ export async function planStoredRun(
   if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
   const scenario = inFile(file, () => checkScenario(stored, parts, faultPlans))
   const schedule = folder === undefined || !obeysEdits ? undefined : differingSchedule(folder, { ...parts, scenario })
-  if (folder === undefined || schedule === undefined) return runPlanOf({ ...parts, scenario }, faults, plugins)
+  if (folder === undefined || schedule === undefined) return prepareRun({ ...parts, scenario }, faults, plugins)
   onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
   const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), parts, faultPlans))
-  return { ...runPlanOf({ ...parts, scenario: obeyed }, faults, plugins), schedule }
+  return { ...prepareRun({ ...parts, scenario: obeyed }, faults, plugins), schedule }
 }
 
 /** The plan.yaml that a run wrote holds all its faults, including the random ones, and the run's length. */
@@ -109,7 +109,7 @@ async function fromWrittenPlan(
   const draft = { ...rest, plans: loaded.map(({ request }) => request) }
   const name = stored.name === scenarioName(stored) ? scenarioName(draft) : stored.name
   const length = lengthOfPlans({ ...parts, scenario: withAllSettings(draft, parts) }, plans)
-  return runPlanOf({ ...parts, scenario: checkScenario({ ...draft, name, ...length }, parts, plans) }, faults, [])
+  return prepareRun({ ...parts, scenario: checkScenario({ ...draft, name, ...length }, parts, plans) }, faults, [])
 }
 
 function needsFolder(file: string): UsageError {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { parseAttemptSpec } from '../../../../harness/core/results/attempt-schema.ts'
 import { SCENARIOS } from '../../../../harness/directed/index.ts'
-import { planAgain, planScripts } from '../../../../harness/execute/directed/plan-attempts.ts'
+import { prepareAgain, prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 
-const again = (plan) => planAgain(parseAttemptSpec(JSON.parse(JSON.stringify(plan)))).plan
+const again = (plan) => prepareAgain(parseAttemptSpec(JSON.parse(JSON.stringify(plan)))).plan
 
 describe('a stored attempt that is planned again', () => {
   it.each([
@@ -13,20 +13,20 @@ describe('a stored attempt that is planned again', () => {
     { system: 'rabbitmq' },
     { system: 'kafka' },
   ])('keeps every choice of each guarantee on $system', (options) => {
-    const plans = planScripts([], options, 7).map(({ plan }) => ({ ...plan, attempt: 2 }))
+    const plans = prepareAttempts([], options, 7).map(({ plan }) => ({ ...plan, attempt: 2 }))
     expect(plans.map(again)).toEqual(plans)
   })
 
   it('keeps every choice of the scenarios that are about one system', () => {
     const plans = SCENARIOS.flatMap(({ name, systems }) =>
-      systems ? planScripts([name], { system: systems[0] }, 7) : [],
+      systems ? prepareAttempts([name], { system: systems[0] }, 7) : [],
     ).map(({ plan }) => plan)
     expect(plans).not.toEqual([])
     expect(plans.map(again)).toEqual(plans)
   })
 
   it('is refused if an edit has made a field or a setting invalid', () => {
-    const [{ plan }] = planScripts([], { system: 'raft-kv' }, 7)
+    const [{ plan }] = prepareAttempts([], { system: 'raft-kv' }, 7)
     expect(() => again({ ...plan, attempt: 0 })).toThrow(expect.objectContaining({ code: 'SCENARIO_FORMAT' }))
     expect(() => again({ ...plan, settings: { reads: 'fast' } })).toThrow(
       expect.objectContaining({ code: 'SETTING_VALUE' }),

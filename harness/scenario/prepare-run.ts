@@ -24,7 +24,7 @@ export type PreparedRun = ResolvedScenario & {
   /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
   readonly retriesMissed?: boolean
   /** For `--nemesis all`, prepares the same run again without the fault types that turned out not to work on the started servers. */
-  readonly replan?: (refusals: Refusals) => PreparedRun
+  readonly prepareWithout?: (refusals: Refusals) => PreparedRun
   /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */
   readonly nemeses: readonly UserCode[]
   /** The paths, as the user typed them, of the files in `nemeses` that export fault families. */
@@ -35,7 +35,7 @@ export type PreparedRun = ResolvedScenario & {
   readonly plugins: readonly UserCode[]
 }
 
-export type RunPlanner = {
+export type RunPreparer = {
   readonly system: System
   /** The user's plugins, families and plans, as they were loaded. */
   readonly code: readonly UserCode[]
@@ -44,17 +44,20 @@ export type RunPlanner = {
    * all`, it may therefore include faults that the engine's kernel cannot inject.
    */
   draft(): Scenario
-  /** Plans a run as `plan` does, but without contacting the engine, so `--nemesis all` may include faults that the engine refuses. */
-  planOffline(seed: number): PreparedRun
+  /** Prepares a run as `prepare` does, but without contacting the engine, so `--nemesis all` may include faults that the engine refuses. */
+  prepareOffline(seed: number): PreparedRun
   /**
-   * Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel, and
+   * Prepares a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel, and
    * `observer` follows the build of the image for that.
    */
-  plan(seed: number, observer?: ImageObserver): Promise<PreparedRun>
+  prepare(seed: number, observer?: ImageObserver): Promise<PreparedRun>
 }
 
 /** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
-export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPlugins = false): Promise<RunPlanner> {
+export async function loadRunPreparer(
+  typed: ScenarioOptions & AttachOptions,
+  trustPlugins = false,
+): Promise<RunPreparer> {
   const { options: named, plugins } = await loadNamed(typed)
   const running = await attachedBy(named)
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
@@ -67,24 +70,24 @@ export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPl
     return { ...parts, scenario: scenarioFromOptions(options, seed, faults.own, running, faults.plans, parts) }
   }
   const isAll = asksForAll(options.nemesis ?? '')
-  const planOf = (run: ResolvedScenario): PreparedRun => ({
-    ...runPlanOf(run, faults, plugins),
+  const prepare = (run: ResolvedScenario): PreparedRun => ({
+    ...prepareRun(run, faults, plugins),
     ...(isAll && {
       retriesMissed: true,
-      replan: (more: Refusals) => planOf(resolved(run.scenario.seed, { ...run.refusals, ...more })),
+      prepareWithout: (more: Refusals) => prepare(resolved(run.scenario.seed, { ...run.refusals, ...more })),
     }),
   })
   return {
     system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
     draft: () => resolved(0).scenario,
-    planOffline: (seed) => planOf(resolved(seed)),
-    plan: async (seed, observer = {}) =>
-      planOf(resolved(seed, isAll ? await tryForAll(found.system, observer) : undefined)),
+    prepareOffline: (seed) => prepare(resolved(seed)),
+    prepare: async (seed, observer = {}) =>
+      prepare(resolved(seed, isAll ? await tryForAll(found.system, observer) : undefined)),
   }
 }
 
-export function runPlanOf(
+export function prepareRun(
   { scenario, ...parts }: ResolvedScenario,
   faults: LoadedFaults,
   plugins: readonly UserCode[],

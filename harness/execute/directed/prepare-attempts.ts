@@ -72,7 +72,7 @@ const LOAD_RATE = 100
  * the options give a seed.
  * Throws UsageError for an unknown name, variant, system or setting, and if nothing is left to run.
  */
-export function planScripts(
+export function prepareAttempts(
   names: readonly string[],
   options: ScriptOptions,
   randomSeed: number,
@@ -83,7 +83,7 @@ export function planScripts(
   const tested = { ...cluster, settings: (options.stored ?? configure(cluster.system, options, place)).settings }
   const { chosen, leftOut } = chooseForms(names, tested, options)
   const choices = tested.attached === undefined ? choicesOf(tested.system, options, randomSeed) : {}
-  const plans = chosen.map((each) => planAttempt(tested, each, options, choices))
+  const plans = chosen.map((each) => prepareAttempt(tested, each, options, choices))
   for (const { reason, ...each } of leftOut) {
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })
@@ -121,7 +121,7 @@ function notSimulated(subject: string): UsageError {
 }
 
 /** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
-export function attemptPlanOf(plan: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
+export function resolveAttempt(plan: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
   const { attached, roles } = plan
   const scenario = scenarioNamed(plan.scenario)
   const named = () => systemAmong(ownSystems, plan.system)
@@ -132,7 +132,7 @@ export function attemptPlanOf(plan: AttemptSpec, ownSystems?: readonly System[])
 }
 
 /** Prepares to repeat a stored scenario run. Its file may have been edited, so it is validated like command-line options. */
-export function planAgain(stored: AttemptSpec, ownSystems: readonly System[]): PreparedAttempt {
+export function prepareAgain(stored: AttemptSpec, ownSystems: readonly System[]): PreparedAttempt {
   const { plugins: plugin = [], sameImages: sameImage = [], system, version, image, seed = 0 } = stored
   const options = {
     plugin,
@@ -148,7 +148,7 @@ export function planAgain(stored: AttemptSpec, ownSystems: readonly System[]): P
     ...(attached && { project: { attached, ...(roles && { roles }) } }),
     ...(hasChosenSize(stored) && { nodes: String(nodes) }),
   }
-  const [prepared] = planScripts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
+  const [prepared] = prepareAttempts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
   invariant(prepared !== undefined, 'a named form is planned or refused')
   const { limits, load, attempt } = stored
   return { ...prepared, plan: { ...prepared.plan, ...(limits && { limits }), ...(load && { load }), attempt } }
@@ -197,7 +197,7 @@ function choicesOf(
   return runs
 }
 
-function planAttempt(
+function prepareAttempt(
   tested: Tested,
   { scenario, form }: Chosen,
   options: ScriptOptions,

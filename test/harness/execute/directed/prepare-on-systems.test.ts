@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { planOnSystems } from '../../../../harness/execute/directed/plan-on-systems.ts'
+import { prepareOnSystems } from '../../../../harness/execute/directed/prepare-on-systems.ts'
 import { ordeal, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const plansOf = (names, systems, options = {}, notes = []) =>
-  planOnSystems(names, systems, options, 1, (note) => notes.push(note)).map(({ plan }) => plan)
+  prepareOnSystems(names, systems, options, 1, (note) => notes.push(note)).map(({ plan }) => plan)
 
 describe('directed scenarios on a list of systems', () => {
   it('gives each system its own scenarios, in the order of the list', () => {

@@ -2,16 +2,16 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import {
-  attemptPlanOf,
-  planScripts,
+  prepareAttempts,
   replayOf,
+  resolveAttempt,
   type ScriptOptions,
-} from '../../../../harness/execute/directed/plan-attempts.ts'
+} from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { versions } from '../../../../systems/etcd/images.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const shown = (names: readonly string[], options: ScriptOptions = {}) =>
-  planScripts(names, options, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+  prepareAttempts(names, options, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
 describe('the attempts that `ordeal guarantees` plans', () => {
   it('cover every form of every guarantee if no name is given, but none from outside or about an upstream issue', () => {
@@ -32,7 +32,7 @@ describe('the attempts that `ordeal guarantees` plans', () => {
 
   it('leave out the forms that need another setting if no name is given, and say so', () => {
     const notes: string[] = []
-    const plans = planScripts([], { system: 'kafka', set: ['idempotent=on'] }, 1, (note) => notes.push(note))
+    const plans = prepareAttempts([], { system: 'kafka', set: ['idempotent=on'] }, 1, (note) => notes.push(note))
     const planned = plans.map(({ plan }) => `${plan.scenario}:${plan.form}`)
     const leftOut = shown([], { system: 'kafka' }).filter((form) => !planned.includes(form))
     expect(planned).toContain('acknowledged-record-survives:packets')
@@ -47,18 +47,18 @@ describe('the attempts that `ordeal guarantees` plans', () => {
   })
 
   it('use the proxy if their form controls messages, and get the settings that their form needs', () => {
-    const [full] = planScripts(['leader-crash-after-commit:full'], {}, 1)
+    const [full] = prepareAttempts(['leader-crash-after-commit:full'], {}, 1)
     expect(full?.plan).toMatchObject({ nodes: 5, attempt: 1, settings: { peers: 'proxied' } })
-    const [packets] = planScripts(['leader-crash-after-commit:packets'], {}, 1)
+    const [packets] = prepareAttempts(['leader-crash-after-commit:packets'], {}, 1)
     expect(packets?.plan).toMatchObject({ nodes: 3, settings: { peers: 'direct', elections: 'slow' } })
   })
 
   it('use the newest version by default, or the given version, or an image without a version', () => {
-    const [newest] = planScripts(['leader-crash-after-commit:full'], {}, 1)
+    const [newest] = prepareAttempts(['leader-crash-after-commit:full'], {}, 1)
     expect(newest?.plan.version).toBe(versions[0])
-    const [older] = planScripts(['leader-crash-after-commit:full'], { version: '3.5.16' }, 1)
+    const [older] = prepareAttempts(['leader-crash-after-commit:full'], { version: '3.5.16' }, 1)
     expect(older?.plan.version).toBe('3.5.16')
-    const [own] = planScripts(['leader-crash-after-commit:full'], { image: 'mine:1' }, 1)
+    const [own] = prepareAttempts(['leader-crash-after-commit:full'], { image: 'mine:1' }, 1)
     expect(own?.plan).toMatchObject({ image: 'mine:1' })
     expect(own?.plan).not.toHaveProperty('version')
   })
@@ -78,22 +78,22 @@ describe('the attempts planned for a simulated system', () => {
   })
 
   it('have the given seed or a random one, and neither a version nor a proxy', () => {
-    const [given] = planScripts(['leader-crash-after-commit:full'], { ...SIMULATED, seed: '7' }, 1)
+    const [given] = prepareAttempts(['leader-crash-after-commit:full'], { ...SIMULATED, seed: '7' }, 1)
     expect(given?.plan).toMatchObject({ system: 'raft-kv', nodes: 5, seed: 7 })
     expect(given?.plan).not.toHaveProperty('version')
     expect(given?.plan.settings).not.toHaveProperty('peers')
-    expect(planScripts(['leader-crash-after-commit:full'], SIMULATED, 99)[0]?.plan.seed).toBe(99)
+    expect(prepareAttempts(['leader-crash-after-commit:full'], SIMULATED, 99)[0]?.plan.seed).toBe(99)
   })
 
   it('have a replay command that reproduces the whole plan', () => {
-    const [attemptPlan] = planScripts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7' }, 1)
-    if (attemptPlan === undefined) throw new Error('nothing was planned')
-    const args = replayOf(attemptPlan.plan).split(' ').slice(2)
+    const [prepared] = prepareAttempts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7' }, 1)
+    if (prepared === undefined) throw new Error('nothing was planned')
+    const args = replayOf(prepared.plan).split(' ').slice(2)
     expect(args).toContain('--seed')
     const set = args.flatMap((arg, i) => (arg === '--set' ? (args[i + 1] ?? []) : []))
-    const again = planScripts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7', set }, 1)
-    expect(again[0]?.plan).toEqual(attemptPlan.plan)
-    expect(attemptPlanOf(attemptPlan.plan).scenario).toBe(attemptPlan.scenario)
+    const again = prepareAttempts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7', set }, 1)
+    expect(again[0]?.plan).toEqual(prepared.plan)
+    expect(resolveAttempt(prepared.plan).scenario).toBe(prepared.scenario)
   })
 })
 

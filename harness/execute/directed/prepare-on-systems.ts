@@ -4,10 +4,10 @@ import { systemNamed } from '../../../systems/index.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { CONFIG_PARTS, partOf } from '../../core/configuration.ts'
 import { UsageError } from '../../core/errors.ts'
-import { type PreparedAttempt, planScripts, type ScriptOptions } from './plan-attempts.ts'
+import { type PreparedAttempt, prepareAttempts, type ScriptOptions } from './prepare-attempts.ts'
 
-/** Throws as `planScripts` does, and UsageError BAD_OPTION for an option that can fit only one system. */
-export function planOnSystems(
+/** Throws as `prepareAttempts` does, and UsageError BAD_OPTION for an option that can fit only one system. */
+export function prepareOnSystems(
   names: readonly string[],
   systems: readonly string[],
   options: ScriptOptions & { readonly compose?: string },
@@ -15,7 +15,7 @@ export function planOnSystems(
   onLeftOut: (note: string, form?: LeftOutForm) => void,
 ): readonly PreparedAttempt[] {
   if (systems.length < 2)
-    return planScripts(
+    return prepareAttempts(
       names,
       { ...options, ...(systems[0] !== undefined && { system: systems[0] }) },
       randomSeed,
@@ -31,10 +31,11 @@ export function planOnSystems(
       hint: 'Run that system in a command of its own.',
     })
   const optionsOf = (system: string) => optionsFor(system, systems, options)
-  if (names.length === 0) return systems.flatMap((system) => planScripts([], optionsOf(system), randomSeed, onLeftOut))
+  if (names.length === 0)
+    return systems.flatMap((system) => prepareAttempts([], optionsOf(system), randomSeed, onLeftOut))
   const plans = names.flatMap((name) => {
     const tried = systems.map((system) =>
-      plansOrRefusal(() => planScripts([name], optionsOf(system), randomSeed, onLeftOut)),
+      plansOrRefusal(() => prepareAttempts([name], optionsOf(system), randomSeed, onLeftOut)),
     )
     const refusals = tried.filter((each) => each instanceof UsageError)
     if (refusals.length === systems.length) throw refusals[0]
