@@ -17,9 +17,9 @@ import {
   partOf,
 } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { parseSettings } from '../core/option-values.ts'
 import { holdsSecret, LITERAL } from '../core/recognise-secrets.ts'
 import { readConfigFile } from '../plugins/vendor-config.ts'
-import { parseSettings } from './option-values.ts'
 
 type Place = Pick<ConfigContext, 'isAttached' | 'isDirected' | 'version' | 'functions'>
 

@@ -1,11 +1,11 @@
 /** Chooses the faults of a run whose options name none. */
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import { isLocal, type System } from '../contracts/system.ts'
+import { DEFAULTS } from '../core/defaults.ts'
 import { nodeNames } from '../core/node-names.ts'
 import type { Roles } from '../core/roles.ts'
 import type { AttachedCluster, Scenario } from '../core/scenario.ts'
 import { isSetTo, promisedFaults } from './all-families.ts'
-import { DEFAULTS } from './defaults.ts'
 
 /** A run shorter than this gets no restart of the whole cluster by default, because it needs all its time for failovers. */
 const SHORTEST_WITH_RESTART_MS = 30_000

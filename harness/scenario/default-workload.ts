@@ -1,8 +1,8 @@
 /** Chooses the workload of a run whose options name none. */
 import type { System } from '../contracts/system.ts'
 import { unsupported, type Workload } from '../contracts/workload.ts'
+import { DEFAULTS } from '../core/defaults.ts'
 import { WORKLOADS, workloadOn } from '../workloads/index.ts'
-import { DEFAULTS } from './defaults.ts'
 
 /** Returns the system's own choice, or else `register`, or else the first workload that its client supports. */
 export function defaultWorkload(system: System): Workload {

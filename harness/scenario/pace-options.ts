@@ -3,8 +3,8 @@ import type { System } from '../contracts/system.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
+import { malformed } from '../core/option-values.ts'
 import type { Scenario, TimeRange } from '../core/scenario.ts'
-import { malformed } from './option-values.ts'
 
 export type PaceOptions = {
   readonly pace?: string

@@ -4,6 +4,7 @@
  */
 
 import { systemNamed } from '../../systems/index.ts'
+import { DEFAULTS } from '../core/defaults.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { executeRun } from '../execute/execute-run.ts'
@@ -11,7 +12,6 @@ import { warnOfSkippedChecks, writeRunReports } from '../execute/write-reports.t
 import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
-import { DEFAULTS } from '../scenario/defaults.ts'
 import { loadRunPreparer } from '../scenario/prepare-run.ts'
 import { asTyped, cellOptions } from '../suite/cell-options.ts'
 import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'

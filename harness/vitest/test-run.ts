@@ -5,14 +5,14 @@
 
 import type { TestContext } from 'vitest'
 import { isLocal, type System } from '../contracts/system.ts'
+import { DEFAULTS } from '../core/defaults.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../core/eventually.ts'
+import { duration } from '../core/option-values.ts'
 import { visible } from '../core/visible.ts'
 import type { Observer } from '../execute/observer.ts'
 import { inLines } from '../runtime/start.ts'
-import { DEFAULTS } from '../scenario/defaults.ts'
-import { duration } from '../scenario/option-values.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
 import type { CellRunner } from '../suite/cell-runner.ts'
 

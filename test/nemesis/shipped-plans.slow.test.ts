@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { run } from '../../harness/run.ts'
+import { run } from '../../harness/run-from-code.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'

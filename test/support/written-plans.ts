@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from '../../harness/run.ts'
+import { run } from '../../harness/run-from-code.ts'
 
 /** These options of a simulated run cover random schedules, plans that react and overlap, and both together. */
 export const ORIGINS = {

@@ -1,9 +1,9 @@
 /** `ordeal bisect` finds the versions or images at which the verdict of a run or of a directed scenario changes. */
 
 import { UsageError } from '../../core/errors.ts'
+import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
-import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
 import { type Runner, runnerOf, type Subject, searchBranch } from '../../suite/bisect-subject.ts'
 import { type Search, searchText } from '../../suite/bisect-text.ts'
 import { releaseBranches } from '../../suite/bisection.ts'

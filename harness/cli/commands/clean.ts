@@ -2,6 +2,7 @@
 
 import { table } from '../../../reports/text/table.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
+import { duration } from '../../core/option-values.ts'
 import { type Choice, chooseNamed, chooseOlder, chooseOwn } from '../../execute/machine/choose-clusters.ts'
 import { imageRows } from '../../execute/machine/image-recipes.ts'
 import { pasteable } from '../../execute/pasteable.ts'
@@ -10,7 +11,6 @@ import { findUnusedImages } from '../../runtime/docker/images/unused-images.ts'
 import { findSettledClusters, thisPlace } from '../../runtime/docker/reaping/found-clusters.ts'
 import { removeClusters } from '../../runtime/docker/reaping/reaper.ts'
 import { removeDeadFolders } from '../../runtime/host/temporary-folders.ts'
-import { duration } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
 import { MESSAGES, print, printMessage } from '../terminal/output.ts'
 

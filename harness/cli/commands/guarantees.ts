@@ -13,6 +13,7 @@ import {
   writeGuaranteesJunit,
   writeGuaranteesPage,
 } from '../../../reports/write.ts'
+import { expectationOf, integer } from '../../core/option-values.ts'
 import { withProject } from '../../execute/directed/own-project.ts'
 import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
 import { prepareOnSystems } from '../../execute/directed/prepare-on-systems.ts'
@@ -21,7 +22,6 @@ import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
 import type { AttachOptions } from '../../scenario/attach-option.ts'
-import { expectationOf, integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'

@@ -1,6 +1,6 @@
 /** Declares the options and help of shrink, and of the commands for simulated cases: explore, replay and bugs. */
 import type { Command } from 'commander'
-import { DEFAULTS } from '../../scenario/defaults.ts'
+import { DEFAULTS } from '../../core/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'

@@ -1,6 +1,6 @@
 /** Declares the options and help of the commands list, init, new, images, doctor and clean. */
 import { type Command, Option } from 'commander'
-import { DEFAULTS } from '../../scenario/defaults.ts'
+import { DEFAULTS } from '../../core/defaults.ts'
 import type { Ended } from './ended.ts'
 import { addDoctorOptions, addImageOptions } from './machine-options.ts'
 

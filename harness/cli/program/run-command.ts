@@ -1,6 +1,6 @@
 /** Declares the options and help of `ordeal run`, which ../commands/run.ts implements. */
 import { type Command, Help } from 'commander'
-import { DEFAULTS, LIMITS_HELP } from '../../scenario/defaults.ts'
+import { DEFAULTS, LIMITS_HELP } from '../../core/defaults.ts'
 import { printMessage } from '../terminal/output.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'

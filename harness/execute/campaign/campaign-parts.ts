@@ -18,9 +18,9 @@ import { unsupported } from '../../contracts/workload.ts'
 import type { Case } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
+import { parseSettings } from '../../core/option-values.ts'
 import type { LoadedPlugin } from '../../plugins/load-plugins.ts'
 import { systemAmong } from '../../plugins/plugins-of-options.ts'
-import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
 /**

@@ -12,7 +12,7 @@ import { LINEARIZABILITY_ANOMALIES } from '../../../checkers/linearizability/dec
 import { type CheckedFile, type Finding, nameAt, type Order } from '../../../reports/checked-file.ts'
 import { counted } from '../../../reports/format.ts'
 import { UsageError } from '../../core/errors.ts'
-import { integer } from '../../scenario/option-values.ts'
+import { integer } from '../../core/option-values.ts'
 import { type Check, isOwnModel, namesOtherChecker, timeLimitOf, withinTime } from './check-options.ts'
 
 type Violation = Extract<CheckedHistory, { readonly verdict: 'violation' }>

@@ -1,6 +1,6 @@
 /** Checks the measure of outages against known lengths and independent counts, and the limit on healthy and unhealthy clusters. */
 import { rmSync } from 'node:fs'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { anomalyNames, bySeed, resultOf } from '../support/records.ts'
 import { recount } from './recount.ts'
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { argsOf, ran } from '../../support/plan-runs.ts'

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { runCommand, UNPATCHED } from '../../support/patched-ordeal.ts'
 

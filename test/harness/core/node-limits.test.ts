@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { LIMITS_HELP } from '../../../harness/core/defaults.ts'
 import { DEFAULT_LIMITS, formatBytes, limitsInForce, parseBytes } from '../../../harness/core/node-limits.ts'
-import { LIMITS_HELP } from '../../../harness/scenario/defaults.ts'
 
 describe('a size', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type Plan, plan } from '../../../harness/contracts/plan.ts'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { npxCommand } from '../../../harness/vitest/failure-text.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { retryingMissed } from '../../../harness/execute/retry-missed.ts'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { examineContainers } from '../../../harness/runtime/docker/attached/examine-containers.ts'
 import { clocksRefused } from '../../../harness/runtime/docker/wall-clock/clock-helper.ts'
 import { getHelperImage, getImages, startContainers } from '../../../harness/runtime/start.ts'

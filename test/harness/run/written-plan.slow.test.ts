@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { run } from '../../../harness/run.ts'
+import { run } from '../../../harness/run-from-code.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { ORIGINS, runAndRepeat } from '../../support/written-plans.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { plan } from '../../../../harness/contracts/plan.ts'
-import { run } from '../../../../harness/run.ts'
+import { run } from '../../../../harness/run-from-code.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 import { staged } from './stage.ts'
 

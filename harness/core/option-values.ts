@@ -1,9 +1,8 @@
 /** Parses the values of options from the text that a user typed. Each function throws UsageError for a wrong value. */
-import type { Settings } from '../contracts/options.ts'
-import { parseDurationMs } from '../core/duration.ts'
-import { UsageError } from '../core/errors.ts'
-import { unknownName } from '../core/nearest.ts'
-import type { Expectation } from '../core/scenario.ts'
+import { parseDurationMs } from './duration.ts'
+import { UsageError } from './errors.ts'
+import { unknownName } from './nearest.ts'
+import type { Expectation } from './scenario.ts'
 
 export const SEED_MAX = 2 ** 32 - 1
 
@@ -41,7 +40,7 @@ export function expectationOf(text: string): Expectation {
 }
 
 /** Parses the 'name=value' arguments of `--set`. A name may be repeated only with the same value. */
-export function parseSettings(given: readonly string[]): Settings {
+export function parseSettings(given: readonly string[]): { readonly [name: string]: string } {
   const settings = new Map<string, string>()
   for (const text of given) {
     const equals = text.indexOf('=')
