@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { gzipSync } from 'node:zlib'
 import { ROOT } from '../support/source-files.ts'
 import { compile } from './support/compiler.ts'
-import { ENDINGS, SEEDS, STORED, SUITE, TEMPLATES } from './support/examples.ts'
+import { ENDINGS, FAILING_SUITE, SEEDS, STORED, SUITE, TEMPLATES } from './support/examples.ts'
 import { type Files, fieldsOf, historyDigests, PINNED, readFiles, writeFiles } from './support/pins.ts'
 import { commandsOf, errorCodesOf, load, partsOf } from './support/vocabulary.ts'
 
@@ -75,6 +75,7 @@ function examplesOfDocs(): Files {
 function kept(kind: string, files: Files): Files {
   const entries = Object.entries(files)
   if (kind === 'suite') return files
+  if (kind === 'baseline') return { 'result.json': files['result.json'] }
   // No command opens the runs behind an election table, and their histories are large.
   if (kind === 'elections') return Object.fromEntries(entries.filter(([path]) => !path.includes('/')))
   const folder = `${dirname(Object.keys(files).find((path) => path.endsWith('history.jsonl')))}/`
@@ -91,7 +92,7 @@ function json(value: object): string {
 
 const commands = await commandsOf(root)
 writeFiles(project, { 'consumer.ts': readFileSync(join(import.meta.dirname, 'support/consumer.ts.txt'), 'utf8') })
-if (commands.ordeal.includes('suite')) writeFiles(project, { 'suite.yaml': SUITE })
+if (commands.ordeal.includes('suite')) writeFiles(project, { 'suite.yaml': SUITE, 'failing.yaml': FAILING_SUITE })
 process.chdir(project)
 const kinds = []
 for (const kind of Object.keys(TEMPLATES)) if ((await ordeal(`new ${kind} my-${kind}`)).status === 0) kinds.push(kind)

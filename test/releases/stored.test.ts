@@ -9,6 +9,7 @@ import {
   historyDigests,
   missing,
   pinned,
+  programsOf,
   readJson,
   releases,
   storedFiles,
@@ -128,10 +129,34 @@ describe('a stored suite result', () => {
   })
 })
 
+describe('a stored baseline', () => {
+  it.each(ofKinds('baseline'))('of $release excuses its own failures, and no new one', async (example) => {
+    const suite = programsOf(example.release)['failing.yaml']
+    const failedCells = async (text) => {
+      const file = join(copyOf({ 'failing.yaml': text }), 'failing.yaml')
+      const { exitCode, stdout } = await outcomeOf([
+        'suite',
+        file,
+        '--baseline',
+        copyOf(example.files),
+        '--fail-on-new',
+      ])
+      return [exitCode, ...JSON.parse(stdout).cells.flatMap(({ name, status }) => (status === 'failed' ? [name] : []))]
+    }
+    expect(example.exitCode).toBe(1)
+    expect(await failedCells(suite)).toEqual([0])
+    const broken = suite.replace(
+      'nemesis: kill, maxOutage: 5s',
+      'nemesis: failover, time: 13s, settings: { bug: ack-on-leader-write }',
+    )
+    expect(await failedCells(broken)).toEqual([1, 'healthy'])
+  })
+})
+
 describe('the page on stored formats', () => {
   it('names every pinned release', () => {
     const page = readFileSync(join(ROOT, 'docs/reference/stored-formats.md'), 'utf8')
-    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661']))
+    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b']))
     for (const release of releases()) expect(page).toContain(release)
   })
 })

@@ -23,6 +23,12 @@ export const STORED = [
     command: 'explore --bug vote-without-log-check --nodes 3 --seeds 50 --until-failure --workers 1',
   },
   { name: 'suite', kind: 'suite', needs: 'suite', command: 'suite suite.yaml' },
+  { name: 'baseline', kind: 'baseline', needs: 'suite', command: 'suite failing.yaml' },
+  {
+    name: 'long-outage',
+    kind: 'run',
+    command: `run ${SMALL} --set elections=slow --nemesis kill:leader --time 8s --max-outage 1s --seed 1`,
+  },
   {
     name: 'elections',
     kind: 'elections',
@@ -43,6 +49,20 @@ exclude:
   - { nemesis: pause }
 `
 
+/** The result of this suite is stored as a baseline. Two cells fail, one has a known bug, and one passes. */
+export const FAILING_SUITE = `name: failing
+system: raft-kv
+time: 8s
+rate: 15
+nodes: 3
+seeds: [1]
+include:
+  - { name: stale, nemesis: partition, settings: { reads: serializable } }
+  - { name: slow, nemesis: 'kill:leader', settings: { elections: slow }, maxOutage: 1s }
+  - { name: excused, nemesis: partition, seeds: [2], settings: { reads: serializable }, known: { stale-read: Reads are local. } }
+  - { name: healthy, nemesis: kill, maxOutage: 5s }
+`
+
 const seeded = (options: string, seed: number) => `run --system raft-kv ${options} --seed ${seed}`
 
 /** Only the digests of these commands' histories are stored. */
@@ -56,6 +76,11 @@ export const SEEDS = [
   seeded('--nemesis all --rate 10', 4),
   seeded('--nemesis all --rate 10', 5),
   seeded('--nemesis all --rate 10', 6),
+  // Two of these runs keep their limit on outages, and two exceed it.
+  seeded('--nemesis kill:leader --time 15s --rate 20 --max-outage 5s', 21),
+  seeded('--nemesis pause:leader --set elections=slow --time 15s --rate 20 --max-outage 1s', 22),
+  seeded('--nemesis partition --time 15s --rate 20 --max-outage 4s', 23),
+  seeded('--nemesis failover --set elections=slow --time 15s --rate 20 --max-outage 1s', 24),
   'run --system txn-kv --workload append --nemesis kill --time 8s --rate 10 --seed 14',
   'explore --system raft-kv --seeds 3 --keep --workers 1',
 ]
