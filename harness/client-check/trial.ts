@@ -5,6 +5,7 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
+import { closeClient } from '../contracts/close-client.ts'
 import { UsageError } from '../core/errors.ts'
 import { type Answer, ask } from './ask.ts'
 import { LossyProxy } from './lossy-proxy.ts'
@@ -36,7 +37,7 @@ export async function tryOnce(
     const prepared = await prepare(subject, tried.f, key)
     return await observe({ subject, mode, tried, ...setting, key, prepared, proxy, client })
   } finally {
-    await client?.close()
+    if (client !== undefined) await closeClient(client)
     await proxy.close()
   }
 }

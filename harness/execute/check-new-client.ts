@@ -11,6 +11,7 @@
 import { type Answer, ask } from '../client-check/ask.ts'
 import { LossyProxy } from '../client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest } from '../contracts/client.ts'
+import { closeClient } from '../contracts/close-client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import { isLocal, type System } from '../contracts/system.ts'
@@ -152,7 +153,7 @@ async function askWithoutServer(client: AsyncClient, { read, write }: Trial, add
       if (said === 'fail' || said === 'info') answers += 1
     }
   } finally {
-    await client.close()
+    await closeClient(client)
   }
   return answers
 }
@@ -198,7 +199,7 @@ async function askCluster(client: AsyncClient, requests: readonly ClientRequest[
     if ([seen].flat().includes(VALUE)) return {}
     return { doubt: missedText(write, read, seen) }
   } finally {
-    await client.close()
+    await closeClient(client)
   }
 }
 

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { Workload } from '../contracts/workload.ts'
+import { Clients } from '../run/drive/clients.ts'
 
 const DEADLINE_MS = 10_000
 
@@ -26,17 +27,16 @@ export async function declareAhead(
   onWait?.('waiting for the broker to store its new queues')
   // Ordeal may only begin to track elections at the first `leader()` call, so make that call before any queue elects a leader.
   await cluster.leader?.().catch(() => undefined)
+  const clients = new Clients(cluster)
   for (const [i, key] of queues.entries()) {
     signal.throwIfAborted()
     // The node that declares a queue leads it, so the nodes take turns.
-    const client = cluster.open(cluster.nodes[i % cluster.nodes.length] as string)
-    try {
-      const { type, error } = await client.invoke({ f: 'declare', key, value: null }, DEADLINE_MS)
+    const node = cluster.nodes[i % cluster.nodes.length] as string
+    const request = { f: 'declare', key, value: null }
+    await clients.call({ node, request, deadlineMs: DEADLINE_MS }, ({ type, error }) => {
       if (type !== 'ok')
         onMessage(`note: the queue '${key}' could not be declared before the run: ${error?.message ?? type}`)
-    } finally {
-      await client.close()
-    }
+    })
   }
   await sleep(storesQueuesWithinMs, undefined, { signal }).catch(() => signal.throwIfAborted())
 }

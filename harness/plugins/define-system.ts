@@ -3,6 +3,7 @@
 import { resolve } from 'node:path'
 import * as v from 'valibot'
 import type { ClientRequest } from '../contracts/client.ts'
+import { closeClient } from '../contracts/close-client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
 import { HarnessError, messageOf, PluginError } from '../core/errors.ts'
@@ -324,6 +325,7 @@ async function answersRead(open: () => ReturnType<ContainerSystem['open']>, dead
       throw new PluginError('CLIENT_NOT_STARTED', `the client's command cannot be started: ${why}`)
     if (type !== 'ok') throw new ReadRefused(type, why)
   } finally {
-    await client.close()
+    // A client that does not close must not make a node that has answered look slow.
+    await closeClient(client, deadlineMs / 4)
   }
 }

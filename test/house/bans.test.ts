@@ -29,7 +29,9 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
+      'harness/contracts/close-client.ts',
       'harness/run/drive/async-host.ts',
+      'harness/run/drive/clients.ts',
       'harness/run/drive/drive-async.ts',
       'harness/runtime/readiness.ts',
       'harness/run/run-scenario.ts',

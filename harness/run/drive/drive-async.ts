@@ -1,27 +1,20 @@
 /**
  * Executes a run on a cluster in containers. The conductor decides which operation or fault comes next, and this driver
- * carries it out, with promises and one monotonic clock. The driver enforces deadlines itself, so a client library that
- * never answers cannot block a run.
+ * carries it out, with promises and one monotonic clock.
  */
 
 import type { Host } from '../../conductor/ask.ts'
 import type { Conductor } from '../../conductor/conductor.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
-import { type AsyncClient, CLIENT_STARTING, type Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import { PluginError } from '../../core/errors.ts'
-import { hideInError } from '../../core/hide-secrets.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Restarts } from '../judge/effort.ts'
 import { AsyncHost } from './async-host.ts'
+import { Clients } from './clients.ts'
 import type { ConditionLog } from './conditions.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
-/** The driver waits this long past a client's deadline before it gives up on the answer. */
-const GRACE_MS = 100
-/** A client gets this long to close its connection. After that, the run continues without waiting for it. */
-const CLOSE_DEADLINE_MS = 2_000
 /**
  * At most this many events are handled in one turn of the event loop, so that timers, sockets and signals are not
  * starved.
@@ -75,10 +68,7 @@ class AsyncDriver {
   readonly finished: Promise<void>
   readonly #drive: AsyncDrive
   readonly #host: AsyncHost
-  readonly #clients = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
-  readonly #closing = new Set<Promise<void>>()
-  /** The workers that have had an answer from a client. The clients of the others may still be starting. */
-  readonly #started = new Set<number>()
+  readonly #clients: Clients
   readonly #settle: { readonly resolve: () => void; readonly reject: (error: unknown) => void }
   #over = false
   #wakeTimer: NodeJS.Timeout | undefined
@@ -89,6 +79,10 @@ class AsyncDriver {
   constructor(drive: AsyncDrive) {
     this.#drive = drive
     this.leaders = drive.leaders ?? new LeaderLog()
+    this.#clients = new Clients(drive.cluster, {
+      followsLeader: drive.conductor.followsLeader,
+      onStarting: (process) => drive.conditions?.noteStarting(process, drive.nowNs()),
+    })
     this.#host = new AsyncHost({
       cluster: drive.cluster,
       nowNs: drive.nowNs,
@@ -113,8 +107,7 @@ class AsyncDriver {
     this.#host.close()
     clearTimeout(this.#wakeTimer)
     clearTimeout(this.#leaderTimer)
-    for (const { client } of this.#clients.values()) this.#close(client)
-    await Promise.all(this.#closing)
+    await this.#clients.close()
   }
 
   #end(error?: unknown): void {
@@ -156,7 +149,7 @@ class AsyncDriver {
 
   #carryOut(command: Command): void {
     if (command.type === 'finished') this.#end()
-    else if (command.type === 'invoke') void this.#invoke(command)
+    else if (command.type === 'invoke') this.#invoke(command)
     else if (command.type === 'nemesis')
       this.#host.spawn(this.#drive.nemesis.run(command.action), () => this.#dispatch({ type: 'nemesis-done' }))
     else {
@@ -167,59 +160,11 @@ class AsyncDriver {
     }
   }
 
-  async #invoke({ worker, process, node, request }: Command & { type: 'invoke' }): Promise<void> {
-    const { deadlineMs, conditions, nowNs } = this.#drive
-    const { promise: timedOut, resolve } = Promise.withResolvers<Completion>()
-    const unanswered: Completion = {
-      type: 'info',
-      value: request.value,
-      error: { code: 'deadline', message: `no answer within ${deadlineMs} ms` },
-    }
-    const timer = setTimeout(() => resolve(unanswered), deadlineMs + GRACE_MS)
-    try {
-      const answered = (async () => {
-        const answer = await this.#client(worker, process, node).invoke(request, deadlineMs)
-        // This answer comes after the deadline, when the client is closed.
-        if (answer?.error?.code === CLIENT_STARTING) conditions?.noteStarting(process, nowNs())
-        return answer
-      })()
-      const completion = await Promise.race([answered, timedOut])
-      if (!this.#started.has(worker)) conditions?.noteStarting(process, nowNs())
-      if (completion !== unanswered) this.#started.add(worker)
-      this.#dispatch({ type: 'completed', worker, process, completion: hideInError(completion) })
-    } catch (error) {
-      // End the run and blame the client. It must report the system's failures as completions, so any exception is its
-      // own bug.
-      const cause = error instanceof Error ? error.message : String(error)
-      const [on, at] = this.#drive.conductor.followsLeader ? ['', ''] : [` on ${node}`, ` at ${node}`]
-      this.#end(
-        new PluginError('CLIENT_THREW', `the client threw at '${request.f}'${on}: ${cause}`, {
-          hint: 'A client resolves with info for every error it cannot prove definite. Contract: harness/contracts/client.ts.',
-          facts: { breaches: [`process ${process}${at}: ${JSON.stringify(request)}: ${cause}`] },
-          cause: error,
-        }),
-      )
-    } finally {
-      clearTimeout(timer)
-    }
-  }
-
-  /** Returns the client of this process. It opens a new client if the worker's previous process has ended. */
-  #client(worker: number, process: number, node: string): AsyncClient {
-    const held = this.#clients.get(worker)
-    if (held?.process === process) return held.client
-    if (held !== undefined) this.#close(held.client)
-    const client = this.#drive.cluster.open(node)
-    this.#clients.set(worker, { process, client })
-    return client
-  }
-
-  #close(client: AsyncClient): void {
-    const closed = (async () => client.close())().catch(() => undefined)
-    const late = new Promise<void>((resolve) => setTimeout(resolve, CLOSE_DEADLINE_MS).unref())
-    const closing = Promise.race([closed, late])
-    this.#closing.add(closing)
-    void closing.then(() => this.#closing.delete(closing))
+  #invoke({ worker, process, node, request }: Command & { type: 'invoke' }): void {
+    const call = { node, request, deadlineMs: this.#drive.deadlineMs, session: { worker, process } }
+    this.#clients
+      .call(call, (completion) => this.#dispatch({ type: 'completed', worker, process, completion }))
+      .catch((error: unknown) => this.#end(error))
   }
 
   async #sampleLeader(): Promise<void> {

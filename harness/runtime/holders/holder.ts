@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncClient, ClientRequest, Completion } from '../../contracts/client.ts'
+import { closeClient } from '../../contracts/close-client.ts'
 import { isLockAnswer, type LockAnswer } from '../../contracts/lock-client.ts'
 import type { Claim, Proposal } from '../../core/election.ts'
 import type { Json } from '../../core/json.ts'
@@ -83,7 +84,7 @@ export class Holder {
     if (this.#isDead) return
     this.#isDead = true
     this.resume()
-    await this.#client.close()
+    await closeClient(this.#client)
   }
 
   async #compete(): Promise<void> {
@@ -124,7 +125,7 @@ export class Holder {
 
   #giveUp(): void {
     this.#lock = undefined
-    void this.#client.close()
+    void closeClient(this.#client)
     this.#client = this.#open()
   }
 }

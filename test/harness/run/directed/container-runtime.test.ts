@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ScriptConductor } from '../../../../harness/conductor/script-conductor.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
@@ -122,6 +122,35 @@ describe('the script runtime for containers', () => {
     )
     expect(seen).toMatchObject({ type: 'info', error: { code: 'deadline', message: 'no answer within 20 ms' } })
     expect([shown(ops), closed()]).toEqual([['0 invoke write', '0 info write'], 1])
+  })
+
+  it.each([
+    ['hangs', never],
+    ['throws', () => Promise.reject(new Error('already closed'))],
+  ])('finishes the script if the close() of every client %s', async (_, close) => {
+    vi.useFakeTimers()
+    onTestFinished(() => vi.useRealTimers())
+    const open = () => ({ invoke: async () => ({ type: 'ok', value: [1, 2] }), close })
+    const { driver, ops } = setUp(never, { deadlineMs: 60_000 }, { open })
+    function* script() {
+      for (const client of [undefined, 'named', ANY_CLIENT]) yield* finish(yield* begin('n1', WRITE, 100, client))
+    }
+    await Promise.all([driver.run(script()).then(driver.close), vi.advanceTimersByTimeAsync(10_000)])
+    expect(ops.filter(({ type }) => type === 'ok')).toHaveLength(3)
+  })
+
+  it('finds the nodes that answer, even if a client neither answers nor closes', async () => {
+    vi.useFakeTimers()
+    onTestFinished(() => vi.useRealTimers())
+    const invoke = { n1: async () => ({ type: 'ok' }), n2: never, n3: () => Promise.reject(new Error('broken')) }
+    const cluster = { ...scriptCluster(3), open: (node) => ({ invoke: invoke[node], close: never }) }
+    const answers = new ContainerRuntime(cluster, () => 0, new AbortController().signal).answers(
+      cluster.nodes,
+      WRITE,
+      100,
+    )
+    await vi.advanceTimersByTimeAsync(10_000)
+    expect(await answers).toEqual([true, false, false])
   })
 
   it('stops the script with the error of the client if a step that must succeed does not', async () => {

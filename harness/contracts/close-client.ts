@@ -1,0 +1,15 @@
+import type { AsyncClient } from './client.ts'
+
+const CLOSE_DEADLINE_MS = 2_000
+
+/** Closes a client, and never rejects. A client whose last call was never answered may not close either, so the wait is limited. */
+export async function closeClient(client: AsyncClient, deadlineMs: number = CLOSE_DEADLINE_MS): Promise<void> {
+  const late = Promise.withResolvers<void>()
+  const timer = setTimeout(late.resolve, deadlineMs)
+  try {
+    await Promise.race([client.close(), late.promise])
+  } catch {
+    // The client is not used again, so its error changes no outcome.
+  }
+  clearTimeout(timer)
+}
