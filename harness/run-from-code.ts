@@ -1,6 +1,6 @@
 /** `run()` lets a program do what `ordeal run` does. */
 import { UsageError } from './core/errors.ts'
-import { refuseUnknown } from './core/nearest.ts'
+import { refuseUnknownKeys } from './core/option-rows.ts'
 import { executeRun } from './execute/execute-run.ts'
 import type { FinishedRun } from './execute/finished-run.ts'
 import type { Observer } from './execute/observer.ts'
@@ -9,15 +9,11 @@ import { removingOnSignals } from './execute/removing-on-signals.ts'
 import { writeRunReports } from './execute/write-reports.ts'
 import { loadRunPreparer } from './scenario/prepare-run.ts'
 import { randomSeed } from './scenario/random-seed.ts'
-import { asTyped, type CellOptions, cellOptions } from './suite/cell-options.ts'
-import { RUN_OPTIONS, type RunDefinition } from './suite/definition.ts'
+import { asTyped, type CellOptions, callOptions } from './suite/cell-options.ts'
+import type { RunDefinition } from './suite/option-types.generated.ts'
 
 /** The options of `run()` are those of `ordeal run`, by their long names and with the same defaults. */
 export type RunOptions = RunDefinition & {
-  /** The seed of all random choices. Without it, one is drawn and stored in `record.scenario.seed`. */
-  readonly seed?: number
-  /** The run creates its own folder below this one. The default is `runs`. */
-  readonly out?: string
   /** Aborting this signal ends the run and removes its cluster. `run()` then rejects with the signal's reason. */
   readonly signal?: AbortSignal
   /**
@@ -28,8 +24,6 @@ export type RunOptions = RunDefinition & {
   /** This callback receives the lines worth keeping, such as warnings and the result of checking a user's client. */
   readonly onMessage?: (text: string) => void
 }
-
-const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onMessage: 1 } as const
 
 /**
  * Starts a cluster, runs a workload under faults, checks the history, and writes the run's folder with its reports.
@@ -49,7 +43,7 @@ export async function run(options: RunOptions = {}): Promise<FinishedRun> {
 }
 
 async function planAndExecute(options: RunOptions): Promise<FinishedRun> {
-  refuseUnknown('run()', options, OPTIONS)
+  refuseUnknownKeys('run()', options, 'run()', ['signal', 'onProgress', 'onMessage'])
   const { seed = randomSeed(), out = 'runs', signal, onProgress, onMessage, ...definition } = options
   const preparer = await loadRunPreparer({ ...asTyped(checked(definition)), seed: String(seed) })
   return removingOnSignals(signal, async (stop) => {
@@ -70,7 +64,7 @@ async function planAndExecute(options: RunOptions): Promise<FinishedRun> {
  */
 function checked(definition: RunDefinition): CellOptions {
   try {
-    return cellOptions(definition)
+    return callOptions(definition)
   } catch (error) {
     if (!(error instanceof UsageError) || error.code !== 'BAD_SUITE') throw error
     throw new UsageError('BAD_OPTION', `run(): ${error.message}`, {

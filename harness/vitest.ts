@@ -3,6 +3,7 @@
  * histories. It needs vitest as a peer dependency. See docs/reference/using-vitest.md.
  */
 import { expect } from 'vitest'
+import type { ModelName } from './core/shipped-names.generated.ts'
 import { toBeLinearizable } from './vitest/matcher.ts'
 
 export type { GivenOp } from './vitest/given-ops.ts'
@@ -17,7 +18,7 @@ declare module 'vitest' {
      * shows the names of the models. A history that cannot be decided within the checker's budget fails, even with
      * `not`. Throws UsageError UNKNOWN_MODEL.
      */
-    toBeLinearizable(model: string): R
+    toBeLinearizable(model: ModelName): R
   }
 }
 

@@ -1,6 +1,7 @@
 /** Collects and counts the attempts of one variant (form) of a directed scenario. */
 
-import { expectedText, isExpected, kindsOf } from '../harness/core/results/expectation.ts'
+import { expectedText } from '../harness/core/option-values.ts'
+import { isExpected, kindsOf } from '../harness/core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
 import { mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'

@@ -1,8 +1,8 @@
 /** The phrases about a run's result that all renderers share, so that the terminal, JUnit and the page agree. */
 
+import { expectedText } from '../harness/core/option-values.ts'
 import { inPlainWords } from '../harness/core/plain-words.ts'
 import { quoted } from '../harness/core/replay-command.ts'
-import { expectedText } from '../harness/core/results/expectation.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import { NEMESIS_CHECKER, type OpCounts, PLAN_CHECKER, type RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'

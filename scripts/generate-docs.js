@@ -10,9 +10,11 @@ const ROOT = dirname(dirname(fileURLToPath(import.meta.url)))
 const FOLDER = join(ROOT, 'docs', 'generated')
 
 await import('../harness/from-source.js')
+const { OPTION_FILES } = await import('./docs/option-files.ts')
 const { referencePages } = await import('./docs/reference-pages.ts')
 const { PLAN_SCHEMA_FILE, planSchemaText } = await import('./docs/plan-schema.ts')
 
+for (const [path, text] of Object.entries(OPTION_FILES)) writeFileSync(join(ROOT, path), text)
 mkdirSync(FOLDER, { recursive: true })
 const pages = referencePages()
 for (const name of readdirSync(FOLDER)) if (!pages.has(name)) rmSync(join(FOLDER, name))

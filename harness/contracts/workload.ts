@@ -7,6 +7,7 @@ import type { ElectionFacts } from '../core/election.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
+import type { CheckerName, ModelName } from '../core/shipped-names.generated.ts'
 import { optionsOfSystem, type Placed } from './file-system.ts'
 import type { Generator } from './generator.ts'
 import type { OptionTable, Settings } from './options.ts'
@@ -85,9 +86,9 @@ export type Workload = {
   /** If set, the checkers must know which node answered, so the workload cannot run with a client that follows the leader. */
   readonly judgesEachNode?: true
   /** The names of the checkers that check the history, in the order in which they are reported. */
-  readonly checkers: readonly string[]
+  readonly checkers: readonly CheckerName[]
   /** The name of the model that the linearizability checker uses. */
-  readonly model?: string
+  readonly model?: ModelName
 }
 
 /**

@@ -7,10 +7,6 @@ import * as v from 'valibot'
 export const CONFIG_PARTS = ['server', 'topic', 'queue', 'client'] as const
 export type ConfigPart = (typeof CONFIG_PARTS)[number]
 
-/** The paths of the user's files in the vendor's formats, such as `serverConfig: './server.properties'`. */
-export type ConfigOptions = { readonly [part in ConfigPart as `${part}Config`]?: string }
-export const CONFIG_OPTIONS = { serverConfig: 1, topicConfig: 1, queueConfig: 1, clientConfig: 1 } as const
-
 type Values = { readonly [name: string]: string }
 
 export const configurationSchema = v.strictObject({

@@ -6,7 +6,7 @@ import type { Expectation } from './scenario.ts'
 
 export const SEED_MAX = 2 ** 32 - 1
 
-const VERDICTS = ['valid', 'invalid', 'unknown'] as const
+export const VERDICTS = ['valid', 'invalid', 'unknown'] as const
 
 /**
  * Parses an integer from `min` to `max`. If `text` was computed from the user's input, as '6' from '2n', pass that
@@ -39,17 +39,22 @@ export function expectationOf(text: string): Expectation {
   return { verdict, anomaly }
 }
 
+/** Returns the expectation as `--expect` takes it. */
+export function expectedText({ verdict, anomaly }: Expectation): string {
+  return anomaly === undefined ? verdict : `${verdict}:${anomaly}`
+}
+
 /** Parses the 'name=value' arguments of `--set`. A name may be repeated only with the same value. */
-export function parseSettings(given: readonly string[]): { readonly [name: string]: string } {
+export function parseSettings(given: readonly string[], option = 'set'): { readonly [name: string]: string } {
   const settings = new Map<string, string>()
   for (const text of given) {
     const equals = text.indexOf('=')
-    if (equals < 1) throw malformed('set', text, 'name=value, such as --set reads=serializable')
+    if (equals < 1) throw malformed(option, text, 'name=value, such as --set reads=serializable')
     const name = text.slice(0, equals)
     const value = text.slice(equals + 1)
     const before = settings.get(name)
     if (before !== undefined && before !== value)
-      throw new UsageError('SETTING_TWICE', `--set ${name} is given as '${before}' and as '${value}'`)
+      throw new UsageError('SETTING_TWICE', `--${option} ${name} is given as '${before}' and as '${value}'`)
     settings.set(name, value)
   }
   return Object.fromEntries(settings)

@@ -2,11 +2,13 @@
  * Builds the command line that runs a scenario again. Every choice is spelled out, so that a later change of a default
  * does not change its meaning. harness/scenario/scenario-options.ts does the inverse, and a test checks the round trip.
  */
+
+import { assignmentsOf } from './configuration.ts'
 import { formatDurationMs } from './duration.ts'
-import { formatBytes, LIMIT_OPTIONS, type NodeLimits } from './node-limits.ts'
-import { expectedText } from './results/expectation.ts'
+import type { Typed } from './option-kinds.ts'
+import { dashed, type NamedRow, type OptionName, ROWS, storedValue } from './option-rows.ts'
 import { nodesWithClients, type Roles, roleNames } from './roles.ts'
-import type { AttachedCluster, Scenario, TimeRange } from './scenario.ts'
+import type { AttachedCluster, Scenario } from './scenario.ts'
 
 /** A scenario's default name lists at most this many fault families, and as many plans. */
 const NAMED_MAX = 5
@@ -41,109 +43,83 @@ export function repeatCommand(scenario: Scenario, folder: string, withoutFile: r
   return hasPlanObject || scenario.storedSchedule === true ? `ordeal run ${quoted(folder)}` : replayCommand(scenario)
 }
 
-/**
- * Returns the replay command, with options in the order of `ordeal run --help` and quoted for a POSIX shell where
- * needed.
- */
+/** Returns the replay command, quoted for a POSIX shell where needed. */
 export function replayCommand(scenario: Scenario): string {
-  return ['ordeal', 'run', ...replayArgs(scenario).map(quoted)].join(' ')
+  return `ordeal run ${flagsText(replayOptions(scenario))}`
 }
 
-export function replayArgs(scenario: Scenario): readonly string[] {
-  const { version, image, intensity, expect } = scenario
-  const args = [...(scenario.plugins ?? []).flatMap((path) => ['--plugin', path]), '--system', scenario.system]
-  if (version !== undefined) args.push('--version', version)
-  if (scenario.upgradeTo !== undefined) args.push('--upgrade-to', scenario.upgradeTo)
-  if (image !== undefined) args.push('--image', image)
-  args.push(...configurationArgs(scenario))
-  args.push('--workload', scenario.workload, '--nemesis', nemesisText(scenario))
-  if (intensity !== undefined) args.push('--intensity', intensity)
-  if (scenario.beyondPromises === true) args.push('--beyond-promises')
-  args.push(...paceArgs(scenario))
-  if (scenario.toleranceMs !== undefined) args.push('--tolerance', formatDurationMs(scenario.toleranceMs))
-  args.push(
-    ...(scenario.attached === undefined ? nodesArgs(scenario) : attachedArgs(scenario.attached, scenario.roles)),
-    ...limitArgs(scenario.limits),
-    '--concurrency',
-    String(scenario.concurrency),
+/** Replay commands keep this order in every release, so that they can be compared. Any other option follows these. */
+const ORDER =
+  `plugin system version upgradeTo image serverConfig topicConfig queueConfig clientConfig set workload nemesis
+  intensity beyondPromises pace faultTime quietTime tolerance nodes attach compose env others servers port client before kill start
+  nodeMemory nodeProcesses nodeLog concurrency rate time deadline seed maxOutage stopOnViolation expect name`.split(
+    /\s+/,
   )
-  args.push('--rate', String(scenario.rate))
-  if (scenario.untilPlansEnd !== true) args.push('--time', formatDurationMs(scenario.timeMs))
-  args.push('--deadline', formatDurationMs(scenario.deadlineMs), '--seed', String(scenario.seed))
-  if (scenario.maxOutageMs !== undefined) args.push('--max-outage', formatDurationMs(scenario.maxOutageMs))
-  if (scenario.stopOnViolation === true) args.push('--stop-on-violation')
-  if (expect !== undefined) {
-    args.push('--expect', expectedText(expect))
+
+type Written = { readonly [name in OptionName]?: Typed | undefined }
+
+/** Returns the options that give this scenario. */
+export function replayOptions(scenario: Scenario): Written {
+  const { name, nodes, roles, attached, pace = 'fixed', timeMs, untilPlansEnd } = scenario
+  return {
+    ...storedOptions(scenario),
+    nemesis: nemesisText(scenario),
+    pace,
+    // A system with roles fixes the number of nodes, and so does a cluster of the user's.
+    nodes: (roles ?? attached) === undefined ? String(nodes) : undefined,
+    time: untilPlansEnd ? undefined : formatDurationMs(timeMs),
+    name: name === scenarioName(scenario) ? undefined : name,
   }
-  if (scenario.name !== scenarioName(scenario)) args.push('--name', scenario.name)
-  args.push(...sameImageArgs(scenario))
-  return args
 }
 
-/** If the user gave configuration files, only explicit `--set` values are repeated, since listing defaults would override the files. */
-export function configurationArgs({
-  settings,
-  configuration,
-}: Pick<Scenario, 'settings' | 'configuration'>): readonly string[] {
-  return [
-    ...Object.entries(configuration?.files ?? {}).flatMap(([part, path]) => [`--${part}-config`, path]),
-    ...Object.entries(configuration?.set ?? settings).flatMap((pair) => ['--set', pair.join('=')]),
-  ]
+/** Returns the options that runs and attempts store alike. */
+export function storedOptions(
+  spec: Partial<Pick<Scenario, 'settings' | 'configuration' | 'attached' | 'roles' | 'limits'>>,
+): Written {
+  const stored = ROWS.filter((row) => storedValue(spec, row) !== undefined)
+  return {
+    ...Object.fromEntries(stored.map((row) => [row.name, row.kind.write(storedValue(spec, row))])),
+    // With configuration files, only explicit `--set` values are repeated, since defaults would override the files.
+    set: assignmentsOf(spec.configuration?.set ?? spec.settings),
+    ...(spec.attached && clusterOptions(spec.attached, spec.roles)),
+  }
 }
 
-function paceArgs({ pace, faultTime, quietTime }: Scenario): readonly string[] {
-  const text = ({ minMs, maxMs }: TimeRange): string => [...new Set([minMs, maxMs])].map(formatDurationMs).join('..')
-  return [
-    ...['--pace', pace ?? 'fixed'],
-    ...(faultTime === undefined ? [] : ['--fault-time', text(faultTime)]),
-    ...(quietTime === undefined ? [] : ['--quiet-time', text(quietTime)]),
-  ]
+/** Returns the row and the value of each given option, in the order of a replay command. */
+export function inReplayOrder(options: Written, order = ORDER): readonly (readonly [NamedRow, Typed])[] {
+  const rank = ({ name }: NamedRow) => (order.includes(name) ? order.indexOf(name) : order.length)
+  return ROWS.toSorted((a, b) => rank(a) - rank(b)).flatMap((row) => {
+    const value = options[row.name] ?? []
+    return Array.isArray(value) && value.length === 0 ? [] : [[row, value] as const]
+  })
 }
 
-/** `--nodes` is omitted if the nodes have roles, because the system then fixes their number. */
-function nodesArgs({ nodes, roles }: Scenario): readonly string[] {
-  return roles === undefined ? ['--nodes', String(nodes)] : []
+/** Writes options as a shell takes them, beginning with those in `first`. */
+export function flagsText(options: Written, first: readonly string[] = []): string {
+  const flags = inReplayOrder(options, [...first, ...ORDER]).flatMap(([{ name }, value]) =>
+    [value].flat().map((each) => (each === true ? `--${dashed(name)}` : `--${dashed(name)} ${quoted(String(each))}`)),
+  )
+  return flags.join(' ')
 }
 
-/** Returns the arguments that name a cluster of the user's. */
-export function attachedArgs(
-  { compose, variables = {}, containers = [], servers, port, services, standIn: _, ...commands }: AttachedCluster,
-  roles: Roles | undefined,
-): readonly string[] {
+/** Returns the options that say which nodes of the user's cluster the clients call. */
+function clusterOptions({ compose, containers = [], port, services }: AttachedCluster, roles?: Roles): Written {
   const called = nodesWithClients(containers, roles)
-  const others = containers.filter((name) => !called.includes(name))
   const uncalled = roleNames(roles?.filter(({ clients }) => clients === false))
   // `--others` is not needed if `--port` lists services, since that list already says which of them clients call.
   const otherServices = services === undefined ? uncalled : []
-  const [place, besides] =
-    compose === undefined ? [['--attach', called.join()], others] : [['--compose', compose], otherServices]
-  const ports =
-    services
-      ?.map((each) => `${uncalled.includes(each.service) ? ',' : '+'}${each.service}:${each.port}`)
-      .join('')
-      .slice(1) ?? port
-  return [
-    ...(called.length === 0 ? [] : place),
-    ...Object.entries(variables).flatMap(([name, value]) => ['--env', `${name}=${value}`]),
-    ...(besides.length === 0 ? [] : ['--others', besides.join()]),
-    ...(servers === undefined ? [] : ['--servers', servers.join()]),
-    ...(ports === undefined ? [] : ['--port', String(ports)]),
-    ...Object.entries(commands).flatMap(([name, command]) => (command === undefined ? [] : [`--${name}`, command])),
-  ]
+  const others = compose === undefined ? containers.filter((name) => !called.includes(name)) : otherServices
+  const ports = services?.map((each) => `${uncalled.includes(each.service) ? ',' : '+'}${each.service}:${each.port}`)
+  return {
+    attach: compose === undefined && called.length > 0 ? called.join() : undefined,
+    others: others.join() || undefined,
+    port: ports?.join('').slice(1) ?? port?.toString(),
+  }
 }
 
-/** Returns the arguments that name a run's images by digest. They are long, so they belong at the end of a command. */
-export function sameImageArgs({ sameImages = [] }: Pick<Scenario, 'sameImages'>): readonly string[] {
-  return sameImages.flatMap((pin) => ['--same-image', pin])
-}
-
-/** Returns the command-line arguments that set these node limits. */
-export function limitArgs({ memoryBytes, processes, logBytes }: NodeLimits = {}): readonly string[] {
-  return [
-    ...(memoryBytes === undefined ? [] : [LIMIT_OPTIONS.memoryBytes, formatBytes(memoryBytes)]),
-    ...(processes === undefined ? [] : [LIMIT_OPTIONS.processes, String(processes)]),
-    ...(logBytes === undefined ? [] : [LIMIT_OPTIONS.logBytes, formatBytes(logBytes)]),
-  ]
+/** Returns the flags that set these node limits. */
+export function limitArgs(limits: Scenario['limits']): readonly string[] {
+  return [flagsText(storedOptions({ limits }))]
 }
 
 function nemesisText({ nemeses, plans = [] }: Scenario): string {

@@ -9,16 +9,11 @@ import { electionSchema } from './election.ts'
 import { EVERY_TARGET, hitsFollowers } from './faults/fault.ts'
 import { parseFile } from './file-schema.ts'
 import { nodeLimitsSchema } from './node-limits.ts'
+import { positiveInteger } from './option-kinds.ts'
+import { FIELD_SCHEMAS } from './option-rows.ts'
 import { nodeRoleSchema } from './roles.ts'
 
 export const SCENARIO_FORMAT = 1
-
-/** An image's name with its digest, as in `rabbitmq:4.0.5@sha256:...`. */
-export const IMAGE_PIN: RegExp = /^\w[\w.:/-]*@sha256:[\da-f]{64}$/
-
-/** The levels of how aggressive a fault rotation is. nemesis/schedule/intensity.ts defines them. */
-export const INTENSITIES = ['calm', 'normal', 'harsh'] as const
-export type Intensity = (typeof INTENSITIES)[number]
 
 /** A requested fault family. Without a target, the family picks a new target for each fault. */
 const nemesisRequest = v.pipe(
@@ -47,23 +42,6 @@ const planRequest = v.strictObject({
   /** The user's files whose fault families the plan may use, relative to the working folder. */
   families: v.optional(v.array(v.string())),
 })
-
-/**
- * An expected result, as in `--expect invalid:stale-read`. A run meets it if it has this verdict and, if a name is
- * given, an anomaly of that name.
- */
-const expectation = v.strictObject({
-  verdict: v.picklist(['valid', 'invalid', 'unknown']),
-  anomaly: v.optional(v.string()),
-})
-
-const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
-
-/** A length of time that is drawn anew for each fault. */
-const timeRange = v.pipe(
-  v.strictObject({ minMs: positiveInteger, maxMs: positiveInteger }),
-  v.check(({ minMs, maxMs }) => minMs <= maxMs, 'minMs must not exceed maxMs'),
-)
 
 const servicePort = v.strictObject({ service: v.string(), port: positiveInteger })
 
@@ -103,20 +81,9 @@ export const scenarioSchema = v.strictObject({
   format: v.literal(SCENARIO_FORMAT),
   /** The scenario's name, which also names the folder of the run's files. */
   name: v.string(),
-  /** The user's plugin files or packages, as typed. It is absent if the scenario uses only built-in parts. */
-  plugins: v.optional(v.array(v.string())),
   system: v.string(),
-  /** The version of the system under test. It is absent for simulated systems. */
-  version: v.optional(v.string()),
-  /** The version to which the `upgrade` nemesis upgrades the nodes, and from which it downgrades them again. */
-  upgradeTo: v.optional(v.string()),
-  /** A container image to use in place of the one built for `version`. */
-  image: v.optional(v.string()),
-  /**
-   * The images that the run used, each as NAME@DIGEST. A repeated run uses them if they can still be had, and otherwise
-   * the same version with a note.
-   */
-  sameImages: v.optional(v.array(v.pipe(v.string(), v.regex(IMAGE_PIN)))),
+  // Each row of options.ts that names a `field` adds it here, such as `version` and `maxOutageMs`.
+  ...FIELD_SCHEMAS,
   /** Every setting of the system, defaults included. */
   settings: v.record(v.string(), v.string()),
   /** Where the vendor-specific settings came from, and which of the user's settings were not applied. */
@@ -136,21 +103,10 @@ export const scenarioSchema = v.strictObject({
   /** If set, the random faults come from schedule.json in the run's folder, and differ from those that the seed gives. */
   storedSchedule: v.optional(v.literal(true)),
   /**
-   * If set, the run is a series of time windows, in each of which a random subset of the fault families is in force, at
-   * this intensity. Otherwise each family follows its own independent schedule.
-   */
-  intensity: v.optional(v.picklist(INTENSITIES)),
-  /**
    * If set, random faults are timed to force failovers, and wait for the cluster to recover from the previous fault.
    * Otherwise they come at fixed times, as they did in releases without this field.
    */
   pace: v.optional(v.literal('adaptive')),
-  /** The length of each random fault, if the user or the system's definition chose one. */
-  faultTime: v.optional(timeRange),
-  /** The time from the end of a random fault to the next one, if the user or the system's definition chose one. */
-  quietTime: v.optional(timeRange),
-  /** If set, a fault rotation also injects faults that the system does not claim to tolerate. */
-  beyondPromises: v.optional(v.literal(true)),
   /**
    * The isolation level that the system claims for transactions. `ordeal check` needs it, since it does not load a
    * user's system.
@@ -172,14 +128,8 @@ export const scenarioSchema = v.strictObject({
   timeMs: positiveInteger,
   /** If set, `timeMs` is only the minimum, and the main phase lasts until shortly after the last plan has ended. */
   untilPlansEnd: v.optional(v.literal(true)),
-  /** How late a plan's step may begin before the verdict becomes unknown. It overrides the tolerance of every plan. */
-  toleranceMs: v.optional(positiveInteger),
-  /** If set, a longer outage while a connected majority is alive makes the run invalid. */
-  maxOutageMs: v.optional(positiveInteger),
   /** If set, monitors check Raft's safety at every step of the simulated nodes. The scenarios of earlier releases lack it. */
   monitors: v.optional(v.literal(true)),
-  /** If set, the main phase ends at the first violation that is detected during the run. */
-  stopOnViolation: v.optional(v.literal(true)),
   /** If set, the run also stops at a violation that only a Raft monitor has seen. */
   stopOnMonitors: v.optional(v.literal(true)),
   /**
@@ -187,16 +137,17 @@ export const scenarioSchema = v.strictObject({
    */
   deadlineMs: positiveInteger,
   seed: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 32 - 1)),
-  expect: v.optional(expectation),
 })
 
 export type Scenario = v.InferOutput<typeof scenarioSchema>
 export type AttachedCluster = v.InferOutput<typeof attachedCluster>
 export type ServicePort = v.InferOutput<typeof servicePort>
-export type TimeRange = v.InferOutput<typeof timeRange>
+export type TimeRange = NonNullable<Scenario['faultTime']>
+export type Intensity = NonNullable<Scenario['intensity']>
 export type NemesisRequest = v.InferOutput<typeof nemesisRequest>
 export type PlanRequest = v.InferOutput<typeof planRequest>
-export type Expectation = v.InferOutput<typeof expectation>
+/** A run meets an expectation if it has this verdict and, if a name is given, an anomaly of that name. */
+export type Expectation = NonNullable<Scenario['expect']>
 
 /** Reads a scenario from parsed JSON. Throws UsageError SCENARIO_FORMAT, which names the first invalid field. */
 export function parseScenario(json: unknown): Scenario {

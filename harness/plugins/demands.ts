@@ -1,7 +1,10 @@
 /**
  * Lists what a stored scenario or attempt would make this machine execute, start or touch, beyond what ordeal ships.
- * A new field that can name code, an image or a target belongs here, and then trust.ts guards it for every command.
+ * The rows in core/options.ts say which options name such things, and trust.ts guards them for every command.
  */
+
+import type { Trust } from '../core/option-kinds.ts'
+import { ROWS, storedValue } from '../core/option-rows.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { fileWithWord } from './import-plugin.ts'
 import { isInline, isPlanFile } from './plan-file.ts'
@@ -11,29 +14,38 @@ export type Demanding = Partial<Pick<Scenario, 'nemeses' | 'plans' | 'image' | '
 }
 
 /** Returns the files and packages that would be executed, as the user typed them. */
-export function codeNamedBy({ plugins = [], nemeses = [], plans = [] }: Demanding): readonly string[] {
+export function codeNamedBy(spec: Demanding): readonly string[] {
+  const { nemeses = [], plans = [] } = spec
   const ofPlans = plans.flatMap(({ from = '', families = [] }) => {
     // Inline steps and YAML files are data. The code that they ask for is checked when they are read.
     const isData = isInline(from) || isPlanFile(from)
     return [...(isData ? [] : [fileWithWord(from)?.from ?? []].flat()), ...families]
   })
-  return [...new Set([plugins, nemeses.flatMap(({ from }) => from ?? []), ofPlans].flat())]
+  return [...new Set([valuesNeeding('code', spec), nemeses.flatMap(({ from }) => from ?? []), ofPlans].flat())]
 }
 
 /** Lists the files, commands, images and servers that a scenario uses. The list is signed to record trust, or else shown to the user. */
 export function demandsOf(spec: Demanding): readonly string[] {
-  const { image, attached = {} } = spec
-  const { client, before, kill, start, compose, variables = {}, containers = [], servers = [] } = attached
-  const given = (...values: readonly (string | undefined)[]) => values.flatMap((value) => value ?? [])
-  return [
-    ...codeNamedBy(spec).map(toExecute),
-    ...given(client, before, kill, start).map((command) => `run the command ${JSON.stringify(command)}`),
-    ...given(image).map(toStart),
-    ...given(compose).map((file) => `start the compose file ${JSON.stringify(file)}`),
-    ...Object.entries(variables).map((pair) => `give the compose file ${JSON.stringify(pair.join('='))}`),
-    ...containers.map((name) => `use the ${compose === undefined ? 'container' : 'service'} ${JSON.stringify(name)}`),
-    ...servers.map((address) => `use the server ${JSON.stringify(address)}`),
-  ]
+  // Stored signatures cover these words in this order.
+  const actions: { readonly [trust in Exclude<Trust, 'code'>]: string } = {
+    command: 'run the command',
+    image: 'start the image',
+    'compose file': 'start the compose file',
+    variable: 'give the compose file',
+    container: spec.attached?.compose === undefined ? 'use the container' : 'use the service',
+    server: 'use the server',
+  }
+  const others = Object.entries(actions).flatMap(([trust, action]) =>
+    valuesNeeding(trust, spec).map((value) => `${action} ${JSON.stringify(value)}`),
+  )
+  return [...codeNamedBy(spec).map(toExecute), ...others]
+}
+
+function valuesNeeding(trust: string, spec: Demanding): readonly string[] {
+  return ROWS.filter((row) => row.trust === trust).flatMap((row) => {
+    const value = storedValue(spec, row) ?? []
+    return [Array.isArray(value) ? value : row.kind.write(value)].flat()
+  })
 }
 
 export function toExecute(path: string): string {

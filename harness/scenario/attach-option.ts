@@ -6,6 +6,7 @@
 import type { UsersCluster } from '../contracts/users-cluster.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
+import type { USERS_CLUSTER } from '../core/options.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { AttachedCluster, Scenario, ServicePort } from '../core/scenario.ts'
 import { serverAt } from '../core/server-address.ts'
@@ -15,18 +16,7 @@ import { systemAmong } from '../plugins/plugins-of-options.ts'
 import type { ProjectPreview } from '../runtime/docker/compose/describe-project.ts'
 import type { RunningCluster, ScenarioOptions } from './scenario-options.ts'
 
-export type AttachOptions = {
-  readonly attach?: string
-  readonly compose?: string
-  readonly env?: readonly string[]
-  readonly others?: string
-  readonly servers?: string
-  readonly port?: string
-  readonly client?: string
-  readonly kill?: string
-  readonly start?: string
-  readonly before?: string
-}
+export type AttachOptions = Pick<ScenarioOptions, keyof typeof USERS_CLUSTER>
 
 /** The default hint of this file's usage errors. It is a complete set of options that the user can copy. */
 const EXAMPLE = "Example: --attach kv-1,kv-2,kv-3 --port 7100 --client 'python3 client.py'"

@@ -8,7 +8,6 @@ import { impliedBy } from '../contracts/settings-in-force.ts'
 import type { System } from '../contracts/system.ts'
 import {
   CONFIG_PARTS,
-  type ConfigOptions,
   type Configuration,
   hasVendorSettings,
   inPart,
@@ -17,6 +16,7 @@ import {
   partOf,
 } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import type { TypedOptions } from '../core/option-rows.ts'
 import { parseSettings } from '../core/option-values.ts'
 import { holdsSecret, LITERAL } from '../core/recognise-secrets.ts'
 import { readConfigFile } from '../plugins/vendor-config.ts'
@@ -31,12 +31,7 @@ export type Configured = {
 }
 
 /** Merges --set and the user's configuration files. `needed` holds the settings that a directed scenario requires. Throws UsageError. */
-export function configure(
-  system: System,
-  options: ConfigOptions & { readonly set?: readonly string[] },
-  place: Place,
-  needed: Settings = {},
-): Configured {
+export function configure(system: System, options: TypedOptions, place: Place, needed: Settings = {}): Configured {
   const { configuration: configurable } = system
   const set = spelled(configurable, parseSettings(options.set ?? []))
   const { files, ofFiles } = readFiles(system, options, set, place)
@@ -122,7 +117,7 @@ function spelled(configurable: Configurable | undefined, set: Settings): { [name
   return { ...parseSettings(pairs) }
 }
 
-function readFiles({ name, configuration }: System, options: ConfigOptions, set: Settings, { isAttached }: Place) {
+function readFiles({ name, configuration }: System, options: TypedOptions, set: Settings, { isAttached }: Place) {
   const files: Configuration['files'] = {}
   const ofFiles: Settings = {}
   for (const part of CONFIG_PARTS) {

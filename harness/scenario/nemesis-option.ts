@@ -17,11 +17,10 @@ import { FAULT_FAMILIES, MISHAPS, parseNemesis, targetOf } from '../../nemesis/i
 import type { System } from '../contracts/system.ts'
 import { CRASH_POINTS } from '../core/crash-points.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
-import { unknownName } from '../core/nearest.ts'
-import { duration } from '../core/option-values.ts'
+import { readOption, type TypedOptions } from '../core/option-rows.ts'
 import { AIMED } from '../core/plan/aimed.ts'
 import { namesIn, type Roles } from '../core/roles.ts'
-import { INTENSITIES, type Intensity, type NemesisRequest, type Scenario } from '../core/scenario.ts'
+import type { NemesisRequest, Scenario } from '../core/scenario.ts'
 import { fileWithWord } from '../plugins/import-plugin.ts'
 import type { OwnNemeses } from '../plugins/load-nemeses.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
@@ -32,13 +31,6 @@ import { unknownNemesis } from './meant-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { type Refusals, tryWhatIsNeeded } from './possible-families.ts'
 import { shippedPlans } from './shipped-plans.ts'
-
-export type NemesisOptions = {
-  readonly nemesis?: string
-  readonly intensity?: string
-  readonly beyondPromises?: boolean
-  readonly tolerance?: string
-}
 
 type Place = Pick<Scenario, 'settings' | 'nodes' | 'attached'> & {
   readonly system: System
@@ -66,11 +58,11 @@ export async function tryForAll(system: System, observer: ImageObserver): Promis
 /** Throws UsageError for a wrong value, and lists the valid ones. */
 export function nemesesOf(
   text: string,
-  options: NemesisOptions,
+  options: TypedOptions,
   place: Place,
   own: OwnNemeses,
   plans: LoadedPlans = new Map(),
-): Pick<Scenario, 'nemeses' | 'intensity' | 'beyondPromises'> {
+): Pick<Scenario, 'nemeses' | 'intensity'> {
   const names = namesIn(place)
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
   const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
@@ -80,14 +72,14 @@ export function nemesesOf(
     const file = fileWithWord(word)
     return file === undefined ? [requestOf(word, names, place)] : requestsFrom(file, own, names)
   })
-  const intensity = intensityOf(asksForAll(text) || isSeveral(nemeses), options)
+  const intensity = readOption(options, 'intensity') ?? (asksForAll(text) || isSeveral(nemeses) ? 'normal' : undefined)
   if (intensity === undefined) {
     if (options.beyondPromises !== true) return { nemeses }
     throw new UsageError('NO_LIMITS', '--beyond-promises lifts the limits of families that take turns', {
       hint: 'One family alone has none. It goes with several, with --nemesis all, or with --intensity.',
     })
   }
-  if (nemeses.length > 0) return { nemeses, intensity, ...beyond }
+  if (nemeses.length > 0) return { nemeses, intensity }
   throw new UsageError('NOTHING_IN_TURN', 'there is no fault family to take turns', {
     hint: asksForAll(text)
       ? `None fits here:\n${allFamilies(place.system, { ...place, ...beyond }).leftOut.join('\n')}`
@@ -111,12 +103,11 @@ function requestOf(word: string, names: readonly string[], { system, settings }:
   })
 }
 
-/** Returns a scenario's plans with their `--tolerance` for late steps. Throws UsageError BAD_OPTION if it is given without a plan. */
-export function plansOf({ tolerance }: NemesisOptions, plans: LoadedPlans): Pick<Scenario, 'plans' | 'toleranceMs'> {
+/** Returns a scenario's plans. Throws UsageError BAD_OPTION if `--tolerance` is given without a plan. */
+export function plansOf({ tolerance }: TypedOptions, plans: LoadedPlans): Pick<Scenario, 'plans'> {
   const requests = [...plans.values()].map(({ request }) => request)
-  if (tolerance === undefined) return requests.length === 0 ? {} : { plans: requests }
-  const toleranceMs = duration('tolerance', tolerance)
-  if (requests.length > 0) return { plans: requests, toleranceMs }
+  if (requests.length > 0) return { plans: requests }
+  if (tolerance === undefined) return {}
   throw new UsageError('BAD_OPTION', '--tolerance is about the steps of a plan, and --nemesis names no plan', {
     hint: 'Leave it out, or name a plan: --nemesis failover',
   })
@@ -136,11 +127,4 @@ function requestsFrom(
 
 function isSeveral(nemeses: readonly NemesisRequest[]): boolean {
   return new Set(nemeses.map(({ family }) => family)).size > 1
-}
-
-function intensityOf(takesTurns: boolean, { intensity }: NemesisOptions): Intensity | undefined {
-  if (intensity === undefined) return takesTurns ? 'normal' : undefined
-  const found = INTENSITIES.find((name) => name === intensity)
-  if (found !== undefined) return found
-  throw unknownName('BAD_OPTION', 'intensity', intensity, INTENSITIES)
 }

@@ -6,16 +6,17 @@
 import { defaultsOfLength } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
-import type { ConfigOptions } from '../core/configuration.ts'
+import { only } from '../core/configuration.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import { UsageError } from '../core/errors.ts'
 import { TRANSACTION } from '../core/isolation.ts'
-import { formatBytes, type NodeLimits, parseBytes } from '../core/node-limits.ts'
+import type { NodeLimits } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
-import { duration, expectationOf, integer, malformed, SEED_MAX } from '../core/option-values.ts'
+import { readFields, readOption, type TypedOptions } from '../core/option-rows.ts'
+import { duration, integer, malformed } from '../core/option-values.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
-import { type AttachedCluster, IMAGE_PIN, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
+import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { familiesWith, type OwnNemeses } from '../plugins/load-nemeses.ts'
 import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.ts'
 import { workloadOn } from '../workloads/index.ts'
@@ -25,44 +26,11 @@ import { configure, resolveAll } from './configure.ts'
 import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
-import { type NemesisOptions, nemesesOf, plansOf } from './nemesis-option.ts'
-import { type PaceOptions, paceOf } from './pace-options.ts'
+import { nemesesOf, plansOf } from './nemesis-option.ts'
 import type { Parts } from './parts.ts'
 
-/**
- * The options as the user typed them. Options that were not given are absent, because this file applies all defaults.
- */
-export type ScenarioOptions = NemesisOptions &
-  PaceOptions &
-  ConfigOptions &
-  SystemOptions &
-  LimitOptions & {
-    readonly name?: string
-    /** The plugin files that define the systems, workloads or checkers that other options name. */
-    readonly plugin?: readonly string[]
-    readonly version?: string
-    readonly upgradeTo?: string
-    readonly image?: string
-    readonly sameImage?: readonly string[]
-    readonly set?: readonly string[]
-    readonly workload?: string
-    readonly nodes?: string
-    readonly concurrency?: string
-    readonly rate?: string
-    readonly time?: string
-    readonly deadline?: string
-    readonly seed?: string
-    readonly maxOutage?: string
-    readonly stopOnViolation?: boolean
-    readonly expect?: string
-  }
-
-/** The limits on the resources that each node may use. */
-export type LimitOptions = {
-  readonly nodeMemory?: string
-  readonly nodeProcesses?: string
-  readonly nodeLog?: string
-}
+/** The options as the user typed them. This file applies all defaults. */
+export type ScenarioOptions = TypedOptions & SystemOptions
 
 /**
  * The largest accepted concurrency. A higher one is almost certainly a typo, since each worker is a client that may
@@ -114,6 +82,7 @@ type Loaded = Parts & {
 
 function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
   const { system, workload, refusals, randomSeed, own, running, plans } = loaded
+  const fields = readFields(options)
   const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? (workload.pace ?? DEFAULTS).rate : rateOf(options.rate)
   const table = optionsOfRun(system, workload)
@@ -134,12 +103,9 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   return {
     format: SCENARIO_FORMAT,
     name: options.name ?? scenarioName({ system: system.name, workload: workload.name, ...faults }),
-    ...(options.plugin === undefined || options.plugin.length === 0 ? {} : { plugins: [...options.plugin] }),
     system: system.name,
-    ...(version === undefined ? {} : { version }),
-    ...(options.upgradeTo !== undefined && { upgradeTo: options.upgradeTo }),
-    ...(options.image === undefined ? {} : { image: options.image }),
-    ...sameImagesOf(options),
+    ...(version !== undefined && { version }),
+    ...fields,
     settings: place.settings,
     ...(configuration && { configuration }),
     ...(TRANSACTION in workload.schema && system.isolation && { isolation: system.isolation(settings) }),
@@ -150,7 +116,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     ...limitsOf(options),
     workload: workload.name,
     ...faults,
-    ...paceOf(options, system, { nemeses: faults.nemeses, election }),
+    ...paceOf(options, system, { ...fields, nemeses: faults.nemeses, election }),
     concurrency: concurrencyOf(
       options.concurrency,
       nodesWithClients(nodeNames(nodes), roles).length,
@@ -159,34 +125,44 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     rate,
     ...length,
     deadlineMs: duration('deadline', options.deadline ?? DEFAULTS.deadline),
-    seed: options.seed === undefined ? randomSeed : integer('seed', options.seed, 0, SEED_MAX),
-    ...judgingOf(options, system),
+    seed: readOption(options, 'seed') ?? randomSeed,
+    ...monitorsOf(system, fields),
   }
 }
 
-function judgingOf(
-  options: ScenarioOptions,
-  system: System,
-): Pick<Scenario, 'maxOutageMs' | 'monitors' | 'stopOnViolation' | 'stopOnMonitors' | 'expect'> {
-  const hasMonitors = system.runtime === 'sim' && (system.raft ?? system.monitored) !== undefined
-  const stops = options.stopOnViolation === true
-  const expect = options.expect === undefined ? undefined : expectationOf(options.expect)
-  return {
-    ...(options.maxOutage !== undefined && { maxOutageMs: duration('max-outage', options.maxOutage) }),
-    ...(hasMonitors && { monitors: true }),
-    ...(stops && { stopOnViolation: true }),
-    // If an anomaly is expected, monitors must not stop the run, because they often see the bug long before that anomaly appears.
-    ...(stops && hasMonitors && expect?.anomaly === undefined && { stopOnMonitors: true }),
-    ...(expect && { expect }),
+function monitorsOf(system: System, { stopOnViolation, expect }: Partial<Scenario>): Partial<Scenario> {
+  if (system.runtime !== 'sim' || (system.raft ?? system.monitored) === undefined) return {}
+  // If an anomaly is expected, monitors must not stop the run, because they often see the bug long before that anomaly appears.
+  return { monitors: true, ...(stopOnViolation && expect?.anomaly === undefined && { stopOnMonitors: true }) }
+}
+
+/**
+ * Returns how long faults, and the gaps between them, last. The system's definition gives the defaults, but a test of
+ * leader election may derive the fault duration from the length of the leader's lease.
+ */
+function paceOf(options: TypedOptions, { faultMs, quietMs }: System, scenario: Partial<Scenario>): Partial<Scenario> {
+  const { nemeses = [], election, faultTime, quietTime } = scenario
+  const adaptive = readOption(options, 'pace') === 'fixed' ? {} : ({ pace: 'adaptive' } as const)
+  if (nemeses.length === 0) {
+    if (faultTime === undefined && quietTime === undefined) return adaptive
+    const option = faultTime === undefined ? '--quiet-time' : '--fault-time'
+    throw new UsageError('BAD_OPTION', `${option} is about random faults, and --nemesis names none`, {
+      hint: 'Leave it out, or name a family: --nemesis partition. A step of a plan has its own times, such as `for: 15s`.',
+    })
   }
+  const exactly = (ms?: number) => (ms === undefined ? undefined : { minMs: ms, maxMs: ms })
+  const fault = faultTime ?? exactly(election?.faultMs === undefined ? faultMs : undefined)
+  const quiet = quietTime ?? exactly(quietMs)
+  return { ...adaptive, ...(fault && { faultTime: fault }), ...(quiet && { quietTime: quiet }) }
 }
 
 type Nodes = { readonly nodes: number; readonly roles?: Roles | undefined }
 
 export function nodesOf({ name, nodes, roles, usual }: System, options: Pick<ScenarioOptions, 'nodes'>): Nodes {
-  if (options.nodes === undefined)
+  const given = readOption(options, 'nodes')
+  if (given === undefined)
     return { nodes: roles?.length ?? usual?.nodes ?? Math.min(Math.max(DEFAULTS.nodes, nodes.min), nodes.max), roles }
-  if (roles === undefined) return { nodes: integer('nodes', options.nodes, 1, 1_000) }
+  if (roles === undefined) return { nodes: given }
   throw new UsageError('NODES_OF_ROLES', `the definition of ${name} says how many nodes each role has`, {
     hint: 'Leave out --nodes. To have more nodes, change `roles` in the definition.',
   })
@@ -213,34 +189,13 @@ export function versionOf(
   return system.versions[0]
 }
 
-/** Checks the values of `--same-image`, and returns an empty object if there is none. */
-export function sameImagesOf({ sameImage = [] }: Pick<ScenarioOptions, 'sameImage'>): {
-  readonly sameImages?: string[]
-} {
-  const wrong = sameImage.find((pin) => !IMAGE_PIN.test(pin))
-  if (wrong !== undefined) throw malformed('same-image', wrong, 'NAME@sha256:DIGEST, as in the replay command of a run')
-  return sameImage.length === 0 ? {} : { sameImages: [...sameImage] }
-}
-
-/** The container engine refuses a lower memory limit than this. */
-const MEMORY_MIN = 6 * 2 ** 20
-const PROCESSES_MAX = 4_194_304 // This is Linux's upper limit on process ids.
-const LOG_MIN = 1024
-
 /** Parses the nodes' resource limits, and returns an empty object if none is given. */
-export function limitsOf({ nodeMemory, nodeProcesses, nodeLog }: LimitOptions): { readonly limits?: NodeLimits } {
-  const limits: NodeLimits = {
-    ...(nodeMemory !== undefined && { memoryBytes: size('node-memory', nodeMemory, MEMORY_MIN) }),
-    ...(nodeProcesses !== undefined && { processes: integer('node-processes', nodeProcesses, 1, PROCESSES_MAX) }),
-    ...(nodeLog !== undefined && { logBytes: size('node-log', nodeLog, LOG_MIN) }),
-  }
+export function limitsOf(options: TypedOptions): { readonly limits?: NodeLimits } {
+  const memoryBytes = readOption(options, 'nodeMemory')
+  const processes = readOption(options, 'nodeProcesses')
+  const logBytes = readOption(options, 'nodeLog')
+  const limits = only({ memoryBytes, processes, logBytes }, (_, value) => value !== undefined)
   return Object.keys(limits).length === 0 ? {} : { limits }
-}
-
-function size(option: string, text: string, min: number): number {
-  const bytes = parseBytes(text)
-  if (bytes !== undefined && bytes >= min) return bytes
-  throw malformed(option, text, `a size such as 512m or 2g, at least ${formatBytes(min)}`)
 }
 
 /** Parses `--concurrency`: a total such as '10', or '2n' for two workers per node that clients call. */

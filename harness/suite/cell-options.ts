@@ -10,40 +10,22 @@ import type { System } from '../contracts/system.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
+import { type NamedRow, ROWS, rowsIn, type TypedOptions } from '../core/option-rows.ts'
+import { CELLS } from '../core/options.ts'
 import { addParts } from '../plugins/load-plugins.ts'
 import { isInline } from '../plugins/plan-file.ts'
 import type { SystemOptions } from '../plugins/plugins-of-options.ts'
-import type { AttachOptions } from '../scenario/attach-option.ts'
 import { itemOfValue } from '../scenario/nemesis-items.ts'
 import type { ScenarioOptions } from '../scenario/scenario-options.ts'
-import { type CellDefinition, RUN_OPTIONS } from './definition.ts'
 
-const FLAGS = ['campaign', 'standard', 'beyondPromises', 'stopOnViolation', 'powerLoss'] as const
-type Flag = (typeof FLAGS)[number]
-
-export type CellOptions = {
-  readonly [name in Exclude<keyof CellDefinition, Flag | 'system' | 'plugin' | 'settings' | 'env' | 'known'>]?: string
-} & {
-  readonly [name in Flag]?: boolean
-} & {
+export type CellOptions = Omit<TypedOptions, 'system' | 'set' | 'env' | 'known'> & {
   readonly system?: string | System
-  readonly plugin?: readonly string[]
   readonly settings?: Settings
   readonly env?: Settings
   readonly known?: Settings
 }
 
-export const CELL_OPTIONS: readonly string[] = [
-  ...Object.keys(RUN_OPTIONS),
-  'name',
-  'scenario',
-  'by',
-  'powerLoss',
-  'campaign',
-  'standard',
-  'seeds',
-  'known',
-]
+export const CELL_OPTIONS: readonly string[] = rowsIn(...CELLS).map(({ key }) => key)
 
 export type Fields = { readonly [name: string]: unknown }
 
@@ -55,34 +37,39 @@ export function cellOptions(given: unknown, valid = CELL_OPTIONS): CellOptions {
   const entries = Object.entries(fieldsOf(given, 'a cell')).filter(([, value]) => value !== undefined)
   return Object.fromEntries(
     entries.map(([typed, value]) => {
-      const name = optionName(typed)
-      if (!CELL_OPTIONS.includes(name)) throw unknownName('UNKNOWN_OPTION', 'option', typed, valid)
+      const name = typed.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase())
+      if (!valid.includes(name)) throw unknownName('UNKNOWN_OPTION', 'option', typed, valid)
       return [name, optionValue(name, value)]
     }),
   )
 }
 
-/** Turns a name such as 'fault-time' into 'faultTime'. */
-export function optionName(typed: string): string {
-  return typed.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase())
+/** Validates the options that a program gave to `run()` or to a test, whose keys have been checked already. */
+export function callOptions(given: object): CellOptions {
+  return cellOptions(given, Object.keys(given))
+}
+
+/** Returns how the value of this key is written, such as 'list' or 'mapping'. */
+export function valueForm(key: string): NamedRow['kind']['form'] | undefined {
+  return ROWS.find((row) => row.key === key)?.kind.form
 }
 
 function optionValue(name: string, value: unknown): CellOptions[keyof CellOptions] {
   if (name === 'system' && isSystem(value)) return register(value)
   if (name === 'nemesis' && typeof value === 'object' && value !== null) return nemesisText(value)
-  if (name === 'plugin') return [value].flat().map((each) => textOf(each, name))
+  if (valueForm(name) === 'list') return [value].flat().map((each) => textOf(each, name))
   if (name === 'known') return knownOf(value)
   if (name === 'seeds')
     return [value]
       .flat()
       .map((each) => textOf(each, name))
       .join()
-  if (name === 'settings' || name === 'env')
+  if (valueForm(name) === 'mapping')
     return Object.fromEntries(
       Object.entries(fieldsOf(value, name)).map(([key, each]) => [key, each === '' ? each : textOf(each, key)]),
     )
   const text = textOf(value, name)
-  if (!FLAGS.includes(name as Flag)) return text
+  if (valueForm(name) !== 'switch') return text
   if (/^(true|yes|on|false|no|off)$/i.test(text)) return /^(true|yes|on)$/i.test(text)
   throw new UsageError('BAD_SUITE', `${name} must be true or false, not '${text}'`)
 }
@@ -154,19 +141,21 @@ export function isSystem(value: unknown): value is System {
   return hasFields(value) && 'runtime' in value
 }
 
-/** Later options replace earlier ones, except that settings, variables, known anomalies and plugins add up. */
+/** Later options replace earlier ones, except that lists and mappings, such as plugins and settings, add up. */
 export function combined(first: CellOptions, second: CellOptions): CellOptions {
-  return {
-    ...first,
-    ...second,
-    ...(first.settings && second.settings && { settings: { ...first.settings, ...second.settings } }),
-    ...(first.env && second.env && { env: { ...first.env, ...second.env } }),
-    ...(first.known && second.known && { known: { ...first.known, ...second.known } }),
-    ...(first.plugin && second.plugin && { plugin: [...first.plugin, ...second.plugin] }),
-  }
+  const merged = Object.entries(second).map(([key, value]) => {
+    const before = (first as Fields)[key]
+    if (Array.isArray(before)) return [key, before.concat(value)]
+    return [key, valueForm(key) === 'mapping' ? Object.assign({}, before, value) : value]
+  })
+  return { ...first, ...Object.fromEntries(merged) }
 }
 
 /** Returns the options as the command line would parse them, with the settings as arguments of `--set`. */
-export function asTyped({ settings, env, known: _, ...options }: CellOptions): ScenarioOptions & AttachOptions {
-  return { ...withSystemName(options), set: assignmentsOf(settings), ...(env && { env: assignmentsOf(env) }) }
+export function asTyped({ settings, known: _, ...options }: CellOptions): ScenarioOptions {
+  const typed = Object.entries(withSystemName(options)).map(([key, value]) => [
+    key,
+    hasFields(value) ? assignmentsOf(value as Settings) : value,
+  ])
+  return { ...Object.fromEntries(typed), set: assignmentsOf(settings) }
 }

@@ -3,8 +3,10 @@
  * the helper for vitest both start here.
  */
 
-import { assignmentsOf, CONFIG_OPTIONS } from '../core/configuration.ts'
+import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { rowsIn } from '../core/option-rows.ts'
+import { USERS_CLUSTER } from '../core/options.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
 import { takesAnyCluster } from '../execute/directed/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
@@ -19,6 +21,7 @@ import {
   isPlanValue,
   isSystem,
   textOf,
+  valueForm,
 } from './cell-options.ts'
 import { parseSeeds, RUNS_MAX } from './seeds.ts'
 
@@ -40,30 +43,14 @@ type Mask = (options: CellOptions) => CellOptions
 
 const CELLS_MAX = 10_000
 const SUITE_OPTIONS = ['matrix', 'include', 'exclude', 'budget', ...CELL_OPTIONS]
-const ANY_KIND = ['name', 'seeds', 'system', 'plugin', 'settings', 'expect', 'known', 'campaign']
-const OF_CAMPAIGN = [...ANY_KIND, 'nodes', 'standard', 'workload']
-const OF_RUN = CELL_OPTIONS.filter((option) => !['standard', 'by', 'powerLoss'].includes(option))
-const OF_CLUSTER = ['nodes', 'compose', 'env', 'port', 'others', 'client', 'before']
-const OF_SCENARIO = [
-  ...ANY_KIND,
-  ...OF_CLUSTER,
-  ...Object.keys(CONFIG_OPTIONS),
-  'scenario',
-  'by',
-  'powerLoss',
-  'version',
-  'image',
-  'nodeMemory',
-  'nodeProcesses',
-  'nodeLog',
-]
+const OF_CLUSTER = ['nodes', ...Object.keys(USERS_CLUSTER)]
 
 /**
  * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the
  * wrong value in `facts.place`.
  */
 export function expandSuite(definition: unknown, overrides: CellOptions = {}): Suite {
-  const { name, budget, matrix, include, exclude, ...rest } = fieldsOf(definition, 'a suite')
+  const { $schema: _, name, budget, matrix, include, exclude, ...rest } = fieldsOf(definition, 'a suite')
   const common = Object.entries(rest)
     .map(([option, value]) => at([option], () => cellOptions({ [option]: value }, SUITE_OPTIONS)))
     .reduce(combined, {})
@@ -119,7 +106,7 @@ function productOf(matrix: unknown): readonly Entry[] {
   let product: readonly Entry[] = [{ place: [], options: {} }]
   for (const [axis, list] of Object.entries(at(['matrix'], () => fieldsOf(matrix, 'matrix')))) {
     const values = [list].flat().map((value, i) => {
-      const isMapping = ['settings', 'env', 'known'].includes(axis)
+      const isMapping = valueForm(axis) === 'mapping'
       const setsSeveral =
         hasFields(value) && !isSystem(value) && !isPlanValue(value) && (!isMapping || hasFields(value[axis]))
       return entryAt(['matrix', axis, i], setsSeveral ? value : { [axis]: value })
@@ -194,11 +181,12 @@ function cellOf(
   const all = combined(common, own)
   requireFitting(own, all)
   const ownOnly = [...notInherited(all), ...(own.expect === undefined ? [] : ['known'])]
+  const valid = validFor(all)
   const picked = (options: CellOptions, keeps: (option: string) => boolean) =>
     Object.entries(options).filter(([option]) => keeps(option))
   const fitting = (options: CellOptions): CellOptions =>
     Object.fromEntries([
-      ...picked(options, (option) => validFor(all).includes(option) && !ownOnly.includes(option)),
+      ...picked(options, (option) => valid.includes(option) && !ownOnly.includes(option)),
       ...picked(own, (option) => ownOnly.includes(option)),
     ])
   const { name = nameOf(fitting(all), mask(own), axes), seeds, ...options } = fitting(combined(all, overrides))
@@ -212,8 +200,8 @@ function notInherited({ campaign, scenario }: CellOptions): readonly string[] {
 }
 
 function validFor({ campaign, scenario }: CellOptions): readonly string[] {
-  if (campaign === true) return OF_CAMPAIGN
-  return scenario === undefined ? OF_RUN : OF_SCENARIO
+  const kind = campaign === true ? 'campaign' : scenario === undefined ? 'run' : 'scenario'
+  return rowsIn(`${kind} cell`).map(({ key }) => key)
 }
 
 /**

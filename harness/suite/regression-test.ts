@@ -4,32 +4,32 @@ import { inspect } from 'node:util'
 import { chosenSettings } from '../../reports/declared.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import type { Typed } from '../core/option-kinds.ts'
+import type { NamedRow } from '../core/option-rows.ts'
 import { parseSettings } from '../core/option-values.ts'
-import { replayArgs } from '../core/replay-command.ts'
+import { inReplayOrder, replayOptions } from '../core/replay-command.ts'
 import type { ShrunkPlan } from '../core/results/shrunk-plan.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { parseData } from '../plugins/data-file.ts'
 import { parsePlanText } from '../plugins/plan-file.ts'
 import { familyPaths } from '../scenario/load-faults.ts'
-import { type Fields, optionName } from './cell-options.ts'
-import { RUN_OPTIONS } from './definition.ts'
+import type { Fields } from './cell-options.ts'
 
-const NUMBERS = ['nodes', 'nodeProcesses', 'concurrency', 'rate', 'seed']
 /** Options left out of the generated test. It must pass once the image has a bug fix, and must not stop early at another violation. */
 const LEFT_OUT = ['expect', 'sameImage', 'stopOnViolation', 'name', 'time', 'nemesis', 'set']
 
 /** Returns the test's source, or undefined if the run needs an option that tests lack, such as `--attach`. */
 export function regressionTest(scenario: Scenario, { anomaly, plan, file }: ShrunkPlan): string | undefined {
-  const given = optionsIn(replayArgs(scenario))
-  const kept = [...given].filter(([name]) => !LEFT_OUT.includes(name))
-  if (kept.some(([name]) => name !== 'seed' && !(name in RUN_OPTIONS))) return undefined
+  const kept = inReplayOrder(replayOptions(scenario)).filter(([{ name }]) => !LEFT_OUT.includes(name))
+  if (kept.some(([row]) => !row.in.includes('run()'))) return undefined
+  const given = assignmentsOf(scenario.configuration?.set ?? scenario.settings)
   const usual = assignmentsOf(scenario.settings)
   const chosen = chosenSettings(scenario, undefined)
-  const settings = given.get('set')?.filter((each) => chosen.includes(each) || !usual.includes(each)) ?? []
+  const settings = given.filter((each) => chosen.includes(each) || !usual.includes(each))
   const steps = parseData(plan, file, 'core', (message) => new UsageError('PLAN_MISTAKE', message)).value as Fields
   const families = familyPaths(parsePlanText(plan, file), file)
   const options = {
-    ...Object.fromEntries(kept.map(([name, values]) => [name, optionValue(name, values)])),
+    ...Object.fromEntries(kept.map(([row, typed]) => [row.key, valueInCode(row, typed)])),
     ...(settings.length > 0 && { settings: parseSettings(settings) }),
     nemesis: families.length === 0 ? steps : { ...steps, families },
   }
@@ -39,21 +39,7 @@ export function regressionTest(scenario: Scenario, { anomaly, plan, file }: Shru
   return `import { scenario } from 'ordeal/vitest'\n\nscenario(${args.join(', ')})`
 }
 
-function optionsIn(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const options = new Map<string, string[]>()
-  let values: string[] = []
-  for (const arg of args) {
-    if (arg.startsWith('--')) {
-      const name = optionName(arg.slice(2))
-      values = options.get(name) ?? []
-      options.set(name, values)
-    } else values.push(arg)
-  }
-  return options
-}
-
-function optionValue(name: string, values: readonly string[]): unknown {
-  if (name === 'plugin') return values
-  if (name === 'env') return parseSettings(values)
-  return NUMBERS.includes(name) ? Number(values[0]) : (values[0] ?? true)
+function valueInCode({ name, kind }: NamedRow, typed: Typed): unknown {
+  if (kind.form === 'mapping') return kind.read(typed, name)
+  return kind.form === 'number' ? Number(typed) : typed
 }

@@ -1,8 +1,8 @@
 /** Reads a suite from TypeScript, JavaScript, JSON or YAML, with the line of each value. */
 import { statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
-import { CONFIG_PARTS } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { type NamedRow, ROWS } from '../core/option-rows.ts'
 import { quoted } from '../core/replay-command.ts'
 import { parseData, type Refusal, readUsersText } from '../plugins/data-file.ts'
 import { importPlugin, isPluginPath, isScript, type UserCode } from '../plugins/import-plugin.ts'
@@ -80,21 +80,17 @@ export function withPathsFromHere(options: Cell['options'], file: string): Cell[
   const folder = relative('.', dirname(file))
   const inFolder = (command: string) =>
     folder === '' ? command : `cd ${quoted(`./${folder}`)} || exit 127; ${command}`
-  const { system, workload, scenario, nemesis, plugin, compose, client, before } = options
-  const configs = CONFIG_PARTS.flatMap((part) => {
-    const path = options[`${part}Config`]
-    return path === undefined || isAbsolute(path) ? [] : [[`${part}Config`, `./${join(folder, path)}`]]
-  })
-  return {
-    ...options,
-    ...Object.fromEntries(configs),
-    ...(typeof system === 'string' && { system: moved(system) }),
-    ...(workload && { workload: moved(workload) }),
-    ...(scenario && { scenario: moved(scenario) }),
-    ...(nemesis && { nemesis: itemsOf(nemesis).map(moved).join() || nemesis }),
-    ...(plugin && { plugin: plugin.map(moved) }),
-    ...(compose && isComposeFile(compose) && !isAbsolute(compose) && { compose: `./${join(folder, compose)}` }),
-    ...(client && { client: inFolder(client) }),
-    ...(before && { before: inFolder(before) }),
+  const fromHere = ({ name, kind, trust }: NamedRow, value: string): string => {
+    if (name === 'nemesis') return itemsOf(value).map(moved).join() || value
+    if (trust === 'command') return inFolder(value)
+    if (trust === 'code' || ['system', 'workload', 'scenario'].includes(name)) return moved(value)
+    const isFile = kind.form === 'file' || (trust === 'compose file' && isComposeFile(value))
+    return isFile && !isAbsolute(value) ? `./${join(folder, value)}` : value
   }
+  const changed = ROWS.flatMap((row) => {
+    const value: unknown = Reflect.get(options, row.key)
+    if (typeof value === 'string') return [[row.key, fromHere(row, value)]]
+    return Array.isArray(value) ? [[row.key, value.map((each) => fromHere(row, each))]] : []
+  })
+  return { ...options, ...Object.fromEntries(changed) }
 }

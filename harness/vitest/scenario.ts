@@ -5,7 +5,7 @@
 
 import { systemNamed } from '../../systems/index.ts'
 import { DEFAULTS } from '../core/defaults.ts'
-import { refuseUnknown } from '../core/nearest.ts'
+import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { executeRun } from '../execute/execute-run.ts'
 import { warnOfSkippedChecks, writeRunReports } from '../execute/write-reports.ts'
@@ -13,8 +13,8 @@ import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
 import { loadRunPreparer } from '../scenario/prepare-run.ts'
-import { asTyped, cellOptions } from '../suite/cell-options.ts'
-import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'
+import { asTyped, callOptions } from '../suite/cell-options.ts'
+import type { RunDefinition } from '../suite/option-types.generated.ts'
 import { declareAtCaller } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
 import {
@@ -29,11 +29,7 @@ import {
 } from './test-run.ts'
 
 /** The options of a run, as in a suite. The defaults are those of `ordeal run`, except that the seed is 1. */
-export type ScenarioTest = RunDefinition & {
-  readonly seed?: number
-  /** The run creates its own folder below this one. The default is `runs`. */
-  readonly out?: string
-}
+export type ScenarioTest = RunDefinition
 
 /**
  * Declares the test, with a timeout of the scenario's time plus 3 minutes, which begins once the engine has the images.
@@ -43,9 +39,9 @@ export type ScenarioTest = RunDefinition & {
  */
 export function scenario(name: string, given: ScenarioTest = {}): void {
   declareAtCaller(scenario, (test) => {
-    refuseUnknown('scenario()', given, { ...RUN_OPTIONS, seed: 1, out: 1 })
+    refuseUnknownKeys('scenario()', given, 'run()')
     const { seed = SEED, out = 'runs', ...definition } = given
-    const options = cellOptions(definition)
+    const options = callOptions(definition)
     const { system = DEFAULTS.system, plugin } = options
     // A misspelt system is reported before any test runs, unless a plugin may define it. Plugins load only inside the
     // test.

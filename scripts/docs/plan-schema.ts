@@ -242,7 +242,7 @@ function planSchema(): Schema {
 }
 
 /** Each rule and each key of a step gets one line, so that a change shows as a short difference. */
-function indented(json: unknown, depth = 0): string {
+export function indented(json: unknown, depth = 0): string {
   if (depth === 4 || typeof json !== 'object' || json === null) return JSON.stringify(json)
   const isList = Array.isArray(json)
   const margin = '  '.repeat(depth)

@@ -22,6 +22,7 @@ import { CONVICTIONS } from '../../systems/raft-kv/bugs/convictions.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { clustersPage } from './clusters-page.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'
+import { optionsPage } from './option-files.ts'
 import { parametersSection, shippedPlansSection } from './plan-sections.ts'
 import { rightsPage } from './rights-page.ts'
 import { settingsTable, systemsPage } from './systems-page.ts'
@@ -37,6 +38,7 @@ export function referencePages(): ReadonlyMap<string, string> {
     'commands.md': commandsPage(),
     'models.md': modelsPage(),
     'nemeses.md': nemesesPage(),
+    'options.md': optionsPage(),
     'rights.md': rightsPage(SYSTEMS),
     'systems.md': systemsPage(SYSTEMS),
     'workloads.md': workloadsPage(),

@@ -1,11 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { OPTION_FILES } from '../../scripts/docs/option-files.ts'
 import { referencePages } from '../../scripts/docs/reference-pages.ts'
 import { ROOT } from '../support/source-files.ts'
 
 const FOLDER = join(ROOT, 'docs/generated')
 const STALE = 'docs/generated is stale: run `npm run docs` and commit what it writes'
+
+it.each(Object.entries(OPTION_FILES))(
+  '%s equals what `npm run docs` writes from the table of options',
+  (path, text) => {
+    expect(readFileSync(join(ROOT, path), 'utf8')).toBe(text)
+  },
+)
 
 describe('docs/generated', () => {
   const expected = referencePages()

@@ -14,7 +14,6 @@ import { MESSAGES, print } from '../terminal/output.ts'
 
 export type BisectOptions = Cell['options'] & {
   readonly set?: readonly string[]
-  readonly seed?: string
   readonly versions?: string
   readonly images?: string
   readonly oneBranch?: boolean
@@ -22,9 +21,7 @@ export type BisectOptions = Cell['options'] & {
   readonly reproduces?: string
   readonly confidence: string
   readonly maxAttempts: string
-  readonly trustPlugins?: boolean
   readonly out: string
-  readonly json?: boolean
 }
 
 const ATTEMPTS_MAX = 10_000

@@ -13,7 +13,7 @@ import {
   writeGuaranteesJunit,
   writeGuaranteesPage,
 } from '../../../reports/write.ts'
-import { expectationOf, integer } from '../../core/option-values.ts'
+import { readOption } from '../../core/option-rows.ts'
 import { withProject } from '../../execute/directed/own-project.ts'
 import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
 import { prepareOnSystems } from '../../execute/directed/prepare-on-systems.ts'
@@ -21,23 +21,13 @@ import { type FormResult, repeatTry, reportedForm, runForms } from '../../execut
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
-import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
 
-export type GuaranteesOptions = ScriptOptions &
-  AttachOptions & {
-    readonly stopOnViolation?: boolean
-    readonly repeat?: string
-    readonly expect?: string
-    readonly out: string
-    readonly json?: boolean
-  }
-
-const REPEAT_MAX = 100_000
+export type GuaranteesOptions = ScriptOptions & { readonly out: string }
 
 /** Runs each form (variant) of the named directed scenarios `repeat` times. Resolves with the exit code. */
 export async function guarantees(words: readonly string[], given: GuaranteesOptions): Promise<number> {
@@ -51,8 +41,8 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     printMessage(note)
     if (form !== undefined) leftOut.push(form)
   })
-  const repeat = integer('repeat', options.repeat ?? '1', 1, REPEAT_MAX)
-  const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
+  const repeat = readOption(options, 'repeat') ?? 1
+  const expected = readOption(options, 'expect')
   // If this command ends in an error, a build server must not find the result of an earlier one.
   removeGuaranteesJunit(options.out)
   const forms: FormResult[] = []
@@ -103,5 +93,3 @@ export async function repeatAttempt(prepared: PreparedAttempt, out: string, isJs
   else printColoured(formText(form, coloursOn(process.stdout)))
   return EXIT[resultOf(form).verdict]
 }
-
-/** Simulated scenario variants run first, so the results are looked up to restore the order of the command line. */

@@ -5,10 +5,10 @@ import { EnvironmentError } from '../../core/errors.ts'
 import { pathInPackage, withPagePaths } from '../../execute/package-paths.ts'
 import { packageRoot } from '../../runtime/host/package-root.ts'
 
-/** Returns a bundled template, filled in by `fill`. Paths to the docs and the plan schema are made relative to the working folder. */
+/** Returns a bundled template, filled in by `fill`. Paths to the docs and its JSON Schema are made relative to the working folder. */
 export function templateAt(path: string, fill: (text: string) => string): string {
   const text = withPagePaths(fill(readFileSync(join(packageRoot(), path), 'utf8')))
-  return text.replace('SCHEMA_PATH', () => pathInPackage('nemesis/plan.schema.json'))
+  return text.replace(/(?<=\$schema=)\S+/, (schema) => pathInPackage(schema))
 }
 
 /** Writes a file and its folders. It returns false and changes nothing if the name is taken, even by a dead link. */

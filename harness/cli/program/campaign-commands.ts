@@ -1,9 +1,9 @@
 /** Declares the options and help of shrink, and of the commands for simulated cases: explore, replay and bugs. */
 import type { Command } from 'commander'
 import { DEFAULTS } from '../../core/defaults.ts'
-import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
+import { flag } from './table-options.ts'
 
 export function addCampaigns(program: Command, ended: Ended): void {
   program
@@ -13,20 +13,20 @@ export function addCampaigns(program: Command, ended: Ended): void {
       'Runs a campaign: many random cases of a simulated system, one per seed, with faults that it claims to tolerate. ' +
         'Lists the seeds that are not valid, and keeps their cases.',
     )
-    .option('--system <name>', `simulated system to test, or the file of your own (default: ${DEFAULTS.system})`)
-    .option('--plugin <file>', 'file with simulated systems of your own; repeatable', collect)
-    .option('--set <name=value>', 'setting of every case; repeatable; the others are random', collect)
+    .addOption(flag('system', `simulated system to test, or the file of your own (default: ${DEFAULTS.system})`))
+    .addOption(flag('plugin', 'file with simulated systems of your own'))
+    .addOption(flag('set', 'setting of every case, while the others are random'))
     .option('--bug <name>', 'switch on a deliberate defect, with the settings it needs; see `ordeal bugs`')
-    .option('--workload <name>', 'workload of every case (default: random)')
+    .addOption(flag('workload', 'workload of every case (default: random)'))
     .option('--standard', 'draw the standard case of each seed, which is the same in every version')
-    .option('--nodes <count>', 'number of nodes (default: random)')
+    .addOption(flag('nodes', 'number of nodes (default: random)'))
     .option('--seeds <count>', 'number of cases (default: 1000)')
     .option('--first-seed <integer>', 'seed of the first case (default: 0)')
     .option('--workers <count>', 'threads; their number does not change the result (default: one per core)')
     .option('--until-failure', 'stop at the first seed that is not valid')
     .option('--keep', 'also keep the first ten valid runs')
-    .option('--expect <verdict>', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met')
-    .option('--out <folder>', 'where runs are kept', 'runs')
+    .addOption(flag('expect', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met'))
+    .addOption(flag('out'))
     .option('--json', 'print the record of the campaign as JSON')
     .action(async (options) => ended(await (await import('../commands/explore.ts')).explore(options)))
   program
@@ -36,7 +36,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
       'Repeats the case of a run, and compares every event, the history and the verdict. Exit 0 if all are the same.',
     )
     .argument('<run>', 'folder of a case of a campaign, shrunk or not; `ordeal run FOLDER` repeats any other')
-    .option('--trust-plugins', 'allow the code that a folder from another machine names')
+    .addOption(flag('trustPlugins', 'allow the code that a folder from another machine names'))
     .option('--json', 'print the comparison as JSON')
     .action(async (run, options) => ended(await (await import('../commands/replay.ts')).replay(run, options)))
   addShrink(program, ended)
@@ -68,8 +68,8 @@ function addShrink(program: Command, ended: Ended): void {
     .argument('<run>', 'folder of an invalid run or case')
     .option('--time <duration>', 'stop after this time, with the best so far (default: 15m; simulated: 60s)')
     .option('--anomaly <name>', 'anomaly to keep, if the run shows several (default: the first in its report)')
-    .option('--out <folder>', 'where the result is kept', 'runs')
-    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
+    .addOption(flag('out', 'where the result is kept'))
+    .addOption(flag('trustPlugins'))
     .option('--json', 'print the result as JSON; for a case, the record of the smallest run')
     .action(async (run, options) => ended(await (await import('../commands/shrink.ts')).shrink(run, options)))
   addMachineOptions(command)

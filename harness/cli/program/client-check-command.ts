@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
+import { flag } from './table-options.ts'
 
 export function addClientCheck(program: Command, ended: Ended): void {
   const command = program
@@ -15,9 +16,9 @@ export function addClientCheck(program: Command, ended: Ended): void {
         'stdout. Exit 0: all outcomes were correct; 1: some were wrong; 5: not enough happened to know.',
     )
     .argument('<command...>', 'after --, such as: -- node my-client.js')
-    .option('--system <name>', 'start one node of etcd, consul or zookeeper, whose data shows what was applied')
-    .option('--version <version>', 'version of the system (default: see `ordeal list systems`)')
-    .option('--image <reference>', 'container image to use instead')
+    .addOption(flag('system', 'start one node of etcd, consul or zookeeper, whose data shows what was applied'))
+    .addOption(flag('version', 'version of the system (default: see `ordeal list systems`)'))
+    .addOption(flag('image', 'container image to use instead'))
     .option('--target <address>', 'use your own server at HOST:PORT instead; then only requests are counted')
     .option('--functions <names>', 'functions to test: read, write, cas', 'read,write')
     .option('--deadline <duration>', 'deadline of each operation', '1s')

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
+import { flag } from './table-options.ts'
 
 export function addElections(program: Command, ended: Ended): void {
   const command = program
@@ -12,7 +13,7 @@ export function addElections(program: Command, ended: Ended): void {
     )
     .argument('[systems...]', 'names, or files of your own (default: the simulated algorithms)')
     .option('--real', 'also run every real tool whose image ordeal can build')
-    .option('--image <reference>', 'container image to test, if one system is named')
+    .addOption(flag('image', 'container image to test, if one system is named'))
     .option(
       '--faults <list>',
       'a row for each: a fault family hits the leader in one run, and mixed draws faults for many simulated runs',
@@ -22,7 +23,7 @@ export function addElections(program: Command, ended: Ended): void {
     .option('--seed <integer>', 'the first seed', '1')
     .option('--time <duration>', 'length of a run with faults at the leader', '60s')
     .option('--no-defects', 'do not search for the planted defects under mixed faults')
-    .option('--out <folder>', 'where the table, the page and the runs are kept', 'runs')
+    .addOption(flag('out', 'where the table, the page and the runs are kept'))
     .option('--json', 'print the table as JSON')
     .action(async (systems, options) =>
       ended(await (await import('../commands/elections.ts')).elections(systems, options)),

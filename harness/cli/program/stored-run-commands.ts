@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
+import { flag } from './table-options.ts'
 
 export function addCheck(program: Command, ended: Ended): void {
   program
@@ -18,7 +19,7 @@ export function addCheck(program: Command, ended: Ended): void {
       '--isolation <level>',
       'level that transactions must keep, such as snapshot-isolation or strict-serializable',
     )
-    .option('--plugin <file>', 'file with a model or checker of your own; repeatable', collect)
+    .addOption(flag('plugin', 'file with a model or checker of your own'))
     .option(
       '--format <name>',
       'auto, jsonl, jepsen-edn, jepsen-json, jepsen-log or porcupine-kv; with --isolation also dbcop, cobra, plume or awdit (default: auto)',
@@ -32,7 +33,7 @@ export function addCheck(program: Command, ended: Ended): void {
       'stop the search after this time, such as 30s (default: 50s for a file, unless --steps is given)',
     )
     .option('--no-validate', 'skip re-validating the linearization that was found')
-    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
+    .addOption(flag('trustPlugins'))
     .option('--report <file>', 'for a history of another tool, also write this HTML page')
     .option('--verbose', 'for a run, also print the witness and all figures')
     .option('--json', 'print the record as JSON')

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
-import { addConfiguration, addFaults, addLoad } from './run-command.ts'
+import { addTableOptions } from './table-options.ts'
 
 export function addSuite(program: Command, ended: Ended): void {
   const suite = program
@@ -60,22 +60,8 @@ export function addBisect(program: Command, ended: Ended): void {
     .option('--reproduces <share>', 'share of attempts that show the failure, such as 0.3 (default: measured)')
     .option('--confidence <share>', 'probability that no failing version is taken for a passing one', '0.95')
     .option('--max-attempts <count>', 'for one version', '100')
-    .option('--system <name>', 'name or ./file.ts (default: etcd)')
-    .option('--nodes <count>', 'number of nodes')
-    .option('--set <name=value>', 'setting of the system; repeatable', collect)
-    .option('--plugin <file>', 'file with parts of your own; repeatable', collect)
-    .option('--max-outage <time>', 'fail if a connected majority serves nothing for longer')
-    .option('--stop-on-violation', 'stop each run once linearizability or a Raft monitor fails')
-    .option('--trust-plugins', 'allow the code, images and targets that a folder from another machine names')
-    .option('--out <folder>', 'where runs are kept', 'runs')
-    .option('--json', 'print the searches as JSON')
     .action(async (subjects, options) => ended(await (await import('../commands/bisect.ts')).bisect(subjects, options)))
-  addConfiguration(command)
-  addFaults(command)
-  addLoad(
-    command,
-    'of the first attempt at each version; the next ones count up (default: 1, or that of the stored run)',
-  )
+  addTableOptions(command, 'bisect')
   addMachineOptions(command)
 }
 

@@ -9,11 +9,6 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return verdict === expected.verdict && (expected.anomaly === undefined || kinds.includes(expected.anomaly))
 }
 
-/** Returns the expectation as `--expect` takes it. */
-export function expectedText({ verdict, anomaly }: Expectation): string {
-  return anomaly === undefined ? verdict : `${verdict}:${anomaly}`
-}
-
 /** Returns the names that `invalid:NAME` matches. */
 export function kindsOf(
   record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,

@@ -8,12 +8,12 @@ import { optionsOfSystem } from '../../contracts/file-system.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
 import { optionsOfRun, type Workload, workloadFor } from '../../contracts/workload.ts'
-import type { ConfigOptions } from '../../core/configuration.ts'
 import { DEFAULTS } from '../../core/defaults.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
-import { integer, SEED_MAX } from '../../core/option-values.ts'
-import { attachedArgs, configurationArgs, limitArgs, quoted, sameImageArgs } from '../../core/replay-command.ts'
+import { readOption } from '../../core/option-rows.ts'
+import { USERS_CLUSTER } from '../../core/options.ts'
+import { flagsText, quoted, storedOptions } from '../../core/replay-command.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
@@ -24,35 +24,22 @@ import { checkCombination, checkFileSystem, checkNodeCount, checkVersion } from 
 import { type Configured, configure, resolveAll } from '../../scenario/configure.ts'
 import { lacking, type Refusals } from '../../scenario/possible-families.ts'
 import {
-  type LimitOptions,
   limitsOf,
   nodesOf,
   type RunningCluster,
-  sameImagesOf,
+  type ScenarioOptions,
   versionOf,
 } from '../../scenario/scenario-options.ts'
-import { chooseForms, type FormOptions, fullName, scenarioNamed } from './choose-forms.ts'
+import { chooseForms, fullName, scenarioNamed } from './choose-forms.ts'
 import { backgroundWorkload, type Chosen, neededBy, nodesFor, type Tested } from './form-needs.ts'
 import { storedProject, systemOfProject } from './own-project.ts'
 
-export type ScriptOptions = LimitOptions &
-  ConfigOptions &
-  FormOptions & {
-    /** The files or packages that hold the user's scenarios or systems. The caller has already loaded them. */
-    readonly plugin?: readonly string[]
-    readonly system?: string
-    readonly ownSystems?: readonly System[]
-    readonly version?: string
-    readonly image?: string
-    readonly sameImage?: readonly string[]
-    readonly set?: readonly string[]
-    /** When a stored scenario run is repeated, its settings. They replace those from `--set` and from configuration files. */
-    readonly stored?: Configured
-    readonly nodes?: string
-    readonly seed?: string
-    /** The nodes of the user's compose file, which `withProject` has read. */
-    readonly project?: RunningCluster
-  }
+export type ScriptOptions = ScenarioOptions & {
+  /** When a stored scenario run is repeated, its settings. They replace those from `--set` and from configuration files. */
+  readonly stored?: Configured
+  /** The nodes of the user's compose file, which `withProject` has read. */
+  readonly project?: RunningCluster
+}
 
 export type PreparedAttempt = {
   readonly scenario: DirectedScenario
@@ -162,16 +149,13 @@ function hasChosenSize({ scenario, form, nodes, roles }: AttemptSpec): boolean {
 
 /** Returns the command line that repeats the attempt. */
 export function replayOf(plan: AttemptSpec): string {
-  const { plugins = [], scenario, form, system, version, image, limits, seed } = plan
-  const args = ['ordeal', 'guarantees', `${scenario}:${form}`, ...plugins.flatMap((path) => ['--plugin', path])]
-  if (plan.attached?.client === undefined) args.push('--system', system)
-  if (plan.attached !== undefined) args.push(...attachedArgs(plan.attached, plan.roles))
-  if (hasChosenSize(plan)) args.push('--nodes', String(plan.nodes))
-  if (version !== undefined) args.push('--version', version)
-  if (image !== undefined) args.push('--image', image)
-  args.push(...configurationArgs(plan), ...limitArgs(limits))
-  if (seed !== undefined) args.push('--seed', String(seed))
-  return [...args, ...sameImageArgs(plan)].map(quoted).join(' ')
+  const options = {
+    ...storedOptions(plan),
+    system: plan.attached?.client === undefined ? plan.system : undefined,
+    nodes: hasChosenSize(plan) ? String(plan.nodes) : undefined,
+  }
+  const flags = flagsText(options, ['plugin', 'system', ...Object.keys(USERS_CLUSTER), 'nodes'])
+  return `ordeal guarantees ${quoted(`${plan.scenario}:${plan.form}`)} ${flags}`
 }
 
 /**
@@ -185,14 +169,15 @@ function choicesOf(
 ): Pick<AttemptSpec, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'> {
   const { image, seed } = options
   const version = versionOf(system, options)
+  const sameImages = readOption(options, 'sameImage')
   const runs = {
     ...(version === undefined ? {} : { version }),
     ...(image === undefined ? {} : { image }),
-    ...sameImagesOf(options),
+    ...(sameImages && { sameImages }),
     ...limitsOf(options),
   }
   checkVersion(runs, system)
-  if (system.runtime === 'sim') return { seed: seed === undefined ? randomSeed : integer('seed', seed, 0, SEED_MAX) }
+  if (system.runtime === 'sim') return { seed: readOption(options, 'seed') ?? randomSeed }
   if (seed !== undefined) throw notSimulated(system.name)
   return runs
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { LIMITS_HELP } from '../../../harness/core/defaults.ts'
 import { DEFAULT_LIMITS, formatBytes, limitsInForce, parseBytes } from '../../../harness/core/node-limits.ts'
+import { LIMITS } from '../../../harness/core/options.ts'
 
 describe('a size', () => {
   it.each([
@@ -26,6 +26,6 @@ describe('a size', () => {
 
 it('unset node limits get the defaults that the help text states', () => {
   expect(limitsInForce({ logBytes: 5 })).toEqual({ processes: DEFAULT_LIMITS.processes, logBytes: 5 })
-  expect(LIMITS_HELP.processes).toContain(`(default: ${DEFAULT_LIMITS.processes})`)
-  expect(LIMITS_HELP.log).toContain(`(default: ${formatBytes(DEFAULT_LIMITS.logBytes)})`)
+  expect(LIMITS.nodeProcesses.help).toContain(`(default: ${DEFAULT_LIMITS.processes})`)
+  expect(LIMITS.nodeLog.help).toContain(`(default: ${formatBytes(DEFAULT_LIMITS.logBytes)})`)
 })

@@ -1,0 +1,28 @@
+/** Turns rows of the table of options into flags. */
+import { type Command, Option } from 'commander'
+import type { Place, Row } from '../../core/option-kinds.ts'
+import { dashed, type OptionName, rowsIn } from '../../core/option-rows.ts'
+import { OPTIONS } from '../../core/options.ts'
+import { printMessage } from '../terminal/output.ts'
+import { collect } from './collect.ts'
+
+export function addTableOptions(command: Command, place: Place): void {
+  for (const { name, heading, helpIn } of rowsIn(place))
+    command.addOption(flag(name, helpIn?.[place]).helpGroup(heading))
+}
+
+/** Returns the flag of one option. A command that borrows it may give its own help. */
+export function flag(name: OptionName, help = OPTIONS[name].help): Option {
+  const { form, placeholder }: Row['kind'] = OPTIONS[name].kind
+  const flags = form === 'switch' ? `--${dashed(name)}` : `--${dashed(name)} <${placeholder}>`
+  if (form === 'list' || form === 'mapping') return new Option(flags, `${help}; repeatable`).argParser(collect)
+  if (name === 'nemesis') return new Option(flags, help).argParser(lastNemesis)
+  return new Option(flags, help).default(name === 'out' ? 'runs' : undefined)
+}
+
+/** Warns that a second `--nemesis` replaces the first, which is easy to miss if one names a plan file and the other a fault. */
+function lastNemesis(value: string, earlier: string | undefined): string {
+  if (earlier !== undefined)
+    printMessage(`warning: only the last --nemesis counts; to have both, write --nemesis ${earlier},${value}`)
+  return value
+}

@@ -1,0 +1,318 @@
+/**
+ * The table of options. Flags and their help, the keys of suites, of vitest and of `run()`, the optional fields of a
+ * scenario, the replay command and the checks of trust all come from it. After a change, `npm run docs` writes the public
+ * types, the JSON Schema of suites and the reference. option-kinds.ts explains what a row can say.
+ */
+import { DEFAULTS } from './defaults.ts'
+import { DEFAULT_LIMITS, formatBytes } from './node-limits.ts'
+import type { Place, Row } from './option-kinds.ts'
+import {
+  choice,
+  count,
+  DURATION,
+  EXPECTATION,
+  FILE,
+  list,
+  MAPPING,
+  option,
+  SWITCH,
+  size,
+  TIME_RANGE,
+  text,
+} from './option-kinds.ts'
+import { SEED_MAX } from './option-values.ts'
+
+export const CELLS: readonly Place[] = ['run cell', 'scenario cell', 'campaign cell']
+const RUNS: readonly Place[] = ['run', 'bisect', 'run()', 'run cell']
+const DIRECTED: readonly Place[] = ['guarantees', 'guarantee()', 'scenario cell']
+const EVERYWHERE: readonly Place[] = [...RUNS, ...DIRECTED, 'campaign cell']
+const OUTSIDE_SUITES = EVERYWHERE.filter((place) => !CELLS.includes(place))
+/** `ordeal bisect` chooses the images of the nodes itself. */
+const NOT_BISECT = [...RUNS, ...DIRECTED].filter((place) => place !== 'bisect')
+
+/** The levels of how aggressive a fault rotation is. nemesis/schedule/intensity.ts defines them. */
+export const INTENSITIES = ['calm', 'normal', 'harsh'] as const
+
+const IMAGE_PINS = list(
+  'name@digest',
+  /^\w[\w.:/-]*@sha256:[\da-f]{64}$/,
+  'NAME@sha256:DIGEST, as in the replay command of a run',
+)
+
+const SYSTEM = group('System:', EVERYWHERE, {
+  system: option(text('name'), `etcd, kafka, ... or ./file.ts (default: ${DEFAULTS.system})`, {
+    storedAt: 'system',
+    trust: 'indirect',
+    common: true,
+    helpIn: {
+      bisect: 'name or ./file.ts (default: etcd)',
+      'run()': `name, ./file.ts or the result of defineSystem() (default: ${DEFAULTS.system})`,
+      guarantees: 'systems to test, separated by commas; each a name or the file of your own (default: etcd)',
+      'guarantee()': 'name or ./file.ts (default: etcd)',
+    },
+  }),
+  version: option(
+    text('version'),
+    'version to test, also one that only the vendor has (default: see `ordeal list systems`)',
+    { in: NOT_BISECT, field: 'version', trust: 'none' },
+  ),
+  upgradeTo: option(text('version'), 'second version, newer or older, for --nemesis upgrade', {
+    in: ['run', 'run()', 'run cell'],
+    field: 'upgradeTo',
+    trust: 'none',
+  }),
+  image: option(text('reference'), 'container image to test instead', {
+    in: NOT_BISECT,
+    field: 'image',
+    trust: 'image',
+  }),
+  sameImage: option(IMAGE_PINS, 'image of an earlier run, used if it can still be had', {
+    in: ['run', 'guarantees'],
+    field: 'sameImages',
+    trust: 'indirect',
+  }),
+  nodes: option(count(1, 1_000), `number of nodes (default: ${DEFAULTS.nodes})`, {
+    common: true,
+    helpIn: { bisect: 'number of nodes', guarantees: 'number of nodes (default: as each form needs)' },
+  }),
+  set: option(MAPPING, 'setting from `ordeal list systems NAME`', {
+    key: 'settings',
+    trust: 'none',
+    common: true,
+    helpIn: { guarantees: 'setting of the systems that have it' },
+  }),
+  plugin: option(list('file'), 'file with systems, workloads, checkers or scenarios of your own', {
+    field: 'plugins',
+    trust: 'code',
+  }),
+})
+
+/** These files need no trust, because a stored run has their settings and does not read them again. */
+const configFile = (part: string, help: string) =>
+  option(FILE, help, { storedAt: `configuration.files.${part}`, trust: 'none' })
+
+const CONFIGURATION = group('Your configuration (singly: --set server.KEY=VALUE, and so on):', [...RUNS, ...DIRECTED], {
+  serverConfig: configFile('server', "server.properties, rabbitmq.conf, or etcd's YAML or variables"),
+  topicConfig: configFile('topic', 'properties of a Kafka topic'),
+  queueConfig: configFile('queue', 'arguments or policy of a RabbitMQ queue, or definitions.json'),
+  clientConfig: configFile('client', 'settings of the clients, such as producer.properties'),
+})
+
+export const USERS_CLUSTER = group('Compose file, or cluster that is already running:', NOT_BISECT, {
+  attach: option(text('containers'), 'containers to test, such as kv-1,kv-2,kv-3', {
+    in: ['run'],
+    storedAt: 'attached.containers',
+    trust: 'container',
+  }),
+  compose: option(text('project'), 'compose file to start, or running [PROJECT:]SERVICE', {
+    storedAt: 'attached.compose',
+    trust: 'compose file',
+    common: true,
+    helpIn: { guarantees: 'compose file, which each try starts anew' },
+  }),
+  env: option(MAPPING, 'variable for the compose file, over those of the environment', {
+    storedAt: 'attached.variables',
+    trust: 'variable',
+  }),
+  others: option(text('names'), 'containers or services that faults hit but no client calls', { trust: 'indirect' }),
+  port: option(text('ports'), 'PORT or SERVICE:PORT,...; A:PORT+B:PORT spreads clients', {
+    trust: 'indirect',
+    common: true,
+  }),
+  servers: option(text('addresses'), 'servers outside containers, such as localhost:7101,localhost:7102', {
+    in: ['run'],
+    storedAt: 'attached.servers',
+    trust: 'server',
+  }),
+  client: option(text('command'), 'client in any language, which talks on stdin and stdout', {
+    storedAt: 'attached.client',
+    trust: 'command',
+    common: true,
+  }),
+  before: option(text('command'), 'command to run first, for example to empty the store', {
+    storedAt: 'attached.before',
+    trust: 'command',
+  }),
+  kill: option(text('command'), 'command that kills the server $ORDEAL_NODE of --servers', {
+    in: ['run'],
+    storedAt: 'attached.kill',
+    trust: 'command',
+  }),
+  start: option(text('command'), 'command that starts it again', {
+    in: ['run'],
+    storedAt: 'attached.start',
+    trust: 'command',
+  }),
+})
+
+const FAULTS = group('Faults:', RUNS, {
+  nemesis: option(
+    text('faults'),
+    `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis}, ` +
+      'and kill:all for real nodes that keep their data)',
+    { trust: 'indirect', common: true },
+  ),
+  intensity: option(
+    choice(INTENSITIES),
+    'calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal)',
+    { field: 'intensity' },
+  ),
+  beyondPromises: option(SWITCH, 'with --nemesis all: also faults that the system does not claim to tolerate', {
+    field: 'beyondPromises',
+  }),
+  faultTime: option(
+    TIME_RANGE,
+    'how long each random fault lasts: 15s, 10s..20s (default: 3s..6s, and on the leader until another node leads)',
+    { field: 'faultTime' },
+  ),
+  quietTime: option(
+    TIME_RANGE,
+    'the time between two random faults (default: 2s..4s, and until operations succeed again)',
+    { field: 'quietTime' },
+  ),
+  pace: option(
+    choice(['adaptive', 'fixed']),
+    'adaptive: faults aim at failovers and wait for the system; fixed: they do not (default: adaptive)',
+    {},
+  ),
+  tolerance: option(DURATION, 'a step of a plan that is later than this makes the run unknown (default: 2s)', {
+    field: 'toleranceMs',
+  }),
+  dryRun: option(SWITCH, 'print the timeline of the faults, and start nothing', { in: ['run'], common: true }),
+})
+
+const FORMS = group('Forms and attempts:', DIRECTED, {
+  scenario: option(text('name'), 'directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees', {
+    in: ['guarantee()', 'scenario cell'],
+    trust: 'indirect',
+  }),
+  by: option(
+    choice(['messages', 'packets', 'clients', 'outside'], 'way'),
+    'only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside',
+    {},
+  ),
+  powerLoss: option(SWITCH, 'in containers, also run the forms with disk faults, whose helper needs more rights', {}),
+  repeat: option(count(1, 100_000), 'attempts of each form (default: 1)', { in: ['guarantees', 'guarantee()'] }),
+})
+
+const CLIENTS = group('Clients:', RUNS, {
+  workload: option(text('name'), "see `ordeal list workloads` (default: the system's own)", {
+    in: [...RUNS, 'campaign cell'],
+    storedAt: 'workload',
+    trust: 'indirect',
+    common: true,
+  }),
+  time: option(DURATION, `length such as 2m (default: ${DEFAULTS.time}, or as a plan needs)`, { common: true }),
+  rate: option(
+    text('operations', 'number'),
+    `operations per second of all clients together (default: ${DEFAULTS.rate})`,
+    { storedAt: 'rate', trust: 'none' },
+  ),
+  concurrency: option(
+    text('clients', 'number'),
+    `in total, or per node as in 2n (default: ${DEFAULTS.workersPerNode}n)`,
+    { storedAt: 'concurrency', trust: 'none' },
+  ),
+  deadline: option(DURATION, `after it an operation's outcome is unknown (default: ${DEFAULTS.deadline})`, {
+    storedAt: 'deadlineMs',
+  }),
+  seed: option(count(0, SEED_MAX, 'integer'), 'repeats all random choices (default: random, and printed)', {
+    in: OUTSIDE_SUITES,
+    storedAt: 'seed',
+    common: true,
+    helpIn: {
+      bisect: 'of the first attempt at each version; the next ones count up (default: 1, or that of the stored run)',
+      guarantees: 'seed of the first simulated attempt; the next ones count up (default: random)',
+      'run()': 'repeats all random choices (default: 1 in a test; else random, and stored in record.scenario.seed)',
+      'guarantee()': 'seed of the first simulated attempt; the next ones count up (default: 1)',
+    },
+  }),
+})
+
+const VERDICT = group('Verdict and files:', RUNS, {
+  expect: option(EXPECTATION, 'pass only with this: valid, unknown, invalid[:ANOMALY]', {
+    in: [...NOT_BISECT, 'campaign cell'],
+    field: 'expect',
+    common: true,
+    helpIn: { guarantees: 'pass only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY]' },
+  }),
+  maxOutage: option({ ...DURATION, placeholder: 'time' }, 'fail if a connected majority serves nothing for longer', {
+    field: 'maxOutageMs',
+    common: true,
+  }),
+  stopOnViolation: option(SWITCH, 'stop a run once linearizability or a Raft monitor fails', {
+    in: [...OUTSIDE_SUITES, 'run cell'],
+    field: 'stopOnViolation',
+    helpIn: { guarantees: 'run no further form after the first violation' },
+  }),
+  confirm: option(
+    count(0, 1_000, 'times'),
+    're-run an invalid scenario this many times, on fresh clusters (default: 0)',
+    { in: ['run'] },
+  ),
+  name: option(text('name'), 'name of the folder of the run', {
+    in: ['run', ...CELLS],
+    trust: 'none',
+    helpIn: { 'run cell': 'name of the suite or cell in reports (default: made of the file name or the options)' },
+  }),
+  out: option(text('folder'), 'where runs are kept', {
+    in: OUTSIDE_SUITES,
+    trust: 'none',
+    helpIn: {
+      guarantees: 'where attempts and the JUnit file guarantees.xml are kept',
+      'guarantee()': 'where attempts are kept',
+    },
+  }),
+  trustPlugins: option(SWITCH, 'allow the code, images and targets that a folder from another machine names', {
+    in: ['run', 'bisect'],
+  }),
+  verbose: option(SWITCH, 'also print the witness, or all figures', { in: ['run'], common: true }),
+  json: option(SWITCH, 'print the record as JSON', {
+    in: ['run', 'bisect', 'guarantees'],
+    helpIn: {
+      bisect: 'print the searches as JSON',
+      guarantees:
+        'print as JSON: for each attempt the list of its tries, as whole records; for each simulated form its counts',
+    },
+  }),
+})
+
+// The container engine refuses less memory than 6 MiB, and Linux has at most 2 ** 22 process ids.
+export const LIMITS = group('Limits of each node in containers:', [...RUNS, ...DIRECTED], {
+  nodeMemory: option(size(6 * 2 ** 20), 'memory: 512m, 2g (default: as the system states, else no limit)', {
+    storedAt: 'limits.memoryBytes',
+  }),
+  nodeProcesses: option(count(1, 2 ** 22), `number of processes and threads (default: ${DEFAULT_LIMITS.processes})`, {
+    storedAt: 'limits.processes',
+  }),
+  nodeLog: option(
+    size(1024),
+    `size of the server log: 512m, 2g; the run ends when it is reached (default: ${formatBytes(DEFAULT_LIMITS.logBytes)})`,
+    { storedAt: 'limits.logBytes' },
+  ),
+})
+
+const SUITES = group('Cells of a suite:', CELLS, {
+  seeds: option(text('list'), "seeds to run, such as [1, 2] or '1..200' (default: drawn)", { trust: 'none' }),
+  known: option(MAPPING, 'anomalies to tolerate, each with a reason or a link; any other fails', { trust: 'none' }),
+  campaign: option(SWITCH, 'each seed is a random case in the simulator, as with `ordeal explore`', {}),
+  standard: option(SWITCH, 'each seed of a campaign gives the same case in every version', { in: ['campaign cell'] }),
+})
+
+export const OPTIONS = {
+  ...SYSTEM,
+  ...CONFIGURATION,
+  ...USERS_CLUSTER,
+  ...FAULTS,
+  ...FORMS,
+  ...CLIENTS,
+  ...VERDICT,
+  ...LIMITS,
+  ...SUITES,
+}
+
+/** Gives the rows their heading in the help, and the places that take them unless a row names its own. */
+function group<Rows extends { [name: string]: Row }>(heading: string, places: readonly Place[], rows: Rows) {
+  const entries = Object.entries(rows).map(([name, row]) => [name, { heading, in: places, ...row }])
+  return Object.fromEntries(entries) as { [Name in keyof Rows]: Rows[Name] & { heading: string; in: readonly Place[] } }
+}

@@ -1,0 +1,124 @@
+// Written by `npm run docs` from the registries and harness/core/options.ts; changes here are overwritten.
+import type { System } from '../contracts/system.ts'
+import type { NemesisName, ScenarioName, SystemName, WorkloadName } from '../core/shipped-names.generated.ts'
+import type { PlanValue } from './definition.ts'
+
+export type RunDefinition = {
+  /** `--system`: name, ./file.ts or the result of defineSystem() (default: raft-kv) */
+  readonly system?: SystemName | System
+  /** `--version`: version to test, also one that only the vendor has (default: see `ordeal list systems`) */
+  readonly version?: string
+  /** `--upgrade-to`: second version, newer or older, for --nemesis upgrade */
+  readonly upgradeTo?: string
+  /** `--image`: container image to test instead */
+  readonly image?: string
+  /** `--nodes`: number of nodes (default: 3) */
+  readonly nodes?: number
+  /** `--set`: setting from `ordeal list systems NAME` */
+  readonly settings?: { readonly [name: string]: string }
+  /** `--plugin`: file with systems, workloads, checkers or scenarios of your own */
+  readonly plugin?: readonly string[]
+  /** `--server-config`: server.properties, rabbitmq.conf, or etcd's YAML or variables */
+  readonly serverConfig?: string
+  /** `--topic-config`: properties of a Kafka topic */
+  readonly topicConfig?: string
+  /** `--queue-config`: arguments or policy of a RabbitMQ queue, or definitions.json */
+  readonly queueConfig?: string
+  /** `--client-config`: settings of the clients, such as producer.properties */
+  readonly clientConfig?: string
+  /** `--compose`: compose file to start, or running [PROJECT:]SERVICE */
+  readonly compose?: string
+  /** `--env`: variable for the compose file, over those of the environment */
+  readonly env?: { readonly [name: string]: string }
+  /** `--others`: containers or services that faults hit but no client calls */
+  readonly others?: string
+  /** `--port`: PORT or SERVICE:PORT,...; A:PORT+B:PORT spreads clients */
+  readonly port?: number | string
+  /** `--client`: client in any language, which talks on stdin and stdout */
+  readonly client?: string
+  /** `--before`: command to run first, for example to empty the store */
+  readonly before?: string
+  /** `--nemesis`: kill:leader,pause or ./plan.yaml, all or none; see `ordeal list nemeses` (default: kill,partition, and kill:all for real nodes
+   * that keep their data) */
+  readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
+  /** `--intensity`: calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal) */
+  readonly intensity?: 'calm' | 'normal' | 'harsh' | (string & {})
+  /** `--beyond-promises`: with --nemesis all: also faults that the system does not claim to tolerate */
+  readonly beyondPromises?: boolean
+  /** `--fault-time`: how long each random fault lasts: 15s, 10s..20s (default: 3s..6s, and on the leader until another node leads) */
+  readonly faultTime?: string
+  /** `--quiet-time`: the time between two random faults (default: 2s..4s, and until operations succeed again) */
+  readonly quietTime?: string
+  /** `--pace`: adaptive: faults aim at failovers and wait for the system; fixed: they do not (default: adaptive) */
+  readonly pace?: 'adaptive' | 'fixed' | (string & {})
+  /** `--tolerance`: a step of a plan that is later than this makes the run unknown (default: 2s) */
+  readonly tolerance?: string
+  /** `--workload`: see `ordeal list workloads` (default: the system's own) */
+  readonly workload?: WorkloadName
+  /** `--time`: length such as 2m (default: 60s, or as a plan needs) */
+  readonly time?: string
+  /** `--rate`: operations per second of all clients together (default: 1000) */
+  readonly rate?: number
+  /** `--concurrency`: in total, or per node as in 2n (default: 4n) */
+  readonly concurrency?: number | `${number}n`
+  /** `--deadline`: after it an operation's outcome is unknown (default: 2s) */
+  readonly deadline?: string
+  /** `--seed`: repeats all random choices (default: 1 in a test; else random, and stored in record.scenario.seed) */
+  readonly seed?: number
+  /** `--expect`: pass only with this: valid, unknown, invalid[:ANOMALY] */
+  readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
+  /** `--max-outage`: fail if a connected majority serves nothing for longer */
+  readonly maxOutage?: string
+  /** `--stop-on-violation`: stop a run once linearizability or a Raft monitor fails */
+  readonly stopOnViolation?: boolean
+  /** `--out`: where runs are kept */
+  readonly out?: string
+  /** `--node-memory`: memory: 512m, 2g (default: as the system states, else no limit) */
+  readonly nodeMemory?: string
+  /** `--node-processes`: number of processes and threads (default: 4096) */
+  readonly nodeProcesses?: number
+  /** `--node-log`: size of the server log: 512m, 2g; the run ends when it is reached (default: 1g) */
+  readonly nodeLog?: string
+}
+
+export type CellDefinition = Omit<RunDefinition, 'seed' | 'out'> & {
+  /** directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
+  readonly scenario?: ScenarioName
+  /** `--by`: only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside */
+  readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
+  /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
+  readonly powerLoss?: boolean
+  /** `--name`: name of the suite or cell in reports (default: made of the file name or the options) */
+  readonly name?: string
+  /** seeds to run, such as [1, 2] or '1..200' (default: drawn) */
+  readonly seeds?: string | readonly (number | string)[]
+  /** anomalies to tolerate, each with a reason or a link; any other fails */
+  readonly known?: { readonly [name: string]: string }
+  /** each seed is a random case in the simulator, as with `ordeal explore` */
+  readonly campaign?: boolean
+  /** each seed of a campaign gives the same case in every version */
+  readonly standard?: boolean
+}
+
+export type GuaranteeDefinition = Omit<CellDefinition, 'system' | 'upgradeTo' | 'nodes' | 'settings' | 'compose' | 'nemesis' | 'intensity'
+  | 'beyondPromises' | 'faultTime' | 'quietTime' | 'pace' | 'tolerance' | 'workload' | 'time' | 'rate' | 'concurrency' | 'deadline' | 'expect'
+  | 'maxOutage' | 'stopOnViolation' | 'name' | 'seeds' | 'known' | 'campaign' | 'standard'> & {
+  /** `--system`: name or ./file.ts (default: etcd) */
+  readonly system?: SystemName
+  /** `--nodes`: number of nodes (default: as each form needs) */
+  readonly nodes?: number
+  /** `--set`: setting of the systems that have it */
+  readonly settings?: { readonly [name: string]: string }
+  /** `--compose`: compose file, which each try starts anew */
+  readonly compose?: string
+  /** `--repeat`: attempts of each form (default: 1) */
+  readonly repeat?: number
+  /** `--seed`: seed of the first simulated attempt; the next ones count up (default: 1) */
+  readonly seed?: number
+  /** `--expect`: pass only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY] */
+  readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
+  /** `--stop-on-violation`: run no further form after the first violation */
+  readonly stopOnViolation?: boolean
+  /** `--out`: where attempts are kept */
+  readonly out?: string
+}

@@ -1,0 +1,30 @@
+/** Lists what is generated from the table of options, and writes its page of the reference. */
+import { dashed, ROWS } from '../../harness/core/option-rows.ts'
+import { code, codes, markdownTable, plain } from './markdown.ts'
+import { optionTypesText, shippedNamesText } from './option-types.ts'
+import { suiteSchemaText } from './suite-schema.ts'
+
+/** The text of each file, by its path in the project. */
+export const OPTION_FILES = {
+  'harness/core/shipped-names.generated.ts': shippedNamesText(),
+  'harness/suite/option-types.generated.ts': optionTypesText(),
+  'harness/suite.schema.json': suiteSchemaText(),
+}
+
+export function optionsPage(): string {
+  const sections = [...Map.groupBy(ROWS, ({ heading }) => heading)].map(([heading, rows]) => {
+    const lines = rows.map(({ name, key, help, in: places }) => {
+      const commands = places.filter((place) => /^\w+$/.test(place))
+      const flag = commands.length > 0 ? code(`--${dashed(name)}`) : ''
+      return [flag, commands.length < places.length ? code(key) : '', plain(help), codes(places)]
+    })
+    return `## ${heading.slice(0, -1)}\n\n${markdownTable(['flag', 'key', 'meaning', 'taken by'], lines)}`
+  })
+  return `# Options
+
+An option is a flag on the command line, and a key in [a suite's cell](../reference/suite-files.md), in [\`run()\`](../reference/library.md)
+and in [vitest](../reference/using-vitest.md), where \`scenario()\` takes the keys of \`run()\`. The defaults are those of \`ordeal run\`.
+[Commands](commands.md) has the defaults of the other commands, and their further flags.
+
+${sections.join('\n')}`
+}

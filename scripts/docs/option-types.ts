@@ -1,0 +1,107 @@
+/** Generates the public types of options. They are written out because an editor shows only comments as help. */
+import { BUILT_IN_CHECKERS, MODELS } from '../../checkers/index.ts'
+import { CRASH_POINTS } from '../../harness/core/crash-points.ts'
+import type { Place } from '../../harness/core/option-kinds.ts'
+import { dashed, type NamedRow, type OptionName, rowsIn } from '../../harness/core/option-rows.ts'
+import { VERDICTS } from '../../harness/core/option-values.ts'
+import { CELLS } from '../../harness/core/options.ts'
+import { AIMED } from '../../harness/core/plan/aimed.ts'
+import { SCENARIOS } from '../../harness/directed/index.ts'
+import { shippedPlans } from '../../harness/scenario/shipped-plans.ts'
+import { WORKLOADS } from '../../harness/workloads/index.ts'
+import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
+import { SHIPPED_SYSTEMS } from '../../systems/index.ts'
+
+const NOTE =
+  '// Written by `npm run docs` from the registries and harness/core/options.ts; changes here are overwritten.'
+
+const names = (parts: readonly { readonly name: string }[]) => parts.map(({ name }) => name)
+
+export const SHIPPED_NAMES = {
+  SystemName: names(SHIPPED_SYSTEMS),
+  WorkloadName: names(WORKLOADS),
+  NemesisName: [
+    'all',
+    'none',
+    ...BUILT_IN_FAMILIES.map(({ type }) => type),
+    AIMED,
+    CRASH_POINTS,
+    ...shippedPlans().keys(),
+  ],
+  ScenarioName: ['all', ...names(SCENARIOS)],
+  CheckerName: names(BUILT_IN_CHECKERS),
+  ModelName: names(MODELS),
+}
+
+/** With `string & {}`, any string compiles, and an editor still offers the names. */
+const openUnion = (words: readonly string[]) =>
+  [...new Set(words.map((word) => `'${word}'`)), '(string & {})'].join(' | ')
+
+const wrapped = (line: string) => line.replace(/(?=.{150})(.{1,148}) (?=\|)/g, '$1\n  ')
+
+export function shippedNamesText(): string {
+  const types = Object.entries(SHIPPED_NAMES).map(([name, words]) =>
+    wrapped(`export type ${name} = ${openUnion(words)}`),
+  )
+  return `${NOTE}\n${types.join('\n')}\n`
+}
+
+const TYPE_OF_FORM = {
+  text: 'string',
+  file: 'string',
+  duration: 'string',
+  number: 'number',
+  switch: 'boolean',
+  list: 'readonly string[]',
+  mapping: '{ readonly [name: string]: string }',
+}
+
+/** In a program, these options take more than their kind of value says. */
+const WIDER_TYPES: { readonly [name in OptionName]?: string } = {
+  system: 'SystemName | System',
+  workload: 'WorkloadName',
+  nemesis: 'NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]',
+  scenario: 'ScenarioName',
+  expect: openUnion(VERDICTS),
+  port: 'number | string',
+  concurrency: 'number | `${number}n`',
+  seeds: 'string | readonly (number | string)[]',
+}
+
+/** Returns the help of a key, after its flag if it has one. */
+export function keyHelp({ name, help, helpIn, in: places }: NamedRow, place: Place): string {
+  const text = helpIn?.[place] ?? helpIn?.[place === 'guarantee()' ? 'guarantees' : 'run()'] ?? help
+  return places.includes('run') || places.includes('guarantees') ? `\`--${dashed(name)}\`: ${text}` : text
+}
+
+/** Returns the declaration of each key that the places take. */
+function members(place: Place, ...others: readonly Place[]): ReadonlyMap<string, string> {
+  const member = (row: NamedRow) => {
+    const { choices, form } = row.kind
+    const usual = WIDER_TYPES[row.name] ?? (choices ? openUnion(choices) : TYPE_OF_FORM[form])
+    const type = place === 'guarantee()' && row.name === 'system' ? 'SystemName' : usual
+    return `  /** ${keyHelp(row, place).replace(/(?=.{150})(.{1,140}) /g, '$1\n   * ')} */\n  readonly ${row.key}?: ${type}\n`
+  }
+  return new Map(rowsIn(place, ...others).map((row) => [row.key, member(row)]))
+}
+
+export function optionTypesText(): string {
+  const [run, cell, guarantee] = [members('run()'), members('run cell', ...CELLS), members('guarantee()')]
+  const derived = (name: string, own: typeof run, baseName: string, base: typeof run) => {
+    const differing = (of: typeof run) => [...of].filter(([key]) => own.get(key) !== base.get(key))
+    const omitted = differing(base).map(([key]) => `'${key}'`)
+    const added = differing(own).map(([, member]) => member)
+    return `${wrapped(`export type ${name} = Omit<${baseName}, ${omitted.join(' | ')}> & {`)}\n${added.join('')}}`
+  }
+  return `${NOTE}
+import type { System } from '../contracts/system.ts'
+import type { NemesisName, ScenarioName, SystemName, WorkloadName } from '../core/shipped-names.generated.ts'
+import type { PlanValue } from './definition.ts'
+
+export type RunDefinition = {\n${[...run.values()].join('')}}
+
+${derived('CellDefinition', cell, 'RunDefinition', run)}
+
+${derived('GuaranteeDefinition', guarantee, 'CellDefinition', cell)}
+`
+}
