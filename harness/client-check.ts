@@ -14,7 +14,8 @@ import { resolveSettings } from './contracts/options.ts'
 import { requireVersion } from './contracts/require-version.ts'
 import { UsageError } from './core/errors.ts'
 import { refuseUnknown, unknownName } from './core/nearest.ts'
-import { getImages, inLines, removeDeadRuns, startContainers } from './runtime/start.ts'
+import { prepareCluster } from './execute/prepare-cluster.ts'
+import { inLines } from './runtime/start.ts'
 
 export type { Finding } from './client-check/judge.ts'
 export type { Observation } from './client-check/observation.ts'
@@ -148,14 +149,8 @@ async function startServer(name: string, { version, image, signal, onProgress }:
     ...(image !== undefined && { image }),
   }
   const report = onProgress ?? (() => {})
-  await removeDeadRuns(report)
-  const images = await getImages(system, wanted, inLines(report, signal))
-  const cluster = await startContainers(one.system, wanted, {
-    directory: `client-check-${name}`,
-    signal: signal ?? new AbortController().signal,
-    onProgress: report,
-    images,
-  })
+  const prepared = await prepareCluster(one.system, wanted, {}, { ...inLines(report, signal), onStep: report })
+  const cluster = await prepared.start(`client-check-${name}`)
   const view = plainView(one.address())
   return {
     address: one.address(),

@@ -8,20 +8,22 @@
  * client-check` finds the others.
  */
 
+import { basename } from 'node:path'
 import { type Answer, ask } from '../client-check/ask.ts'
 import { LossyProxy } from '../client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest } from '../contracts/client.ts'
 import { closeClient } from '../contracts/close-client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
-import { isLocal, type System } from '../contracts/system.ts'
+import type { Settings } from '../contracts/options.ts'
+import { isLocal } from '../contracts/system.ts'
 import { PluginError } from '../core/errors.ts'
+import { EVENTUALLY } from '../core/eventually.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import { type Statement, TRANSACTION } from '../core/isolation.ts'
 import type { Json } from '../core/json.ts'
 import { nodesWithClients } from '../core/roles.ts'
-import type { Scenario } from '../core/scenario.ts'
-import type { RunRuntime } from '../run/run-scenario.ts'
+import type { BegunRun } from '../run/run-scenario.ts'
 
 /** Each pair has a function that writes a value, and the function that reads the value back. */
 const PAIRS: readonly (readonly [string, string])[] = [
@@ -44,54 +46,32 @@ const HINT = 'See docs/reference/checking-a-client.md. `ordeal client-check` tes
 const ONE_ADDRESS =
   'Does the client connect to the address in ORDEAL_TARGET? To call a second service, name it in --port SERVICE:PORT,... and use ORDEAL_TARGET_SERVICE.'
 
-export type NewClient = {
-  readonly system: System
-  readonly schema: OpSchema
-  /**
-   * If true, the client is tested with a read only. A test write might become visible late, and a client that ignores
-   * keys would then show it to the workload.
-   */
-  readonly hasLateEffects?: boolean
-  readonly settings: Scenario['settings']
-  readonly roles?: Scenario['roles']
-  /** A key that no other run uses. */
-  readonly key: string
-  /** This callback receives one line, which states whether the client passed the check. */
-  readonly onChecked: (line: string) => void
-}
-
 type Trial = { readonly write: ClientRequest; readonly read: ClientRequest }
 
 /**
- * Wraps the runtime so that its `start` also checks a user's client. If the check fails, `start` rejects with
- * PluginError CLIENT_FALSE_OK, CLIENT_THREW or CLIENT_BREACH, and leaves no cluster behind.
+ * Makes the first half of the check, and returns the second, which gives `onMessage` one line with the result. Both reject with
+ * PluginError CLIENT_FALSE_OK, CLIENT_THREW or CLIENT_BREACH. Built-in clients have tests of their own, and are not checked.
  */
-export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRuntime {
-  const { system, schema, settings, roles, key, onChecked } = client
-  if (runtime.kind !== 'containers' || system.runtime !== 'containers') return runtime
-  const trial = trialOf(schema, key)
+export async function beginClientCheck(
+  system: ContainerSystem,
+  { scenario, workload: { schema, checkers }, store }: Pick<BegunRun, 'scenario' | 'workload' | 'store'>,
+  onMessage?: (line: string) => void,
+): Promise<{ finish(cluster: AsyncCluster): Promise<void> } | undefined> {
+  const trial = trialOf(schema, `client-check-${basename(store.directory)}-${process.pid}`)
   const isOfUser = system.ownImage !== undefined || (isLocal(system) && system.versions.length === 0)
-  // Skip the check for built-in clients, which have tests of their own.
-  if (!isOfUser || trial === undefined) return runtime
+  if (!isOfUser || trial === undefined) return undefined
+  const answers = await askWithoutServer(system, scenario.settings, trial)
+  // If a test write became visible late, a client that ignores keys would show it to the workload.
+  const requests = checkers.includes(EVENTUALLY) ? [trial.read] : [trial.write, trial.read]
   return {
-    ...runtime,
-    start: async (ports) => {
-      const address = await closedAddress()
-      const answers = await askWithoutServer(system.open({ name: 'none', address }, settings), trial, address)
-      const cluster = await runtime.start(ports)
-      try {
-        const requests = client.hasLateEffects === true ? [trial.read] : [trial.write, trial.read]
-        const { doubt, aside = '' } = await askInTurn(cluster, nodesWithClients(cluster.nodes, roles), requests, schema)
-        onChecked(
-          doubt === undefined
-            ? `client     checked: ${answers + requests.length} answers are as documented${aside} (ordeal client-check finds more)`
-            : `client     doubtful: without any fault, ${doubt} (ordeal client-check tests the client alone)`,
-        )
-      } catch (error) {
-        await cluster.stop()
-        throw error
-      }
-      return cluster
+    async finish(cluster) {
+      const nodes = nodesWithClients(cluster.nodes, scenario.roles)
+      const { doubt, aside = '' } = await askInTurn(cluster, nodes, requests, schema)
+      onMessage?.(
+        doubt === undefined
+          ? `client     checked: ${answers + requests.length} answers are as documented${aside} (ordeal client-check finds more)`
+          : `client     doubtful: without any fault, ${doubt} (ordeal client-check tests the client alone)`,
+      )
     },
   }
 }
@@ -102,13 +82,11 @@ export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRu
  */
 export async function checkWithoutServer(
   system: ContainerSystem,
-  settings: Scenario['settings'],
+  settings: Settings,
   functions: readonly string[],
 ): Promise<void> {
   const trial = pairTrial(functions, `client-check-${process.pid}`)
-  if (system.ownImage === undefined || trial === undefined) return
-  const address = await closedAddress()
-  await askWithoutServer(system.open({ name: 'none', address }, settings), trial, address)
+  if (system.ownImage !== undefined && trial !== undefined) await askWithoutServer(system, settings, trial)
 }
 
 function pairTrial(functions: readonly string[], key: string): Trial | undefined {
@@ -139,7 +117,9 @@ async function closedAddress(): Promise<string> {
  * and info answers. The read goes first, so that a client that wrongly calls another server is caught before it writes
  * there.
  */
-async function askWithoutServer(client: AsyncClient, { read, write }: Trial, address: string): Promise<number> {
+async function askWithoutServer(system: ContainerSystem, settings: Settings, { read, write }: Trial): Promise<number> {
+  const address = await closedAddress()
+  const client = system.open({ name: 'none', address }, settings)
   let answers = 0
   try {
     for (const request of [read, write]) {

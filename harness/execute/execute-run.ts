@@ -1,176 +1,139 @@
-/**
- * The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`, which hands
- * the planned parts to the mechanism in harness/run.
- */
+/** The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`. */
 
-import { basename } from 'node:path'
+import { rmSync } from 'node:fs'
 import { compose, watchOf } from '../../checkers/compose.ts'
 import { faultFamily, isUsersFamily } from '../../nemesis/index.ts'
-import { isLocal } from '../contracts/system.ts'
+import type { AsyncCluster } from '../contracts/cluster.ts'
 import { workloadFor } from '../contracts/workload.ts'
-import { EVENTUALLY } from '../core/eventually.ts'
-import { limitArgs, repeatCommand } from '../core/replay-command.ts'
+import { repeatCommand } from '../core/replay-command.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
-import { RUN_STAGES, type RunStage } from '../core/results/timings.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
-import { clientFileOf } from '../plugins/vendor-config.ts'
-import { statusText } from '../run/drive/progress.ts'
+import { makeRecord } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
-import { portsNeeded, type RunParts, type RunRuntime } from '../run/run-scenario.ts'
-import { Stopwatch } from '../run/stopwatch.ts'
+import {
+  type BegunRun,
+  beginRun,
+  checkHistory,
+  type DrivenRun,
+  portsNeeded,
+  type RunParts,
+  runInSimulator,
+  runOnServers,
+  tearDown,
+} from '../run/run-scenario.ts'
 import { RunStore } from '../run/store/store.ts'
 import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
-import { tryToStart } from '../runtime/sim/cluster.ts'
-import { type RuntimeOptions, removeDeadRuns, startContainers } from '../runtime/start.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
-import { possiblePart, requirePossible, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
+import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
-import { withClientChecked } from './check-new-client.ts'
+import { beginClientCheck } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
-import { declareAhead } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
-import { sayOnce, warnOfKnownBugs } from './known-bugs.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import type { Observer } from './observer.ts'
-import { withSettingsRead } from './read-settings.ts'
-import { retryingMissed } from './retry-missed.ts'
-import { retryingWithoutClocks } from './retry-without-clocks.ts'
-import { runTraced } from './trace-run.ts'
+import { type ClusterNeeds, prepareCluster } from './prepare-cluster.ts'
+import { type Retry, retryMissed, retryWithoutClocks } from './retries.ts'
+import { explainByLogs, type Simulation, startSimulation } from './trace-run.ts'
 import { ownVersions } from './version.ts'
-import { Waits } from './waits.ts'
-import { testedVersion, withImages } from './with-images.ts'
+import { type RunProgress, trackProgress } from './waits.ts'
 
 /**
- * Runs the plan in a new folder below `out`, and returns its finished record. The caller writes the reports, since a
- * suite discards most runs. Rejects as `runScenario` does.
+ * Executes the run in a new folder below `out`, and starts it again if `--nemesis all` needs other faults. The caller writes
+ * the reports, since a suite discards most runs. Rejects as `runScenario` does.
  */
-export function executeRun(plan: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
-  const execute = (each: PreparedRun, follower: Observer) => executeOnce(each, out, follower)
-  return retryingMissed(plan, observer, (each) => retryingWithoutClocks(each, observer, execute))
+export async function executeRun(prepared: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
+  let retry: Retry | undefined
+  for (;;) {
+    observer.signal?.throwIfAborted()
+    let directory: string | undefined
+    const onBegun = (begun: string): void => {
+      directory = begun
+      observer.onBegun?.(begun)
+    }
+    const progress = trackProgress(prepared.system, { ...observer, onBegun })
+    try {
+      const finished = await runOnce(retry?.prepared ?? prepared, out, progress)
+      retry = retryMissed(prepared, finished, retry)
+      if (retry === undefined) return finished
+    } catch (error) {
+      retry = retry === undefined ? retryWithoutClocks(prepared, error) : undefined
+      if (retry === undefined) throw error
+    } finally {
+      progress.stop()
+    }
+    observer.onMessage?.(`note: ${retry.note}`)
+    if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
+  }
 }
 
-async function executeOnce(plan: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
-  observer.signal?.throwIfAborted()
-  const { system } = plan
-  if (system.runtime !== 'containers')
-    return runOn(plan, out, observer, { onStatus: (status) => observer.onProgress?.(() => statusText(status)) })
-  const stopwatch = new Stopwatch(RUN_STAGES, () => performance.now())
-  const waits = new Waits(observer)
-  const onStage = (stage: RunStage): void => {
-    stopwatch.begin(stage)
-    const doing = DOING[stage]
-    if (doing !== undefined) waits.begin(doing)
-  }
+/** This is a run from start to finish. */
+async function runOnce(given: PreparedRun, out: string, progress: RunProgress): Promise<FinishedRun> {
+  // 1. Get the images, choose the faults that this machine can inject, and create the run's folder.
+  const { system } = given
+  const workload = workloadFor(given.workload, system)
+  requirePossible(given.scenario, system, given.families) // Getting the images may take minutes.
+  const rehearsed = rehearsePlans({ ...given, workload }, given.faultPlans ?? [])
+  const needs = clusterNeeds({ ...given, workload }, rehearsed)
+  const servers = await prepareCluster(system, given.scenario, needs, progress)
+  const prepared = { ...given, workload, scenario: servers.spec }
+  const faults = chooseFaults(prepared, rehearsed, servers.refusals)
+  const knownBugs = servers.warnOfKnownBugs({ faults: faults.families.map(({ type }) => type) })
+  const run = createRun(prepared, rehearsed, faults, out, progress)
+  const { directory } = run.store
+
+  // 2. Start the cluster, run the clients and the nemesis on it, and remove it whatever happens.
+  let simulation: Simulation | undefined
+  let cluster: AsyncCluster | undefined
+  let driven: DrivenRun
+  let unsaved: readonly string[]
   try {
-    onStage('images')
-    const finished = await runOn(plan, out, waits.observer, {
-      onStage,
-      onStatus: (status) => waits.show(status),
-      onWait: (what) => waits.begin(what),
-    })
-    return { ...finished, record: { ...finished.record, timings: stopwatch.stop() } }
+    if (system.runtime === 'sim') {
+      simulation = startSimulation(system, run)
+      driven = await runInSimulator(simulation.run, simulation.cluster)
+    } else {
+      const clientCheck = await beginClientCheck(system, run, progress.onMessage)
+      cluster = await servers.start(directory, portsNeeded(run))
+      await requireMishapsPossible(cluster, rehearsed)
+      cluster = await setUpWorkload(cluster, prepared, progress)
+      await clientCheck?.finish(cluster)
+      driven = await runOnServers(run, cluster)
+    }
   } finally {
-    waits.stop()
+    unsaved = await tearDown(run, cluster)
   }
+
+  // 3. Check the history, explain a violation, and let independent checkers confirm it.
+  const checked = await checkHistory(driven, unsaved).finally(() => keepPlanDigest(run.store))
+  const { history } = checked
+  const explained = simulation === undefined ? explainByLogs(checked) : await simulation.explain(checked)
+  const findings = withRecheck(withBlame(explained, history, given.workload), history, given.workload)
+
+  // 4. Make the record.
+  const warnings = [...knownBugs, ...overdueWarnings(findings.steps)]
+  const record = makeRecord({ ...findings, ...(warnings.length > 0 && { warnings }), ...progress.timings() }, history)
+  return { record, history, directory }
 }
 
-/** The progress line's text for each stage of a run, shown only if the stage is slow. Stages not listed report their own progress. */
-const DOING: { readonly [stage in RunStage]?: string } = {
-  images: 'looking for the images',
-  start: 'preparing the cluster',
-  evidence: 'collecting the logs and states of the nodes',
-  removal: 'removing what the run created',
+function clusterNeeds({ scenario, workload, families: known }: PreparedRun, plans: Rehearsed): ClusterNeeds {
+  const families = [...scenario.nemeses.map(({ family }) => faultFamily(family, known)), ...plans.families]
+  const { schema, queues } = workload
+  return { functions: Object.keys(schema), queues, families, ports: portsNeeded({ families, plans }) }
 }
 
-/** `onWait` receives a description of the run's next activity, to be shown as progress only if that activity is slow. */
-type Follower = Pick<RunParts, 'onStage' | 'onStatus'> & { readonly onWait?: (what: string) => void }
-
-async function runOn(
-  plan: PreparedRun,
-  out: string,
-  observer: Observer,
-  { onWait = () => {}, ...follower }: Follower,
-): Promise<FinishedRun> {
-  const { signal = new AbortController().signal, onBegun } = observer
-  const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
-  const { system } = plan
-  const workload = workloadFor(plan.workload, system)
-  requirePossible(plan.scenario, system, plan.families) // Getting the images may take minutes.
-  if (system.runtime === 'containers' && !isLocal(system) && plan.scenario.attached?.servers === undefined)
-    await removeDeadRuns(onStep, onMessage)
-  const functions = Object.keys(workload.schema)
-  const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
-  follower.onStage?.('start')
-  const run = { ...plan, scenario, workload }
-  const rehearsed = rehearsePlans(run, run.faultPlans ?? [])
-  const faults = await faultsOf(run, rehearsed, { ...observer, onMessage })
-  const watch =
-    scenario.stopOnViolation === true
-      ? watchOf(workload.checkers, factsOfRun(run), system.runtime !== 'sim')
-      : undefined
-  const exposure = { ...scenario, functions, faults: faults.families.map(({ type }) => type) }
-  const known = warnOfKnownBugs(system, { ...exposure, version: testedVersion(scenario, images) }, observer)
-  if (scenario.attached !== undefined && scenario.limits !== undefined)
-    sayOnce(observer, `warning: ${limitArgs(scenario.limits).join(' ')} is ignored: your own servers keep their limits`)
-  const store = RunStore.create(out, scenario, new Date())
-  const { directory } = store
-  const familyFiles = keepFiles(store, plan, rehearsed)
-  onBegun?.(directory)
-  const options = { directory, signal, onProgress: onStep, onMessage, images, client: clientFileOf(system, scenario) }
-  const runtime = runtimeOf(run, rehearsed, options, onWait)
-  const { record, history } = await runTraced(system, {
-    scenario,
-    system,
-    workload,
-    ...faults,
-    ...(familyFiles.length > 0 && { familyFiles }),
-    runtime: withClientChecked(runtime, {
-      system,
-      schema: workload.schema,
-      hasLateEffects: workload.checkers.includes(EVENTUALLY),
-      settings: scenario.settings,
-      roles: scenario.roles,
-      key: `client-check-${basename(directory)}-${process.pid}`,
-      onChecked: onMessage,
-    }),
-    store,
-    check: (recorded, facts) => compute(() => compose(checkersOf(workload, facts), recorded, facts)),
-    ...raftLogOf(system),
-    ...(watch && { watch }),
-    // The record maps the wall-clock start time to the monotonic clock, so both clocks are read together.
-    startedAt: new Date(),
-    versions: ownVersions(),
-    replay: repeatCommand(scenario, displayPath(directory), familiesWithoutFile(run, rehearsed)),
-    ...monotonicClock(),
-    ...follower,
-    signal,
-  }).finally(() => keepPlanDigest(store))
-  const judged = withRecheck(withBlame(record, history, plan.workload), history, plan.workload)
-  const warnings = [...known, ...overdueWarnings(record.steps)]
-  return { record: { ...judged, ...(warnings.length > 0 && { warnings }) }, history, directory }
-}
+type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>
 
 /**
  * Returns the faults that this machine can inject. An unsupported fault type is left out of a random schedule. A plan
  * that needs one is rejected, because its remaining steps would test something else.
  */
-async function faultsOf(
-  run: PreparedRun,
-  { plans, families: planned, triggers }: Rehearsed,
-  observer: Observer,
-): Promise<Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>> {
+function chooseFaults(run: PreparedRun, { plans, families: planned, triggers }: Rehearsed, refusals: Refusals): Faults {
   const { scenario, system, faultPlans = [], schedule } = run
-  const wanted = [...scenario.nemeses.map(({ family }) => faultFamily(family, run.families)), ...planned]
-  const refusals = {
-    ...(await tryWhatIsNeeded(system, wanted)),
-    ...(await tryDisksIfNeeded(system, scenario, portsNeeded({ families: wanted, plans: { triggers } }), observer)),
-  }
   // If the container engine cannot inject some fault, dry-run the plans, so that the error names the plan step that needs it.
   if (Object.keys(refusals).length > 0) rehearsePlans({ ...run, refusals }, faultPlans)
   const { families, leftOut } = requirePossible({ ...scenario, refusals }, system, run.families)
@@ -180,6 +143,39 @@ async function faultsOf(
     ...(faultPlans.length > 0 && { plans: { plans, triggers } }),
     ...(schedule && { schedule: possiblePart(schedule, families) }),
   }
+}
+
+/** Creates the run's folder, and gives the steps in harness/run their checkers and clocks. */
+function createRun(run: PreparedRun, plans: Rehearsed, faults: Faults, out: string, progress: RunProgress): BegunRun {
+  const { scenario, system, workload } = run
+  const { onStage, onStatus, signal, compute = async (work) => work() } = progress
+  const watch = scenario.stopOnViolation && watchOf(workload.checkers, factsOfRun(run), system.runtime !== 'sim')
+  const store = RunStore.create(out, scenario, new Date())
+  const familyFiles = keepFiles(store, run, plans)
+  progress.onBegun?.(store.directory)
+  // The record maps the wall clock to the monotonic clock, so both are read together. The monotonic clock counts from here,
+  // because nanoseconds since boot would lose precision as a double after 104 days.
+  const [startedAt, startNs] = [new Date(), process.hrtime.bigint()]
+  return beginRun({
+    scenario,
+    system,
+    workload,
+    ...faults,
+    familyFiles,
+    runtime: { kind: system.runtime, hasLeader: leaderFactsIn(run).hasLeader },
+    store,
+    check: (history, facts) => compute(() => compose(checkersOf(workload, facts), history, facts)),
+    ...raftLogOf(system),
+    ...(watch && { watch }),
+    startedAt,
+    versions: ownVersions(),
+    replay: repeatCommand(scenario, displayPath(store.directory), familiesWithoutFile(run, plans)),
+    monotonicNs: () => Number(process.hrtime.bigint() - startNs),
+    machineNs: (timeNs) => Number(startNs) + timeNs,
+    onStage,
+    onStatus,
+    ...(signal && { signal }),
+  })
 }
 
 /** Names the fault families that the plans got as objects, and that no loaded file or plugin exports. */
@@ -198,49 +194,16 @@ function keepFiles(
   return [...copies].flatMap(([from, copy]) => (familyFiles.includes(from) ? `./${copy}` : []))
 }
 
-function runtimeOf(
+/** Provides what the workload and its faults need before the first op: a leader, and the contenders for a lock. */
+async function setUpWorkload(
+  started: AsyncCluster,
   run: PreparedRun,
-  rehearsed: Rehearsed,
-  options: RuntimeOptions & { readonly onMessage: (line: string) => void },
-  onWait: (what: string) => void,
-): RunRuntime {
-  const { system, scenario, workload } = run
-  const { hasLeader, hasHolders } = leaderFactsIn(run)
-  if (system.runtime === 'containers') {
-    return {
-      kind: 'containers',
-      hasLeader,
-      async start(ports) {
-        let cluster = await startContainers(system, scenario, options, ports)
-        try {
-          await requireMishapsPossible(cluster, rehearsed)
-          cluster = await lookForLeader(cluster, run, options)
-          await declareAhead(cluster, system, workload, { ...options, onWait })
-          onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
-          await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
-        } catch (error) {
-          await cluster.stop()
-          throw error
-        }
-        cluster = await withSettingsRead(cluster, system, scenario, { onMessage: options.onMessage })
-        return hasHolders
-          ? afterFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, scenario.roles)))
-          : cluster
-      },
-    }
-  }
-  const { nodes, settings, seed } = scenario
-  return { kind: 'sim', hasLeader, create: () => tryToStart(system, { nodes, settings, seed, keepTrace: false }) }
-}
-
-/**
- * Returns a monotonic clock that counts whole nanoseconds from this call. Nanoseconds since boot would lose precision
- * as a double after 104 days.
- */
-function monotonicClock(): Pick<RunParts, 'monotonicNs' | 'machineNs'> {
-  const start = process.hrtime.bigint()
-  return {
-    monotonicNs: () => Number(process.hrtime.bigint() - start),
-    machineNs: (timeNs) => Number(start) + timeNs,
-  }
+  { signal = new AbortController().signal, onMessage = () => {}, onWait }: RunProgress,
+): Promise<AsyncCluster> {
+  const { hasHolders } = leaderFactsIn(run)
+  onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
+  const cluster = await lookForLeader(started, run, { signal, onMessage })
+  await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
+  if (!hasHolders) return cluster
+  return afterFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, run.scenario.roles)))
 }

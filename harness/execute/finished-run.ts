@@ -10,7 +10,7 @@ import { damageCount, withDamage, worstFirst } from '../core/results/crash-point
 import type { RunRecord } from '../core/results/record.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
-import { whyNotRecovered } from '../run/judge/judge.ts'
+import { type Findings, whyNotRecovered } from '../run/judge/judge.ts'
 import { runFacts } from '../run/judge/run-facts.ts'
 import { PLAN_FILE } from '../run/store/store.ts'
 import { displayPath } from './display-path.ts'
@@ -25,27 +25,27 @@ export type FinishedRun = {
 }
 
 /**
- * If the verdict is invalid, runs independent second checkers on the history, and adds to the record whether they
- * confirm the anomalies. Other records stay as they are.
+ * If the verdict is invalid, runs independent second checkers on the history, and adds whether they
+ * confirm the anomalies. Other findings stay as they are.
  */
-export function withRecheck(record: RunRecord, history: History, workload: Workload): RunRecord {
-  if (record.verdict !== 'invalid') return record
-  return { ...record, confirmation: { twin: recheckResults(history, factsOf(record, workload), record.results) } }
+export function withRecheck<Found extends Findings>(found: Found, history: History, workload: Workload): Found {
+  if (found.verdict !== 'invalid') return found
+  return { ...found, confirmation: { twin: recheckResults(history, factsOf(found, workload), found.results) } }
 }
 
-function factsOf(record: RunRecord, workload: Workload, notRecovered?: string): RunFacts {
-  return { ...runFacts(record.scenario, workload, notRecovered, record.declared), ...observedFacts(record) }
+function factsOf(found: Findings, workload: Workload, notRecovered?: string): RunFacts {
+  return { ...runFacts(found.scenario, workload, notRecovered, found.declared), ...observedFacts(found) }
 }
 
 /**
  * If the run killed services behind cut links (crash points), attributes each lost or duplicated request to one of those kills. A
  * request hit by the worst kill becomes the first anomaly, so that the report's example matches the cause that it gives.
  */
-export function withBlame(record: RunRecord, history: History, workload: Workload): RunRecord {
-  const { results, crashPoints } = record
-  if (crashPoints === undefined) return record
+export function withBlame<Found extends Findings>(found: Found, history: History, workload: Workload): Found {
+  const { results, crashPoints } = found
+  if (crashPoints === undefined) return found
   const isHarmed = results.some(({ checker, verdict }) => checker === EVENTUALLY && verdict === 'invalid')
-  const damaged = isHarmed ? damagedInputs(history, factsOf(record, workload, whyNotRecovered(record))) : []
+  const damaged = isHarmed ? damagedInputs(history, factsOf(found, workload, whyNotRecovered(found))) : []
   const blamed = withDamage(crashPoints.points, damaged)
   const [worst] = damageCount(blamed.outside) > 0 ? [] : worstFirst(blamed.points)
   const kind = worst?.lost.length === 0 ? 'twice' : 'lost'
@@ -55,7 +55,7 @@ export function withBlame(record: RunRecord, history: History, workload: Workloa
     const others = result.anomalies.filter(({ sentence }) => sentence !== witness.sentence)
     return { ...result, anomalies: [witness, ...others] }
   }
-  return { ...record, results: results.map(withWitness), crashPoints: blamed }
+  return { ...found, results: results.map(withWitness), crashPoints: blamed }
 }
 
 /** Returns the path to show for the plan that a run wrote, or an empty object if the folder has none. */

@@ -1,7 +1,10 @@
 /** Warns of the known bugs that a run may meet on the version that it tests. */
+
 import type { KnownBug } from '../contracts/known-bug.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
+import type { Scenario } from '../core/scenario.ts'
+import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
 import type { Observer } from './observer.ts'
 
 export type Exposure = {
@@ -10,7 +13,18 @@ export type Exposure = {
   readonly settings: Settings
   readonly nodes: number
   readonly functions: readonly string[]
-} & ({ readonly faults: readonly string[] } | { readonly scenario: string })
+} & ExposingTest
+
+/** A run names its fault families, and an attempt its directed scenario. */
+export type ExposingTest = { readonly faults: readonly string[] } | { readonly scenario: string }
+
+/** Returns the server version under test: the image's, or else the configured one. It is undefined for the user's own cluster. */
+export function testedVersion(
+  { version, attached }: Pick<Scenario, 'version' | 'attached'>,
+  images?: ClusterImages,
+): string | undefined {
+  return attached === undefined ? (images?.version ?? version) : undefined
+}
 
 /** Sends the warnings to the observer, and returns them for the run's record. Bugs that one newer version fixes share a line. */
 export function warnOfKnownBugs(

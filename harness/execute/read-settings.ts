@@ -13,10 +13,10 @@ import type { Observer } from './observer.ts'
 const DEADLINE_MS = 30_000
 
 /**
- * Reads back the servers' settings. If they ignore one that affects safety or was given with `--set`, it removes the cluster and
+ * Adds the servers' settings to the cluster. If they ignore one that affects safety or was given with `--set`, it
  * rejects with UsageError SETTING_NOT_APPLIED. If they do not answer, the run continues without the list of settings.
  */
-export async function withSettingsRead(
+export async function readSettings(
   cluster: AsyncCluster,
   { configuration: configurable, options }: System,
   { settings, configuration, attached }: ConfiguredRun,
@@ -36,7 +36,6 @@ export async function withSettingsRead(
   for (const { name, reason } of ignored) {
     const isSingle = configuration?.set[name] !== undefined
     if (!isSingle && !matters(name)) continue
-    await cluster.stop()
     throw notApplied(name, reason, isSingle ? undefined : configuration?.files)
   }
   // Warn of settings that cannot apply to the user's own servers, except those implied by topic settings, which do apply there.

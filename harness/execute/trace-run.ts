@@ -1,98 +1,91 @@
 /**
- * Runs a scenario, and adds to its record what happened inside the nodes. The monitors of a simulated Raft system take part
+ * Finds out what happened inside the nodes of a run. The monitors of a simulated Raft system take part
  * in the verdict, and all the rest only explains it.
  */
+
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
 import { focusFinding } from '../campaign/record-inside.ts'
-import type { InsideEvidence, Watch } from '../contracts/checker.ts'
-import type { MonitoredRaft, SimSystem } from '../contracts/sim-system.ts'
-import type { System } from '../contracts/system.ts'
+import type { Watch } from '../contracts/checker.ts'
+import type { SimSystem } from '../contracts/sim-system.ts'
+import type { History } from '../core/history/history.ts'
 import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
-import type { RunRecord } from '../core/results/record.ts'
-import { withInside } from '../run/judge/judge.ts'
-import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run-scenario.ts'
+import type { Findings } from '../run/judge/judge.ts'
+import { withLostWrite } from '../run/judge/lost-write.ts'
+import { summarize } from '../run/judge/summary.ts'
+import { type BegunRun, type CheckedHistory, repeatInSimulator } from '../run/run-scenario.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
 import { focusOfRecord } from '../trace/focus-of-record.ts'
 import { InsideRecorder } from '../trace/inside-recorder.ts'
 import { RoleRecorder } from '../trace/role-recorder.ts'
-import { type MonitoredCluster, startMonitored } from './monitored-cluster.ts'
+import { startMonitored } from './monitored-cluster.ts'
 
 /** A failed simulation is rerun to record node internals until this long after the violation, or longer while a write is undecided. */
 const AFTER_VIOLATION_NS = 200e6
 
-export function runTraced(system: System, parts: RunParts): Promise<RunResult> {
-  if (system.runtime === 'containers') return runWithLogs(parts)
-  const shown = system.raft ?? system.monitored
-  return shown === undefined ? runScenario(parts) : runWithRecorders(system, shown, parts)
+/** Adds a summary of the Raft logs that were copied from real nodes. */
+export function explainByLogs({ findings, facts, history }: CheckedHistory): Findings {
+  const anomalies = findings.results.flatMap((result) => result.anomalies)
+  const finalLogs = facts.inside && summarizeLogs(facts.inside, history, leadAnomaly(anomalies))
+  return { ...findings, ...(finalLogs && { finalLogs }) }
 }
 
-async function runWithLogs(parts: RunParts): Promise<RunResult> {
-  let evidence: InsideEvidence | undefined
-  const check: RunParts['check'] = (recorded, facts) => {
-    evidence = facts.inside
-    return parts.check(recorded, facts)
-  }
-  const { record, history } = await runScenario({ ...parts, check })
-  if (evidence === undefined) return { record, history }
-  const lead = leadAnomaly(record.results.flatMap(({ anomalies }) => anomalies))
-  const finalLogs = summarizeLogs(evidence, history, lead)
-  return { record: { ...record, ...(finalLogs && { finalLogs }) }, history }
+export type Simulation = {
+  readonly cluster: ObservableSimCluster
+  /** The given run, with the monitors among its checkers. */
+  readonly run: BegunRun
+  /** Adds the nodes' roles to the findings. It repeats an invalid run, to record the nodes' events around the violation. */
+  explain(checked: CheckedHistory): Promise<Findings>
 }
 
-async function runWithRecorders(system: SimSystem, shown: MonitoredRaft, parts: RunParts): Promise<RunResult> {
-  const { nodes, settings, seed } = parts.scenario
-  const start = (observe: SimObserver) => tryToStart(system, { nodes, settings, seed, keepTrace: false, observe })
+export function startSimulation(system: SimSystem, run: BegunRun): Simulation {
+  const { nodes, settings, seed, monitors, stopOnMonitors } = run.scenario
+  const options = { nodes, settings, seed, keepTrace: false }
+  const { raft } = system
+  const shown = raft ?? system.monitored
+  if (shown === undefined) return { cluster: tryToStart(system, options), run, explain: async (each) => each.findings }
+  const start = (observe: SimObserver) => tryToStart(system, { ...options, observe })
   const roles = new RoleRecorder(shown, nodeNames(nodes))
-  let monitored: MonitoredCluster | undefined
-  let originUs = 0
-  const create = () => {
-    monitored = parts.scenario.monitors && startMonitored(shown, settings, start, [roles])
-    const cluster = monitored?.cluster ?? start(roles)
-    originUs = cluster.startUs
-    return cluster
-  }
+  const monitored = monitors && startMonitored(shown, settings, start, [roles])
+  const cluster = monitored?.cluster ?? start(roles)
   let lastWatched = -1
   const note: Watch['note'] = (op) => {
     lastWatched = op.index
-    const finding = parts.scenario.stopOnMonitors && monitored?.findings()[0]
-    return parts.watch?.note(op) ?? (finding && { op: op.index, timeNs: op.time, sentence: finding.sentence })
+    const finding = stopOnMonitors && monitored?.findings()[0]
+    return run.watch?.note(op) ?? (finding && { op: op.index, timeNs: op.time, sentence: finding.sentence })
   }
-  const run = await runScenario({
-    ...parts,
-    ...(parts.watch && { watch: { note } }),
-    runtime: { kind: 'sim', hasLeader: parts.runtime.hasLeader, create },
-    check: async (recorded, facts) => [...(await parts.check(recorded, facts)), ...(monitored?.results() ?? [])],
-  })
-  const { history } = run
-  const record: RunRecord = { ...run.record, nodeRoles: roles.finish(originUs, run.record.durationNs) }
-  const { raft } = system
-  if (record.verdict !== 'invalid' || raft === undefined) return { record, history }
-  // The Raft monitors may find many violations in a long run, so node events are recorded only for the one reported first.
-  const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
-  const findings = monitored?.findings().filter(({ sentence }) => sentence === lead?.sentence) ?? []
-  const focus = focusOfRecord(record, history, findings.map(focusFinding), raft)
-  if (focus === undefined) return { record, history }
-  const recorder = new InsideRecorder(raft, focus, originUs)
-  const cluster = start(recorder)
-  const isEnough = () => cluster.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
-  const watch: Watch = { note: ({ index }) => (index === lastWatched ? record.stopped : undefined) }
-  if (await repeats({ ...parts, watch }, run, cluster, isEnough))
-    return { record: withInside(record, recorder.finish(cluster.nowNs())), history }
-  const leftOut = [...record.leftOut, 'events inside the nodes: the run did not repeat exactly']
-  return { record: { ...record, leftOut }, history }
+  const check: BegunRun['check'] = async (...given) => [...(await run.check(...given)), ...(monitored?.results() ?? [])]
+
+  async function explain({ findings, history }: CheckedHistory): Promise<Findings> {
+    const found = { ...findings, nodeRoles: roles.finish(cluster.startUs, history.columns.time.at(-1) ?? 0) }
+    if (found.verdict !== 'invalid' || raft === undefined) return found
+    // The Raft monitors may find many violations in a long run, so node events are recorded only for the one reported first.
+    const lead = leadAnomaly(leadingResults(found.results).flatMap(({ anomalies }) => anomalies))
+    const violations = monitored?.findings().filter(({ sentence }) => sentence === lead?.sentence) ?? []
+    const focus = focusOfRecord({ ...found, ...summarize(history) }, history, violations.map(focusFinding), raft)
+    if (focus === undefined) return found
+    const recorder = new InsideRecorder(raft, focus, cluster.startUs)
+    const again = start(recorder)
+    const isEnough = () => again.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
+    const watch: Watch = { note: ({ index }) => (index === lastWatched ? found.stopped : undefined) }
+    if (!(await repeatAndCompare({ ...run, watch }, history, again, isEnough)))
+      return { ...found, leftOut: [...found.leftOut, 'events inside the nodes: the run did not repeat exactly'] }
+    const inside = recorder.finish(again.nowNs())
+    return { ...found, inside, results: withLostWrite(found.results, inside.lostWrite) }
+  }
+  return { cluster, run: { ...run, check, ...(run.watch && { watch: { note } }) }, explain }
 }
 
 /**
  * Repeats the simulated run. Returns false if its history differs from the first, for example because a plugin keeps
  * state.
  */
-async function repeats(
-  parts: RunParts,
-  { history }: RunResult,
+async function repeatAndCompare(
+  run: BegunRun,
+  history: History,
   cluster: ObservableSimCluster,
   isEnough: () => boolean,
 ): Promise<boolean> {
@@ -100,10 +93,10 @@ async function repeats(
   const compare = ({ index, time, value }: Op) => {
     isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)
   }
-  for (const _ of repeatInSimulator(parts, cluster, compare)) {
+  for (const _ of repeatInSimulator(run, cluster, compare)) {
     if (!isSame || isEnough()) break
     await nextTurn()
-    parts.signal?.throwIfAborted()
+    run.signal?.throwIfAborted()
   }
   return isSame
 }

@@ -2,7 +2,10 @@
  * Shows in the progress line what a run on real servers is waiting for. A wait appears once it has lasted two seconds,
  * even if progress is otherwise printed less often.
  */
+import type { System } from '../contracts/system.ts'
+import { RUN_STAGES, type RunStage, type RunTimings } from '../core/results/timings.ts'
 import { type RunStatus, statusText } from '../run/drive/progress.ts'
+import { Stopwatch } from '../run/stopwatch.ts'
 import type { Observer } from './observer.ts'
 
 const LONG_MS = 2_000
@@ -70,5 +73,45 @@ export class Waits {
     const isUrgent = this.#announce()
     const seconds = Math.floor((performance.now() - wait.sinceMs) / 1000)
     if (wait.isAnnounced) this.#outer.onProgress?.(() => `${wait.what}, ${seconds} s`, isUrgent)
+  }
+}
+
+/** The progress line's text for each stage of a run, shown only if the stage is slow. Stages not listed report their own progress. */
+const DOING: { readonly [stage in RunStage]?: string } = {
+  images: 'looking for the images',
+  start: 'preparing the cluster',
+  evidence: 'collecting the logs and states of the nodes',
+  removal: 'removing what the run created',
+}
+
+export type RunProgress = Observer & {
+  onStage(stage: RunStage): void
+  onStatus(status: RunStatus): void
+  /** Receives the run's next activity, which is shown only if it is slow. */
+  onWait(what: string): void
+  timings(): { readonly timings?: RunTimings }
+  stop(): void
+}
+
+/** Shows a run's progress, and times its stages. A simulated run waits for nothing, and its record must not depend on the wall clock. */
+export function trackProgress({ runtime }: System, observer: Observer): RunProgress {
+  if (runtime === 'sim') {
+    const onStatus = (status: RunStatus) => observer.onProgress?.(() => statusText(status))
+    return { ...observer, onStatus, onStage() {}, onWait() {}, timings: () => ({}), stop() {} }
+  }
+  const stopwatch = new Stopwatch(RUN_STAGES, () => performance.now())
+  const waits = new Waits(observer)
+  const onStage = (stage: RunStage): void => {
+    stopwatch.begin(stage)
+    if (DOING[stage] !== undefined) waits.begin(DOING[stage])
+  }
+  onStage('images')
+  return {
+    ...waits.observer,
+    onStage,
+    onStatus: (status) => waits.show(status),
+    onWait: (what) => waits.begin(what),
+    timings: () => ({ timings: stopwatch.stop() }),
+    stop: () => waits.stop(),
   }
 }

@@ -1,25 +1,17 @@
 /**
- * Runs one scenario from its parts, which harness/scenario has looked up:
- *
- * 1. It writes the schedule of faults into the run's folder.
- * 2. It starts the cluster.
- * 3. It runs the clients and the nemesis through the conductor and a driver, and records every op.
- * 4. It closes the clients, collects the evidence and the nodes' logs, and removes the cluster.
- * 5. It reads the history back from its file, so that exactly the stored history is judged.
- * 6. It runs the checkers, and makes the record.
- *
- * Features that only some real clusters have join steps 3 and 6 as observers (harness/observers/).
+ * The steps of a run: begin it, drive the clients and the nemesis, tear the cluster down, and check the history.
+ * harness/execute/execute-run.ts puts them in order for ordeal's own runs, and `runScenario` for a program's own parts.
  */
 
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { ownFamiliesOf } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
-import type { PlanRunner } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
+import { messageOf } from '../core/errors.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
@@ -30,7 +22,7 @@ import { LEADERS_KEPT, type RunCircumstances, type RunRecord, type Schedule } fr
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
 import type { RunStage } from '../core/results/timings.ts'
 import type { CheckResult } from '../core/verdict.ts'
-import { type Observers, observersOf } from '../observers/index.ts'
+import { observeCluster } from '../observers/index.ts'
 import type { Observation } from '../observers/run-observer.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
@@ -40,7 +32,7 @@ import { rememberedSteps } from './drive/remembered-faults.ts'
 import { drawnFaults, effortOf } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { insideFacts } from './judge/inside.ts'
-import { judge } from './judge/judge.ts'
+import { type Findings, makeRecord, reachVerdict } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { factsOfRun } from './judge/run-facts.ts'
@@ -116,6 +108,12 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   signal: 1,
 }
 
+/** The steps of a run get their cluster from the caller, so they need no way to start one. */
+type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts
+
+/** `beganNs` is the reading of the monotonic clock at `startedAt`. */
+export type BegunRun = StepParts & { readonly faultSchedule: Schedule; readonly beganNs: number }
+
 export type RunResult = { readonly record: RunRecord; readonly history: History }
 
 /**
@@ -125,51 +123,60 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
  */
 export async function runScenario(given: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', given, PARTS)
-  let parts = { ...given, system: given.system ?? knownSystem(given.scenario.system) }
-  const { store, runtime } = parts
-  const beganNs = parts.monotonicNs()
-  let schedule = scheduleOf(parts)
-  store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
+  const { runtime } = given
+  const run = beginRun({ ...given, system: given.system ?? knownSystem(given.scenario.system) })
+  let cluster: AsyncCluster | undefined
   let driven: DrivenRun
+  let unsaved: readonly string[]
   try {
-    if (runtime.kind === 'sim') driven = await runInSimulator(parts, runtime.create(), schedule)
+    if (runtime.kind === 'sim') driven = await runInSimulator(run, runtime.create())
     else {
-      const cluster = await runtime.start(portsNeeded(parts))
-      if (cluster.isLeaderInferred && !runtime.hasLeader) {
-        parts = { ...parts, runtime: { ...runtime, hasLeader: true } }
-        schedule = await redrawn(parts, cluster)
-      }
-      driven = await runInContainers(parts, cluster, schedule)
+      cluster = await runtime.start(portsNeeded(run))
+      driven = await runOnServers(run, cluster)
     }
   } finally {
-    store.close()
+    unsaved = await tearDown(run, cluster)
   }
-  driven.conductor.assertNoBreach()
-  parts.onStatus?.({ ...driven.progress.status, phase: 'checking' })
-  const { history } = readHistoryFile(store.path('history.jsonl'))
-  const steps = storePlan(parts, history, schedule, driven.plans)
-  const facts = factsOf(parts, driven, history)
-  const checked = await parts.check(history, facts)
-  return { record: recordOf(parts, driven, { history, facts, checked, steps, beganNs }), history }
+  const { findings, history } = await checkHistory(driven, unsaved)
+  return { record: makeRecord(findings, history), history }
 }
 
-/** Regenerates and stores the fault schedule once a leader has been inferred from traffic. On an error it removes the running cluster. */
-async function redrawn(parts: RunParts, cluster: AsyncCluster): Promise<Schedule> {
-  try {
-    const schedule = scheduleForFoundLeader(parts)
-    parts.store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
-    return schedule
-  } catch (error) {
-    await cluster.stop()
-    throw error
-  }
+/** Draws the random faults, and stores them before anything starts. */
+export function beginRun(parts: StepParts): BegunRun {
+  return { ...parts, beganNs: parts.monotonicNs(), faultSchedule: storeSchedule(parts, scheduleOf(parts)) }
 }
 
-function factsOf(parts: RunParts, driven: DrivenRun, history: History): RunFacts {
-  const { scenario, store, raftLog } = parts
+/** Draws the faults again, once a leader has been inferred from traffic. */
+function aimAtFoundLeader(run: BegunRun): BegunRun {
+  const led = { ...run, runtime: { ...run.runtime, hasLeader: true } }
+  return { ...led, faultSchedule: storeSchedule(led, scheduleForFoundLeader(led)) }
+}
+
+function storeSchedule({ store }: StepParts, schedule: Schedule): Schedule {
+  store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
+  return schedule
+}
+
+/** Runs the checkers. The history is read back from its file, so that exactly what is stored is judged. `unsaved` comes from `tearDown`. */
+export async function checkHistory(driven: DrivenRun, unsaved: readonly string[]): Promise<CheckedHistory> {
+  const { run, conductor, progress, leftOut } = driven
+  conductor.assertNoBreach()
+  run.onStatus?.({ ...progress.status, phase: 'checking' })
+  const { history } = readHistoryFile(run.store.path('history.jsonl'))
+  const steps = storePlan(driven, history)
+  const facts = gatherFacts(driven, history)
+  const checked = await run.check(history, facts)
+  const findings = gatherFindings({ ...driven, leftOut: [...leftOut, ...unsaved] }, history, facts, checked)
+  return { history, facts, findings: { ...findings, ...(steps && { steps }) } }
+}
+
+export type CheckedHistory = { readonly history: History; readonly facts: RunFacts; readonly findings: Findings }
+
+function gatherFacts({ run, ...driven }: DrivenRun, history: History): RunFacts {
+  const { scenario, store, raftLog } = run
   const ownFamilies = ownFamiliesOf([...driven.nemesis.injected, ...(driven.plans?.faults.injected ?? [])])
   return Object.assign(
-    factsOfRun(parts, driven.nemesis.notRecovered, driven.readBack),
+    factsOfRun(run, driven.nemesis.notRecovered, driven.readBack),
     ownFamilies && { ownFamilies },
     { conditions: driven.conditions.conclude(driven.leaders, history.columns.time.at(-1) ?? 0) },
     insideFacts(store.directory, scenario, raftLog, history, ownFamilies),
@@ -177,31 +184,23 @@ function factsOf(parts: RunParts, driven: DrivenRun, history: History): RunFacts
   )
 }
 
-type CheckedHistory = {
-  readonly history: History
-  readonly facts: RunFacts
-  readonly checked: readonly CheckResult[]
-  readonly steps: RunRecord['steps']
-  /** The reading of the monotonic clock at `startedAt`. */
-  readonly beganNs: number
-}
-
-/** Builds the run's stored result from the checkers' verdicts and what was seen while it ran, such as leaders and restarts. */
-function recordOf(
-  parts: RunParts,
+/** Combines the checkers' results with what was seen during the run, such as leaders and restarts. */
+function gatherFindings(
   driven: DrivenRun,
-  { history, facts: { ownFamilies, requestedFaults, conditions }, checked, steps, beganNs }: CheckedHistory,
-): RunRecord {
-  const { scenario, runtime, startedAt } = parts
-  const { failures = [], plans, zeroNs, isLeaderInferred, readBack } = driven
+  history: History,
+  { ownFamilies, requestedFaults, conditions }: RunFacts,
+  checked: readonly CheckResult[],
+): Findings {
+  const { run, failures = [], plans, zeroNs, isLeaderInferred, readBack } = driven
+  const { scenario, runtime, startedAt, beganNs } = run
   const leaders = driven.leaders.with(plans?.leaders ?? [])
-  const { hasLeader, failsOver } = leaderFactsOf(parts, parts.runtime.hasLeader)
+  const { hasLeader, failsOver } = leaderFactsOf(run, run.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts, isLeaderInferred }
-  const { effort, results: doubts } = effortOf({ ...parts, history, failsOver, ...seen })
+  const { effort, results: doubts } = effortOf({ ...run, history, failsOver, ...seen })
   const isStopped = driven.early.sighting !== undefined
   const ended = { history, faults: faultSummaries(history), checked, isStopped }
   const observed = driven.observations.map((each) => each.conclude(ended))
-  const impossibleFaults = requestedFaults.filter((name) => !parts.families.some(({ type }) => type === name))
+  const impossibleFaults = requestedFaults.filter((name) => !run.families.some(({ type }) => type === name))
   const results = [
     ...failureRows(failures),
     ...checked,
@@ -212,22 +211,21 @@ function recordOf(
     ...observed.flatMap(({ results = [] }) => results),
   ]
   const circumstances: RunCircumstances = {
-    ...(steps && { steps }),
     ...seenWhileDriving(driven),
     ...(effort && { effort }),
     ...(conditions && { conditions }),
     ...(ownFamilies && { ownFamilies }),
-    versions: { ...parts.versions, ...driven.versions },
+    versions: { ...run.versions, ...driven.versions },
     startedAt: startedAt.toISOString(),
-    leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
+    leftOut: [...run.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
     ...(impossibleFaults.length > 0 && { impossibleFaults }),
-    replay: parts.replay,
-    declared: declaredBy({ ...parts, own: parts.families.filter(isUsersFamily) }, { ...scenario, readBack }),
+    replay: run.replay,
+    declared: declaredBy({ ...run, own: run.families.filter(isUsersFamily) }, { ...scenario, readBack }),
     ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),
     ...(isLeaderInferred && { isLeaderInferred }),
-    ...(zeroNs !== undefined && { zeroAt: wallClock(startedAt, zeroNs - beganNs) }),
+    ...(zeroNs !== undefined && { zeroAt: new Date(startedAt.getTime() + (zeroNs - beganNs) / 1e6).toISOString() }),
   }
-  return judge(scenario, history, results, Object.assign(circumstances, ...observed.map(({ fields }) => fields)))
+  return reachVerdict(scenario, results, Object.assign(circumstances, ...observed.map(({ fields }) => fields)))
 }
 
 /** Collects what was observed during the run. Which requests each kill of `--nemesis crash-points` lost or duplicated is added later. */
@@ -243,28 +241,19 @@ function seenWhileDriving({ plans, nemesis, limitsReached = [], early }: DrivenR
 }
 
 /** Saves the injected faults as a replayable plan. If the run followed fault plans, it returns the log of their steps. */
-function storePlan(
-  parts: RunParts,
-  history: History,
-  schedule: Schedule,
-  plans: PlanRunner | undefined,
-): RunRecord['steps'] {
-  const { scenario, runtime, store, familyFiles = [] } = parts
-  const byId = new Map(schedule.map((planned) => [planned.id, planned]))
+function storePlan({ run, plans }: DrivenRun, history: History): RunRecord['steps'] {
+  const { scenario, runtime, store, familyFiles = [] } = run
+  const byId = new Map(run.faultSchedule.map((planned) => [planned.id, planned]))
   const scheduled = (fault: number) => (plans?.scheduled ?? byId).get(fault)
   const steps =
     plans &&
     [...plans.log.steps, ...rememberedSteps(faultSummaries(history), scheduled)].sort((a, b) => a.beganNs - b.beganNs)
   const exactly = { ...(steps && { steps }), ...(runtime.kind === 'sim' && { scheduled }), timeNs: plans?.endNs }
   const comment = planComment(scenario, runtime.kind === 'sim')
-  const drawn = drawnFaults(parts)
+  const drawn = drawnFaults(run)
   const written = { ...writtenPlan(history, scenario, exactly), ...(drawn.length > 0 && { drawn }) }
   store.writeText(PLAN_FILE, planText(written, { comment, families: familyFiles }))
   return steps
-}
-
-function wallClock(at: Date, laterNs: number): string {
-  return new Date(at.getTime() + laterNs / 1e6).toISOString()
 }
 
 /** A plan step that waits for file activity needs access to the nodes' disks, whichever fault it injects. */
@@ -276,7 +265,8 @@ export function portsNeeded({
   return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps])]
 }
 
-type DrivenRun = Actors & {
+export type DrivenRun = Actors & {
+  readonly run: BegunRun
   /** The reading of the monotonic clock at time 0 of the history. It is absent in the simulator. */
   readonly zeroNs?: number
   readonly isLeaderInferred?: true | undefined
@@ -292,22 +282,22 @@ type DrivenRun = Actors & {
   readonly lostDisk?: readonly CheckResult[]
 }
 
-async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<DrivenRun> {
-  const actors = createActors(parts, cluster.nodes, schedule, (op) => parts.store.append(op))
-  const driving = driveSim({ ...actors, cluster, deadlineMs: parts.scenario.deadlineMs })
+export async function runInSimulator(run: BegunRun, cluster: SimCluster): Promise<DrivenRun> {
+  const actors = createActors(run, cluster.nodes, run.faultSchedule, (op) => run.store.append(op))
+  const driving = driveSim({ ...actors, cluster, deadlineMs: run.scenario.deadlineMs })
   for (;;) {
     const step = driving.next()
-    parts.store.flush()
-    parts.onStatus?.(actors.progress.status)
+    run.store.flush()
+    run.onStatus?.(actors.progress.status)
     if (step.done === true) {
       const failures = cluster.failures?.() ?? []
-      storeFailures(parts.store, failures)
+      storeFailures(run.store, failures)
       // A cluster that never became ready has no ops, and its plans never began.
       const plans = actors.conductor.finished ? actors.plans : undefined
-      return { ...actors, plans, versions: cluster.versions, observations: [], leftOut: [], failures }
+      return { ...actors, run, plans, versions: cluster.versions, observations: [], leftOut: [], failures }
     }
     await new Promise((resolve) => setImmediate(resolve))
-    parts.signal?.throwIfAborted()
+    run.signal?.throwIfAborted()
   }
 }
 
@@ -315,50 +305,22 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
  * Repeats a simulated run on a new cluster, and writes nothing. It yields from time to time, so that the caller can
  * stop.
  */
-export function repeatInSimulator(parts: ScheduleParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
-  const actors = createActors(parts, cluster.nodes, scheduleOf(parts), append)
-  return driveSim({ ...actors, cluster, deadlineMs: parts.scenario.deadlineMs })
+export function repeatInSimulator(run: ScheduleParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
+  const actors = createActors(run, cluster.nodes, scheduleOf(run), append)
+  return driveSim({ ...actors, cluster, deadlineMs: run.scenario.deadlineMs })
 }
 
-/**
- * Runs the clients and faults on the cluster, collects its logs, and removes it in every case. A failure to save the
- * nodes' logs does not prevent a verdict.
- */
-async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<DrivenRun> {
-  const leftOut: string[] = []
-  try {
-    const observed = observersOf(cluster, parts)
-    for (const observer of observed.observers) await observer.begin?.()
-    const startNs = parts.monotonicNs()
-    const driven = await driveContainers(parts, cluster, observed, schedule, startNs)
-    parts.onStage?.('evidence')
-    leftOut.push(...(await collectEvidence(cluster, parts.store, true, parts.machineNs(startNs))))
-    const { isLeaderInferred, readBack } = cluster
-    return { ...driven, zeroNs: startNs, isLeaderInferred, readBack, leftOut }
-  } finally {
-    try {
-      await cluster.saveLogs(parts.store.path('nodes'))
-    } catch (error) {
-      leftOut.push(`logs of nodes: ${error instanceof Error ? error.message : String(error)}`)
-    }
-    parts.onStage?.('removal')
-    await cluster.stop()
-    parts.onStage?.('checks')
-  }
-}
-
-async function driveContainers(
-  parts: RunParts,
-  cluster: AsyncCluster,
-  { observers, driven }: Observers,
-  schedule: Schedule,
-  startNs: number,
-): Promise<Omit<DrivenRun, 'leftOut'>> {
-  const { store, monotonicNs, onStatus } = parts
-  const actors = createActors(parts, cluster.nodes, schedule, (op) => {
+/** Runs the clients and the nemesis on a real cluster, and then collects the evidence from its nodes. */
+export async function runOnServers(begun: BegunRun, cluster: AsyncCluster): Promise<DrivenRun> {
+  const run = cluster.isLeaderInferred && !begun.runtime.hasLeader ? aimAtFoundLeader(begun) : begun
+  const { store, monotonicNs, onStatus } = run
+  const { observers, driven } = observeCluster(cluster, run)
+  for (const observer of observers) await observer.begin?.()
+  const startNs = monotonicNs()
+  const actors = createActors(run, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     for (const observer of observers) observer.onOp?.(op)
-    if (isPhaseOp(op) && op.value.phase !== 'liveness') parts.onStage?.(op.value.phase)
+    if (isPhaseOp(op) && op.value.phase !== 'liveness') run.onStage?.(op.value.phase)
   })
   const failing = new AbortController()
   const flushing = setInterval(() => {
@@ -371,13 +333,14 @@ async function driveContainers(
       failing.abort(error)
     }
   }, FLUSH_INTERVAL_MS)
+  let ending: Pick<DrivenRun, 'plans' | 'observations' | 'limitsReached' | 'lostDisk'>
   try {
     await driveAsync({
       ...actors,
       cluster: driven,
-      deadlineMs: parts.scenario.deadlineMs,
+      deadlineMs: run.scenario.deadlineMs,
       nowNs: () => monotonicNs() - startNs,
-      signal: AbortSignal.any([failing.signal, parts.signal, cluster.lost].filter((signal) => signal !== undefined)),
+      signal: AbortSignal.any([failing.signal, run.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })
     const limitsReached = cluster.limitsReached?.() ?? []
     const observations: Observation[] = []
@@ -385,13 +348,41 @@ async function driveContainers(
       const observation = await observer.finish({ hasCrashPoints: actors.plans?.search !== undefined })
       if (observation !== undefined) observations.push(observation)
     }
-    return { ...actors, observations, versions: cluster.versions, limitsReached }
+    ending = { plans: actors.plans, observations, limitsReached }
   } catch (error) {
-    const lostDisk = [await lostDiskResult(cluster, error)]
-    return { ...actors, plans: undefined, observations: [], versions: cluster.versions, lostDisk }
+    ending = { plans: undefined, observations: [], lostDisk: [await lostDiskResult(cluster, error)] }
   } finally {
     clearInterval(flushing)
     actors.conditions.noteAwake(monotonicNs() - startNs)
     for (const observer of observers) observer.stop?.()
+  }
+  run.onStage?.('evidence')
+  const leftOut = await collectEvidence(cluster, store, true, run.machineNs(startNs))
+  const { versions, isLeaderInferred, readBack } = cluster
+  return { ...actors, ...ending, run, zeroNs: startNs, versions, isLeaderInferred, readBack, leftOut }
+}
+
+/**
+ * Ends a run or an attempt: it saves the nodes' logs, removes the cluster if one was started, and closes the history file.
+ * No verdict depends on those logs, so a failure to save them only yields a line for the record.
+ */
+export async function tearDown(
+  { store, onStage }: Pick<RunParts, 'store' | 'onStage'>,
+  cluster: AsyncCluster | undefined,
+): Promise<readonly string[]> {
+  const unsaved: string[] = []
+  try {
+    await cluster?.saveLogs(store.path('nodes'))
+  } catch (error) {
+    unsaved.push(`logs of nodes: ${messageOf(error)}`)
+  }
+  try {
+    if (cluster === undefined) return []
+    onStage?.('removal')
+    await cluster.stop()
+    onStage?.('checks')
+    return unsaved
+  } finally {
+    store.close()
   }
 }

@@ -7,7 +7,6 @@ import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
-import { infersLeader } from '../contracts/infers-leader.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import type { ClientFile } from '../contracts/users-cluster.ts'
@@ -22,15 +21,13 @@ import type { ClusterImages, ImageChoices } from './docker/images/cluster-images
 import type { ImageObserver } from './docker/images/image-progress.ts'
 import { addressRange } from './docker/subnets.ts'
 import { sealLog } from './host/log-secrets.ts'
-import { withInferredLeader } from './leader/inferred-leader.ts'
 import { acceptingFollowers } from './leader/refusing-followers.ts'
-import { tryLeader } from './leader/try-leader.ts'
 import { readyLimitMs } from './readiness.ts'
 import { requireLibraries } from './required-libraries.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
 
-export type RuntimeOptions = {
+type RuntimeOptions = {
   /** The run's folder. The containers are named after it, together with the process id and a random suffix. */
   readonly directory: string
   readonly signal: AbortSignal
@@ -43,8 +40,8 @@ export type RuntimeOptions = {
 }
 
 /** The parts of a scenario that determine how its real cluster is started. */
-type Wanted = ImageChoices &
-  Pick<Scenario, 'nodes' | 'roles' | 'settings' | 'limits' | 'attached'> &
+export type ClusterSpec = ImageChoices &
+  Pick<Scenario, 'nodes' | 'roles' | 'settings' | 'configuration' | 'limits' | 'attached'> &
   Partial<Pick<Scenario, 'seed'>>
 
 /**
@@ -129,87 +126,50 @@ export async function getHelperImage(observer: ImageObserver): Promise<void> {
   await (await import('./docker/images/cluster-images.ts')).getLinksImage(observer)
 }
 
-/** Starts the cluster and waits until it serves. It tests the user's `leader` function, or without one tries to infer the leader. */
-export async function startContainers(
-  system: ContainerSystem,
-  scenario: Wanted,
-  options: RuntimeOptions,
+/** Starts the servers as local processes or in containers, or attaches to those of the user, and waits until they serve. */
+export async function startServers(
+  given: ContainerSystem,
+  spec: ClusterSpec,
+  { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } }: RuntimeOptions,
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
-  const { onProgress, onMessage = onProgress } = options
   noteSecrets(process.env)
-  const called = (nodes: readonly string[]) => nodesWithClients(nodes, scenario.roles ?? system.roles)
-  const ready = acceptingFollowers(system.ready.bind(system), called(nodeNames(scenario.nodes)).length, onMessage)
+  const { nodes, roles, settings, version, limits, attached, seed = 0 } = spec
+  const called = nodesWithClients(nodeNames(nodes), roles ?? given.roles)
+  const ready = acceptingFollowers(given.ready.bind(given), called.length, onMessage)
   // Override `ready` only on the plain objects from `defineSystem`. Spreading a plugin's class instance would lose its methods.
-  const isDefined = system.ownImage !== undefined || isLocal(system)
-  const cluster = await startServers(isDefined ? { ...system, ready } : system, scenario, options, ports)
-  await tryLeader(cluster, onMessage)
-  return infersLeader(system, scenario) ? withInferredLeader(cluster, called(cluster.nodes), system) : cluster
-}
-
-async function startServers(
-  system: ContainerSystem,
-  scenario: Wanted,
-  { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } }: RuntimeOptions,
-  ports: readonly PortName[],
-): Promise<AsyncCluster> {
-  // Add a random suffix to the name, because CI jobs in separate containers may share one engine and have the same
-  // process id.
+  const system = given.ownImage !== undefined || isLocal(given) ? { ...given, ready } : given
+  // The name gets a random suffix, because CI jobs in separate containers may share one engine and have the same process id.
   const run = `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`
-  const logs = join(directory, 'nodes')
+  const common = { run, settings, logs: join(directory, 'nodes'), signal, onProgress }
   const { localProcess } = system
   if (localProcess !== undefined) {
-    refuseContainerOptions(system, scenario)
+    refuseContainerOptions(system, spec)
     const { startLocalCluster } = await import('./local/local-cluster.ts')
-    const { nodes, settings, version } = scenario
-    return startLocalCluster({ ...system, localProcess }, { run, nodes, settings, version, logs, signal, onProgress })
+    return startLocalCluster({ ...system, localProcess }, { ...common, nodes, version })
   }
-  if (scenario.attached !== undefined) {
-    const { settings, roles, seed = 0 } = scenario
-    const common = { run, settings, logs, signal, onProgress }
+  if (attached !== undefined) {
     const discover = await system.usersCluster?.discovery(client)
-    const { port } = scenario.attached
-    const attaching = attach(
-      system,
-      scenario.attached,
-      common,
-      { ports, port, discover, ...(roles && { roles }) },
-      { directory, onMessage, seed },
-    )
-    return sealingLog(attaching, join(directory, BEFORE_LOG))
+    const ofContainers = { ports, port: attached.port, discover, ...(roles && { roles }), onWarning: onMessage }
+    // Servers that the `--before` command starts keep writing to its log, so its secrets are hidden only when the cluster stops.
+    const log = join(directory, BEFORE_LOG)
+    try {
+      const cluster = await attach(system, attached, common, ofContainers, { log, seed })
+      return { ...cluster, stop: () => cluster.stop().finally(() => sealLog(log)) }
+    } catch (error) {
+      await sealLog(log)
+      throw error
+    }
   }
   invariant(images !== undefined, 'the images of a cluster are got before it starts')
-  const { nodes, settings, limits } = scenario
   const { pins: _, isBuildable, ...chosen } = images
+  const docker = await import('./docker/cluster.ts')
   try {
-    return await startCluster(system, {
-      run,
-      nodes,
-      settings,
-      ...(limits && { limits }),
-      ...chosen,
-      ports,
-      logs,
-      onProgress,
-      signal,
-    })
+    return await docker.startCluster(system, { ...common, nodes, ...(limits && { limits }), ...chosen, ports })
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
-    throw withHint(
-      error,
-      `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`,
-    )
-  }
-}
-
-/** Servers that the `--before` command starts keep writing to its log, so the log's secrets are hidden only when the cluster stops. */
-async function sealingLog(attaching: Promise<AsyncCluster>, log: string): Promise<AsyncCluster> {
-  try {
-    const cluster = await attaching
-    return { ...cluster, stop: () => cluster.stop().finally(() => sealLog(log)) }
-  } catch (error) {
-    await sealLog(log)
-    throw error
+    const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`
+    throw withHint(error, hint)
   }
 }
 
@@ -217,37 +177,27 @@ async function attach(
   system: ContainerSystem,
   { compose: file, variables, containers, services, servers = [], kill, start, before: command }: AttachedCluster,
   common: Required<Pick<AttachOptions, 'run' | 'settings' | 'logs' | 'signal' | 'onProgress'>>,
-  ofContainers: Pick<AttachOptions, 'ports' | 'port' | 'discover' | 'roles'>,
-  { directory, onMessage, seed }: Required<Pick<RuntimeOptions, 'directory' | 'onMessage'>> & { readonly seed: number },
+  ofContainers: Pick<AttachOptions, 'ports' | 'port' | 'discover' | 'roles'> & { onWarning(line: string): void },
+  { log, seed }: { readonly log: string; readonly seed: number },
 ): Promise<AsyncCluster> {
   const before = async (): Promise<void> => {
     if (command === undefined) return
     common.onProgress(`running ${command}`)
-    await runUserCommand({ option: '--before', command, log: join(directory, BEFORE_LOG) })
+    await runUserCommand({ option: '--before', command, log })
   }
   const options = { ...common, ...ofContainers, containers: containers ?? [], ...(services && { services }) }
   if (file !== undefined) {
     const { startProject } = await import('./docker/compose/compose-project.ts')
-    return startProject(system, {
-      ...options,
-      file,
-      seed,
-      ...(variables && { variables }),
-      before,
-      onWarning: onMessage,
-    })
+    return await startProject(system, { ...options, file, seed, ...(variables && { variables }), before })
   }
   await before()
   if (containers !== undefined)
-    return (await import('./docker/attached/attach-cluster.ts')).attachCluster(system, {
-      ...options,
-      onWarning: onMessage,
-    })
+    return (await import('./docker/attached/attach-cluster.ts')).attachCluster(system, options)
   const process = kill === undefined || start === undefined ? {} : { process: { kill, start } }
   return attachServers(system, { ...common, servers, ...process })
 }
 
-function refuseContainerOptions({ name }: ContainerSystem, { image, limits, attached }: Wanted): void {
+function refuseContainerOptions({ name }: ContainerSystem, { image, limits, attached }: ClusterSpec): void {
   if ((image ?? limits ?? attached) === undefined) return
   throw new UsageError('LOCAL_SYSTEM', `${name} runs as local processes, not in containers`, {
     hint: 'Leave out --image, --attach, --compose and the limits of nodes.',

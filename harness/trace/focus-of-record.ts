@@ -23,7 +23,7 @@ const OPERATIONS_MAX = 24
  * Raft monitors found, in order of time.
  */
 export function focusOfRecord(
-  record: RunRecord,
+  record: Pick<RunRecord, 'scenario' | 'results' | 'faults' | 'durationNs'>,
   history: History,
   findings: readonly FocusFinding[],
   raft: Pick<SimRaft, 'words' | 'logged'>,
@@ -47,7 +47,7 @@ export function focusOfRecord(
   }
 }
 
-function isStuck({ results }: RunRecord): boolean {
+function isStuck({ results }: Pick<RunRecord, 'results'>): boolean {
   return headlineResults(results).some(({ checker, anomalies }) =>
     anomalies.some(({ name }) => checker === 'liveness' || name === 'never-ready'),
   )

@@ -13,10 +13,12 @@ const LINE_LENGTH_MAX = 160
 function longFunctions(path: string, text: string): readonly string[] {
   const lines = text.split('\n')
   return lines.flatMap((line, at) => {
-    const begins = /^( *)(?:export )?(?:async )?(?:function\b|(?:static |async |\*|#)*[#\w]+\([^)]*\)[^=;]*\{$)/.exec(
-      line,
-    )
-    if (begins === null || !line.endsWith('{') || /^ *(if|for|while|switch|describe|it)\b/.test(line)) return []
+    const begins =
+      /^( *)(?:export )?(?:async )?(?:function\b|(?:static |async |\*|#)*[#\w]+\((?:[^)]*\)[^=;]*\{)?$)/.exec(line)
+    if (begins === null || /^ *(if|for|while|switch|describe|it)\b/.test(line)) return []
+    // A signature of several lines ends at the next line with the same indentation.
+    const last = /[(<]$/.test(line) ? lines.find((later, i) => i > at && later.search(/\S/) === begins[1].length) : line
+    if (!last?.endsWith('{')) return []
     const end = lines.findIndex((candidate, i) => i > at && [`${begins[1]}}`, `${begins[1]}},`].includes(candidate))
     return end - at + 1 > FUNCTION_LINES_MAX ? [`${path}:${at + 1} has ${end - at + 1} lines`] : []
   })
@@ -81,6 +83,8 @@ describe('size limits', () => {
     const body = Array.from({ length: FUNCTION_LINES_MAX }, () => '  x()').join('\n')
     expect(longFunctions('a.ts', `export function f() {\n${body}\n}\n`)).toEqual(['a.ts:1 has 62 lines'])
     expect(longFunctions('a.ts', `  #m(a: number): void {\n${body}\n  }\n`)).toHaveLength(1)
+    expect(longFunctions('a.ts', `function f(\n  a: number,\n): void {\n${body}\n}\n`)).toEqual(['a.ts:1 has 64 lines'])
+    expect(longFunctions('a.ts', `call(\n  a,\n)\n${body}\n}\n`)).toEqual([])
   })
 })
 

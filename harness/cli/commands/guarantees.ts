@@ -23,7 +23,7 @@ import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
-import { interruptible, removingAndKeptIn } from '../terminal/interruptible.ts'
+import { interruptible, openTerminal, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
 
@@ -37,7 +37,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const { names, options } = await loadNamedScripts(args, ofAll)
   const leftOut: LeftOutForm[] = []
   const onCluster = await withProject({ ...options, ...(systems[0] !== undefined && { system: systems[0] }) })
-  const plans = prepareOnSystems(names, systems, onCluster, randomSeed(), (note, form) => {
+  const prepared = prepareOnSystems(names, systems, onCluster, randomSeed(), (note, form) => {
     printMessage(note)
     if (form !== undefined) leftOut.push(form)
   })
@@ -47,29 +47,29 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   removeGuaranteesJunit(options.out)
   const forms: FormResult[] = []
   const colour = coloursOn(process.stdout)
-  await interruptible(
-    async (terminal) => {
-      const { out, stopOnViolation } = options
-      const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
-      for await (const form of runForms(plans, { repeat, out, stopOnViolation, onLeftOut }, terminal)) {
-        forms.push(form)
-        terminal.status.clear()
-        if (options.json !== true && plans.length === 1) printColoured(formText(form.attempts, colour))
-        // A simulated scenario needs no progress line, because it ends at once and the result table follows.
-        if (plans.length > 1 && form.attempts.plan.seed === undefined)
-          printMessage(
-            `${forms.length}/${plans.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).text}`,
-          )
-      }
-    },
-    () => removingAndKeptIn(options.out),
-  )
+  const terminal = openTerminal(() => removingAndKeptIn(options.out))
+  try {
+    const { out, stopOnViolation } = options
+    const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
+    for await (const form of runForms(prepared, { repeat, out, stopOnViolation, onLeftOut }, terminal)) {
+      forms.push(form)
+      terminal.status.clear()
+      if (options.json !== true && prepared.length === 1) printColoured(formText(form.attempts, colour))
+      // A simulated scenario needs no progress line, because it ends at once and the result table follows.
+      if (prepared.length > 1 && form.attempts.plan.seed === undefined)
+        printMessage(
+          `${forms.length}/${prepared.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).text}`,
+        )
+    }
+  } finally {
+    await terminal.close()
+  }
   indexRuns(options.out, MESSAGES)
   const all = forms.map(({ attempts }) => attempts)
   const compared = expected && comparedWith(expected, all)
   warnOfUnwritten(options.out, writeGuaranteesJunit(options.out, all, compared, leftOut), MESSAGES)
-  if (plans.length > 1) {
-    const reported = plans.flatMap((each) => reportedForm(each, all))
+  if (prepared.length > 1) {
+    const reported = prepared.flatMap((each) => reportedForm(each, all))
     const failed = writeGuaranteesPage(options.out, reported, startedAt, leftOut)
     warnOfUnwritten(options.out, failed, MESSAGES)
     if (options.json !== true) printColoured(formsTable(reported, colour, leftOut))

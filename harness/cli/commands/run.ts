@@ -1,10 +1,9 @@
-/** `ordeal run` plans runs from options, scenario files or stored folders, executes them, and prints their verdicts. */
+/** `ordeal run` prepares runs from options, scenario files or stored folders, executes them, and prints their verdicts. */
 
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
 import { integer } from '../../core/option-values.ts'
-import type { Scenario } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
@@ -56,15 +55,15 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   } = options
   const reruns = integer('confirm', confirm, 0, CONFIRM_MAX)
   if (paths.length > 0) refuseTogether(scenarioOptions)
-  const plans =
+  const fromOptions =
     paths.length === 0
       ? [withPaceOfReplay(await prepareFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
       : []
-  for (const { scenario, system, refusals } of plans) {
+  for (const { scenario, system, refusals } of fromOptions) {
     notePlainWorkload(scenarioOptions.workload, scenario.workload)
     for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
   }
-  const tasks = plans.map((prepared): Repetition => ({ kind: 'run', prepared }))
+  const tasks = fromOptions.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
   for (const path of paths) {
@@ -86,22 +85,16 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
 
 async function executeAndPrint(task: Repetition, out: string, reruns: number, output: Output): Promise<number> {
   if (task.kind === 'attempt') return (await import('./guarantees.ts')).repeatAttempt(task.prepared, out, output.json)
-  const execute = async (root: string, scenario?: Scenario) =>
-    task.kind === 'case'
-      ? task.execute(root)
-      : executeAtTerminal({ ...task.prepared, ...(scenario && { scenario }) }, root)
-  const first = await execute(out)
+  const first = task.kind === 'case' ? task.execute(out) : await executeAtTerminal(task.prepared, out)
   // Write the reports before any re-runs (--confirm), so that the violation is on disk even if those fail.
   const reportPath = writeRunReports(first, MESSAGES)
   if (first.record.verdict === 'invalid' && reruns > 0) {
     const simulated = task.kind === 'case' || task.prepared.system.runtime === 'sim'
     // Rerun with the configuration that the first run recorded, so that the same container images are used.
-    const confirmed = await confirmRun(
-      { ...first, simulated },
-      reruns,
-      (root) => execute(root, first.record.scenario),
-      MESSAGES,
-    )
+    const { scenario } = first.record
+    const rerun = async (root: string) =>
+      task.kind === 'case' ? task.execute(root) : executeAtTerminal({ ...task.prepared, scenario }, root)
+    const confirmed = await confirmRun({ ...first, simulated }, reruns, rerun, MESSAGES)
     printRun(confirmed, output, writeRunReports(confirmed, MESSAGES), await tryToBundle(confirmed.directory))
   } else printRun(first, output, reportPath)
   return exitCodeOf(first.record)
@@ -122,33 +115,33 @@ async function prepareFromOptions(
   const seed = randomSeed()
   if (isDry) return preparer.prepareOffline(seed)
   if (!asksForAll(options.nemesis ?? '')) return preparer.prepare(seed)
-  const plan = await interruptible(
+  const prepared = await interruptible(
     (terminal) => preparer.prepare(seed, terminal),
     () => 'removing what was started',
   )
-  const { scenario, system, refusals } = plan
+  const { scenario, system, refusals } = prepared
   const names = scenario.nemeses.map(({ family, target }) => (target === 'all' ? `${family}:all` : family))
   printMessage(`fault rotation (${scenario.intensity}): ${names.join(', ')}`)
   const { leftOut } = allFamilies(system, { ...scenario, refusals }, scenario.nemeses)
   if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)
-  return plan
+  return prepared
 }
 
 /** Every replay command that ordeal prints has these options. Newer releases add `--pace`. */
 const SPELLED_OUT = ['system', 'workload', 'nemesis', 'concurrency', 'rate', 'time', 'deadline', 'seed'] as const
 
 /** Turns off adaptive fault timing for a replay command from before `--pace` existed, so that it repeats its original faults. */
-function withPaceOfReplay(plan: PreparedRun, options: ScenarioOptions): PreparedRun {
-  const { pace: _, ...scenario } = plan.scenario
+function withPaceOfReplay(prepared: PreparedRun, options: ScenarioOptions): PreparedRun {
+  const { pace: _, ...scenario } = prepared.scenario
   const isReplay =
     SPELLED_OUT.every((name) => options[name] !== undefined) &&
     (options.nodes ?? scenario.roles ?? scenario.attached) !== undefined &&
     (options.set !== undefined || Object.keys(scenario.settings).length === 0)
-  if (!isReplay || (options.pace ?? options.faultTime ?? options.quietTime) !== undefined) return plan
+  if (!isReplay || (options.pace ?? options.faultTime ?? options.quietTime) !== undefined) return prepared
   printMessage(
     "this looks like the replay command of an earlier release, so it gets that release's faults; for today's, add --pace adaptive",
   )
-  return { ...plan, scenario }
+  return { ...prepared, scenario }
 }
 
 function refuseTogether(options: ScenarioOptions): void {

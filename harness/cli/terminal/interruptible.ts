@@ -18,7 +18,10 @@ import { StatusLine } from './status-line.ts'
 type Work = { readonly abort: (reason: Error) => void; readonly left: () => string; readonly isKillable: boolean }
 
 /** The observer that the command line passes to the application. It shows progress on the status line. */
-export type Terminal = Required<Omit<Observer, 'onBegun'>> & { readonly status: StatusLine }
+export type Terminal = Required<Omit<Observer, 'onBegun'>> & {
+  readonly status: StatusLine
+  close(): Promise<void>
+}
 
 let current: Work | undefined
 /**
@@ -27,16 +30,26 @@ let current: Work | undefined
  */
 let removeHandlers: (() => void) | undefined
 
-/**
- * Runs work that the user may interrupt, and gives it a status line and an abort signal. After a signal, the text from
- * `left` is printed and the promise never settles, because the process exits with the signal's exit code. With
- * `isKillable: false`, a signal waits for synchronous work to finish, so that `left` is always called.
- */
+/** Runs work that the user may interrupt, with a terminal that is closed afterwards. */
 export async function interruptible<Result>(
   work: (terminal: Terminal) => Promise<Result>,
   left: () => string,
-  { isKillable = true }: { readonly isKillable?: boolean } = {},
+  options?: { readonly isKillable?: boolean },
 ): Promise<Result> {
+  const terminal = openTerminal(left, options)
+  try {
+    return await work(terminal)
+  } finally {
+    await terminal.close()
+  }
+}
+
+/**
+ * Gives work that the user may interrupt a status line and an abort signal. After a signal, the text from `left` is
+ * printed and `close` never settles, because the process exits with the signal's exit code. With `isKillable: false`,
+ * a signal waits for synchronous work to finish, so that `left` is always called.
+ */
+export function openTerminal(left: () => string, { isKillable = true } = {}): Terminal {
   const status = new StatusLine(process.stderr, () => performance.now())
   const interrupted = new AbortController()
   const abort = (reason: Error) => {
@@ -45,23 +58,22 @@ export async function interruptible<Result>(
   }
   current = { abort, left, isKillable }
   handleSignals()
-  try {
-    return await work({
-      status,
-      signal: interrupted.signal,
-      onStep: (text) => status.step(text),
-      onProgress: (text, isUrgent) => status.progress(text, isUrgent === true ? 0 : undefined),
-      onMessage: (line) => {
-        status.clear()
-        printMessage(line)
-      },
-      compute: killable,
-    })
-  } finally {
-    // If a signal is already ending the process, wait here forever, so that errors caused by the abort are not printed.
-    await unlessEnding()
-    status.clear()
-    current = undefined
+  return {
+    status,
+    signal: interrupted.signal,
+    onStep: (text) => status.step(text),
+    onProgress: (text, isUrgent) => status.progress(text, isUrgent === true ? 0 : undefined),
+    onMessage: (line) => {
+      status.clear()
+      printMessage(line)
+    },
+    compute: killable,
+    async close() {
+      // If a signal is already ending the process, wait here forever, so that errors caused by the abort are not printed.
+      await unlessEnding()
+      status.clear()
+      current = undefined
+    },
   }
 }
 

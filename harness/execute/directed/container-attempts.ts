@@ -4,105 +4,99 @@
  */
 
 import { faultFamily } from '../../../nemesis/index.ts'
-import type { Tries } from '../../../reports/form-attempts.ts'
+import type { KeptTry, Tries } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
-import { isLocal } from '../../contracts/system.ts'
 import { isRetried, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
-import { clientFileOf } from '../../plugins/vendor-config.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import { writeSpec } from '../../run/directed/attempt-files.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
-import { tryUntilReached } from '../../run/directed/until-reached.ts'
+import { tearDown } from '../../run/run-scenario.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { CONTAINER_PORTS } from '../../runtime/docker/port-names.ts'
-import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
-import { tryDisksIfNeeded, tryWhatIsNeeded } from '../../scenario/possible-families.ts'
+import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
-import { warnOfKnownBugs } from '../known-bugs.ts'
 import type { Observer } from '../observer.ts'
-import { withSettingsRead } from '../read-settings.ts'
+import { prepareCluster } from '../prepare-cluster.ts'
 import { ownVersions } from '../version.ts'
-import { testedVersion, withImages } from '../with-images.ts'
+import { Waits } from '../waits.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
 
+type RealAttempt = PreparedAttempt & { readonly system: ContainerSystem }
+
 /**
- * Runs the script on fresh clusters until it forces its intended situation or the retries run out, and resolves with
- * every execution. Rejects as `executeRun` does.
+ * Runs the script on fresh clusters until it forces its intended situation or the tries run out, because timing differs from one
+ * cluster to the next. The last try decides the outcome. `label` begins each line of progress. Rejects as `executeRun` does.
  */
-export function attemptInContainers(
-  prepared: PreparedAttempt,
-  system: ContainerSystem,
+export async function executeAttempt(
+  prepared: RealAttempt,
+  label: string,
   out: string,
   observer: Observer,
 ): Promise<Tries> {
-  return tryUntilReached(async (attempt) => {
-    const onStep = (step: string) => observer.onStep?.(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-    const tried = await tryOnce({ ...prepared, plan: { ...prepared.plan, attempt } }, system, out, {
-      ...observer,
-      onStep,
-    })
-    if (isRetried(tried.record, attempt))
-      observer.onMessage?.(
-        `${tried.folder} did not reach its situation, so another try follows: ${whyNotReached(tried.record)}`,
+  const waits = new Waits(observer)
+  const tries: KeptTry[] = []
+  try {
+    for (let attempt = 1; ; attempt++) {
+      const onStep = (step: string) =>
+        waits.observer.onStep?.(`${label}${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
+      const plan = { ...prepared.plan, attempt }
+      const { record, folder } = await tryOnce({ ...prepared, plan }, out, { ...waits.observer, onStep })
+      tries.push({ record, folder })
+      if (!isRetried(record, attempt)) return tries
+      waits.observer.onMessage?.(
+        `${folder} did not reach its situation, so another try follows: ${whyNotReached(record)}`,
       )
-    return tried
-  })
+    }
+  } finally {
+    waits.stop()
+  }
 }
 
-async function tryOnce(
-  { scenario, plan: given, copies }: PreparedAttempt,
-  system: ContainerSystem,
-  out: string,
-  observer: Observer,
-) {
-  const { onStep = () => {}, onMessage = onStep, onBegun, signal = new AbortController().signal } = observer
-  if (!isLocal(system)) await removeDeadRuns(onStep)
-  const functions = functionsOf(system, scenario)
-  const { pinned: plan, images } = await withImages(system, given, functions, observer)
-  const families = familiesOf(scenario, plan.form)
+/** This is a try from start to finish. */
+async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): Promise<KeptTry> {
+  const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
+
+  // 1. Get the images, make sure that this machine can inject the script's faults, and create the try's folder.
+  const { scenario, system, plan: given, copies } = prepared
   // Scripts use the common faults without declaring them, so request those here: a compose project prepares only requested faults.
-  const usual = plan.attached === undefined ? [] : CONTAINER_PORTS
-  const ports = [...new Set([...usual, ...families.flatMap(({ needs }) => needs)])]
-  const refusals = {
-    ...(await tryWhatIsNeeded(system, families)),
-    ...(await tryDisksIfNeeded(system, plan, ports, observer)),
-  }
-  refuseLacking(scenario, system, plan, refusals)
+  const ports = given.attached === undefined ? [] : CONTAINER_PORTS
+  const needs = { functions: functionsOf(system, scenario), families: familiesOf(scenario, given.form), ports }
+  const servers = await prepareCluster(system, given, needs, observer)
+  const plan = servers.spec
+  refuseLacking(scenario, system, plan, servers.refusals)
   // A black-box scenario delays packets if this host supports that, and otherwise runs without delays.
   const canDelay =
-    !isFromOutside({ scenario, plan }) || (await tryWhatIsNeeded(system, [faultFamily('packet')])).quality === undefined
-  const exposure = { ...plan, version: testedVersion(plan, images), functions, scenario: scenario.name }
-  const warnings = warnOfKnownBugs(system, exposure, observer)
+    !isFromOutside(prepared) || (await tryWhatIsNeeded(system, [faultFamily('packet')])).quality === undefined
+  const warnings = servers.warnOfKnownBugs({ scenario: scenario.name })
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
   writeSpec(store, plan)
   keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
   onBegun?.(store.directory)
-  onStep('starting')
-  const client = clientFileOf(system, plan)
-  const options = { directory: store.directory, signal, onProgress: onStep, onMessage, images, client }
-  await runContainerAttempt({
-    raftLog: system.raftLog,
-    scenario,
-    system,
-    plan,
-    store,
-    startedAt,
-    start: async () => withSettingsRead(await startContainers(system, plan, options, ports), system, plan, observer),
-    versions: ownVersions(),
-    replay: replayOf(plan),
-    warnings,
-    canDelay,
-    monotonicNs: () => process.hrtime.bigint(),
-    onStep,
-    signal,
-  })
+
+  // 2. Start the cluster, run the script on it, and remove it whatever happens.
+  const parts = { scenario, system, plan, store, raftLog: system.raftLog, canDelay, onStep, signal }
+  const forRecord = { startedAt, versions: ownVersions(), replay: replayOf(plan), warnings }
+  let cluster: AsyncCluster | undefined
+  try {
+    onStep('starting')
+    const beganMs = performance.now()
+    cluster = await servers.start(store.directory)
+    const startMs = Math.round(performance.now() - beganMs)
+    await runContainerAttempt({ ...parts, ...forRecord, startMs, monotonicNs: process.hrtime.bigint }, cluster)
+  } finally {
+    if (cluster !== undefined) onStep('removing the cluster')
+    await tearDown({ store }, cluster)
+  }
+
+  // 3. Make the record from the stored files, as `ordeal check` does.
   onStep('judging')
   const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history), observer)

@@ -1,12 +1,10 @@
 /** The command line, suites, vitest and bisect all run directed scenarios through this file. */
 import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
-import type { ContainerSystem } from '../../contracts/container-system.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
-import { Waits } from '../waits.ts'
-import { attemptInContainers } from './container-attempts.ts'
+import { executeAttempt } from './container-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { simulateAndKeep } from './simulated-attempt.ts'
 import { type SimulatedForm, type SimulatedOptions, simulatedForms } from './simulated-attempts.ts'
@@ -25,23 +23,54 @@ export type FormsOptions = SimulatedOptions & {
 
 /**
  * Runs each form (variant of a scenario) `repeat` times, stores the attempts below `out`, and yields each form's
- * results. Rejects as `executeRun` does.
+ * results, the simulated ones first. Rejects as `executeRun` does.
  */
 export async function* runForms(
   plans: readonly PreparedAttempt[],
   options: FormsOptions,
-  observer: Observer,
+  outer: Observer,
 ): AsyncGenerator<FormResult> {
+  const { repeat, out, stopOnViolation } = options
+  const observer = withoutRepeatedMessages(outer)
   const waiting = new Set(plans)
-  for await (const result of resultsOf(waiting, options, withoutRepeatedMessages(observer))) {
-    for (const each of waiting) if (each.plan === result.attempts.plan) waiting.delete(each)
-    yield result
-    for (const each of waiting) {
-      const reason = whyNotAfter(result.attempts, each, options)
-      if (reason === undefined) continue
-      waiting.delete(each)
-      options.onLeftOut?.({ system: each.plan.system, name: formName(each.plan), reason })
+  const simulated = () => [...waiting].filter(({ system }) => system.runtime === 'sim')
+  while (simulated().length > 0)
+    for await (const form of simulatedForms(simulated(), options, observer)) {
+      const later = waiting.size - 1
+      yield { attempts: form, json: [jsonOf(form)] }
+      strikeOff(waiting, form, options)
+      // The worker threads run queued scenarios ahead of time, so they must be restarted if the caller has cancelled some.
+      if (waiting.size < later) break
     }
+  const checked = new Set<string>()
+  for (const each of waiting) {
+    const { system, plan } = each
+    if (system.runtime === 'sim') continue
+    if (isFromOutside(each) && !checked.has(system.name)) {
+      checked.add(system.name)
+      await checkWithoutServer(system, plan.settings, each.scenario.functions)
+    }
+    const attempts: Tries[] = []
+    for (let i = 1; i <= repeat; i++) {
+      const label = `${formName(plan)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
+      const tries = await executeAttempt({ ...each, system }, label, out, observer)
+      attempts.push(tries)
+      if (stopOnViolation === true && tries.at(-1)?.record.verdict === 'invalid') break
+    }
+    const form = formOf(plan, attempts)
+    yield { attempts: form, json: attempts.map((tries) => tries.map(({ record }) => record)) }
+    strikeOff(waiting, form, options)
+  }
+}
+
+/** Removes from `waiting` the form that has ended, and those that its result cancels. */
+function strikeOff(waiting: Set<PreparedAttempt>, ended: FormAttempts, options: FormsOptions): void {
+  for (const each of waiting) if (each.plan === ended.plan) waiting.delete(each)
+  for (const each of waiting) {
+    const reason = whyNotAfter(ended, each, options)
+    if (reason === undefined) continue
+    waiting.delete(each)
+    options.onLeftOut?.({ system: each.plan.system, name: formName(each.plan), reason })
   }
 }
 
@@ -63,40 +92,6 @@ function whyNotAfter(ended: FormAttempts, next: PreparedAttempt, options: FormsO
     : undefined
 }
 
-/** Runs the scenarios in `waiting`, simulated ones first. After each result, the caller must remove finished and cancelled ones. */
-async function* resultsOf(
-  waiting: ReadonlySet<PreparedAttempt>,
-  options: FormsOptions,
-  observer: Observer,
-): AsyncGenerator<FormResult> {
-  const { repeat, out, stopOnViolation } = options
-  const simulated = () => [...waiting].filter(({ system }) => system.runtime === 'sim')
-  while (simulated().length > 0)
-    for await (const form of simulatedForms(simulated(), options, observer)) {
-      const later = waiting.size - 1
-      yield { attempts: form, json: [jsonOf(form)] }
-      // The worker threads run queued scenarios ahead of time, so they must be restarted if the caller has cancelled some.
-      if (waiting.size < later) break
-    }
-  const checked = new Set<string>()
-  for (const each of waiting) {
-    const { system, plan } = each
-    if (system.runtime === 'sim') continue
-    if (isFromOutside(each) && !checked.has(system.name)) {
-      checked.add(system.name)
-      await checkWithoutServer(system, plan.settings, each.scenario.functions)
-    }
-    const attempts: Tries[] = []
-    for (let i = 1; i <= repeat; i++) {
-      const label = `${formName(plan)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
-      const tries = await labelledAttempt(label, { ...each, system }, out, observer)
-      attempts.push(tries)
-      if (stopOnViolation === true && tries.at(-1)?.record.verdict === 'invalid') break
-    }
-    yield { attempts: formOf(plan, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
-  }
-}
-
 /** Prints each message once, since every retry of a scenario starts an identical cluster and would repeat its warnings. */
 function withoutRepeatedMessages(observer: Observer): Observer {
   const said = new Set<string>()
@@ -111,18 +106,7 @@ function withoutRepeatedMessages(observer: Observer): Observer {
 export async function repeatTry(prepared: PreparedAttempt, out: string, observer: Observer): Promise<Tries> {
   const { system, plan } = prepared
   if (system.runtime === 'sim') return [simulateAndKeep(prepared, out, observer)]
-  return labelledAttempt(`${plan.scenario}:${plan.form}`, { ...prepared, system }, out, observer)
-}
-
-function labelledAttempt(
-  label: string,
-  prepared: PreparedAttempt & { readonly system: ContainerSystem },
-  out: string,
-  observer: Observer,
-): Promise<Tries> {
-  const waits = new Waits(observer)
-  const onStep = (text: string) => waits.observer.onStep?.(`${label}${text}`)
-  return attemptInContainers(prepared, prepared.system, out, { ...waits.observer, onStep }).finally(() => waits.stop())
+  return executeAttempt({ ...prepared, system }, `${plan.scenario}:${plan.form}`, out, observer)
 }
 
 /**

@@ -17,7 +17,6 @@ import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
 import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
-import { simulateUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster } from '../../runtime/sim/cluster.ts'
 import type { SimObserver } from '../../runtime/sim/observer.ts'
@@ -52,24 +51,25 @@ export function nthAttempt(plan: AttemptSpec, i: number): AttemptSpec {
  */
 export function simulate(
   prepared: PreparedAttempt,
-  judgeTry: (tryPlan: PreparedAttempt) => JudgedTry = judgeInMemory,
+  judgeTry: (oneTry: PreparedAttempt) => JudgedTry = judgeInMemory,
 ): AttemptResult {
   const reasons: string[] = []
-  return simulateUntilReached((attempt) => {
+  for (let attempt = 1; ; attempt++) {
     const judged = judgeTry({ ...prepared, plan: { ...prepared.plan, attempt } })
     const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
+    if (isRetried({ outcome, verdict }, attempt)) continue
     const isByMonitors =
       concludeFacts(judged.facts) !== 'violated' &&
       judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
     const found = verdict === 'invalid' && { kinds: kindsOf(judged), ...(isByMonitors && { isByMonitors }) }
     return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
-  })
+  }
 }
 
-function judgeInMemory(tryPlan: PreparedAttempt): JudgedTry {
-  const finished = simulateTry(tryPlan)
+function judgeInMemory(oneTry: PreparedAttempt): JudgedTry {
+  const finished = simulateTry(oneTry)
   return { ...finished.details, ...judgeAttempt(finished) }
 }
 

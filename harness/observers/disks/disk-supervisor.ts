@@ -45,11 +45,6 @@ export class DiskSupervisor {
     }
   }
 
-  /** True if any fault has acted on a disk. */
-  get isUsed(): boolean {
-    return this.#isUsed
-  }
-
   /** No server is started after this call. */
   stop(): void {
     this.#owed.clear()

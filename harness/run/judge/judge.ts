@@ -15,6 +15,9 @@ import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
 import { summarize } from './summary.ts'
 
+/** What was seen during a run, and what its checkers found. The rest of the record is computed from this and the history. */
+export type Findings = Pick<RunRecord, (typeof CIRCUMSTANCES)[number] | 'scenario' | 'results' | 'verdict'>
+
 /**
  * Extracts the fields that come neither from the history nor from the checkers, so that a stored run can be judged
  * again.
@@ -24,7 +27,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
   return Object.fromEntries(kept)
 }
 
-export function whyNotRecovered({ results }: RunRecord): string | undefined {
+export function whyNotRecovered({ results }: Findings): string | undefined {
   return results.find(({ checker }) => checker === RECOVERY)?.reason
 }
 
@@ -77,14 +80,24 @@ export function judge(
   given: RunCircumstances,
 ): RunRecord {
   refuseUnknown<object>('judge()', given, GIVEN_FIELDS)
+  return makeRecord(reachVerdict(scenario, checked, given), history)
+}
+
+export function reachVerdict(scenario: Scenario, checked: readonly CheckResult[], given: RunCircumstances): Findings {
   const { notRecovered, ...circumstances } = given
   const named = withLostWrite(unknownIfDiskLost(checked), given.inside?.lostWrite)
   const results = notRecovered === undefined ? named : [...named, notLive(notRecovered)]
-  // Monitors of Raft's internal rules count only if they fail. They ignore what clients saw, so they alone cannot make a run valid.
-  const counting = results.filter(({ verdict, isMonitor }) =>
-    isMonitor ? verdict === 'invalid' : verdict !== 'not-applicable',
-  )
-  const verdict = mergeVerdicts(counting.map((result) => result.verdict as Verdict))
+  const verdict = mergeVerdicts(results.filter(isCounted).map((result) => result.verdict as Verdict))
+  return { scenario, ...circumstances, verdict, results }
+}
+
+/** Monitors of Raft's internal rules count only if they fail. They ignore what clients saw, so they alone cannot make a run valid. */
+function isCounted({ verdict, isMonitor }: CheckResult): boolean {
+  return isMonitor ? verdict === 'invalid' : verdict !== 'not-applicable'
+}
+
+export function makeRecord({ scenario, verdict, results, ...circumstances }: Findings, history: History): RunRecord {
+  const counting = results.filter(isCounted)
   const summary = summarize(history)
   const errors = errorClasses(history)
   return {
@@ -92,7 +105,7 @@ export function judge(
     scenario,
     ...circumstances,
     ...summary,
-    ...serviceFields(history, { scenario, ...summary }, given.conditions),
+    ...serviceFields(history, { scenario, ...summary }, circumstances.conditions),
     ...(errors.length === 0 ? {} : { errors }),
     verdict,
     reasons: [

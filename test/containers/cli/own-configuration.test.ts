@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest'
-import { withSettingsRead } from '../../../harness/execute/read-settings.ts'
+import { prepareCluster } from '../../../harness/execute/prepare-cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
-import { getImages, startContainers } from '../../../harness/runtime/start.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
@@ -12,15 +11,9 @@ describeWithEngine('a node with a configuration from production', () => {
   it('reports the settings of the file, and has no route out', async ({ signal }) => {
     const serverConfig = 'docs/examples/configuration/etcd.yaml'
     const scenario = scenarioFromOptions({ system: 'etcd', serverConfig, nodes: '1', nemesis: 'none' }, 1)
-    const images = await getImages(etcd, scenario, {})
-    const cluster = await startContainers(etcd, scenario, {
-      directory: temporaryFolder(),
-      signal,
-      onProgress() {},
-      images,
-    })
+    const cluster = await (await prepareCluster(etcd, scenario, {}, { signal })).start(temporaryFolder())
     try {
-      expect((await withSettingsRead(cluster, etcd, scenario, {})).readBack).toMatchObject({
+      expect(cluster.readBack).toMatchObject({
         nodes: { n1: { 'server.election-timeout': '1.5s', 'server.unsafe-no-fsync': 'false' } },
         ignored: ['server.enable-v2'],
       })

@@ -2,6 +2,7 @@
  * Tests directed scenarios on a real etcd. A small scenario must hold. Without its message rules it must be reported as
  * not reached. A client that reports an unacknowledged write as failed must be caught.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,6 +16,7 @@ import { minorityWriteCommittedLater } from '../../../harness/directed/raft/mino
 import { writeSpec } from '../../../harness/run/directed/attempt-files.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { judgeStoredAttempt } from '../../../harness/run/directed/judge-stored-attempt.ts'
+import { tearDown } from '../../../harness/run/run-scenario.ts'
 import { RunStore } from '../../../harness/run/store/store.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
@@ -42,19 +44,26 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
   }
   const store = RunStore.createNamed(root, scenario.name, 'try1', new Date())
   writeSpec(store, plan)
-  await runContainerAttempt({
+  const cluster = await startCluster(system, {
+    run: `guarantee-${process.pid}-${++attempts}`,
+    nodes,
+    settings,
+    image,
+    version: VERSION,
+  })
+  const parts = {
     scenario,
     system,
     plan,
     store,
     startedAt: new Date(),
-    start: () =>
-      startCluster(system, { run: `guarantee-${process.pid}-${++attempts}`, nodes, settings, image, version: VERSION }),
+    startMs: 0,
     versions: {},
     replay: '',
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
-  })
+  }
+  await runContainerAttempt(parts, cluster).finally(() => tearDown({ store }, cluster))
   return judgeStoredAttempt(store.directory, { scenario, system }, etcd.raftLog).record
 }
 let attempts = 0

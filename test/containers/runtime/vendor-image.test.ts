@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
-import { getImages, startContainers } from '../../../harness/runtime/start.ts'
+import { getImages, startServers } from '../../../harness/runtime/start.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
@@ -30,7 +30,7 @@ describeWithEngine('an image that ordeal did not choose', () => {
     const scenario = { nodes: 1, settings: resolveSettings(etcd.options, {}) }
     const images = await getImages(system, {}, {})
     const options = { directory: temporaryFolder(), signal: new AbortController().signal, onProgress: () => {}, images }
-    await expect(startContainers(system, scenario, options)).rejects.toMatchObject({
+    await expect(startServers(system, scenario, options)).rejects.toMatchObject({
       code: 'NODE_NOT_STARTED',
       hint: expect.stringContaining('--get-images build'),
     })

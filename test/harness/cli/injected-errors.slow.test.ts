@@ -7,17 +7,14 @@ import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
-import { runTraced } from '../../../harness/execute/trace-run.ts'
-import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
-import { runScenario } from '../../../harness/run/run-scenario.ts'
+import { checkHistory, runInSimulator } from '../../../harness/run/run-scenario.ts'
 import { writeBundle } from '../../../harness/run/store/bundle.ts'
-import { getImages, removeDeadRuns } from '../../../harness/runtime/start.ts'
+import { getImages, removeDeadRuns, startServers } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { renamedSystem } from '../../support/plan-runs.ts'
 
-vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
+vi.mock('../../../harness/run/run-scenario.ts', { spy: true })
 vi.mock('../../../harness/run/store/bundle.ts', { spy: true })
-vi.mock('../../../harness/run/directed/container-attempt.ts', { spy: true })
 vi.mock('../../../harness/runtime/start.ts', { spy: true })
 
 const QUICK = 'time: 2s\nrate: 100\nnemesis: none\n'
@@ -50,7 +47,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
     [new PluginError('BROKEN', 'of a plugin'), 5],
     [new EnvironmentError('NO_IMAGE', 'of the environment'), 0],
   ])('%s: after a rerun with another seed, merge exits with %i', async (error, exitCode) => {
-    vi.mocked(runTraced).mockRejectedValueOnce(error)
+    vi.mocked(runInSimulator).mockRejectedValueOnce(error)
     expect(await suite('--first-seed 1 --retries 0')).toBe(5)
     expect(await suite('--first-seed 2')).toBe(0)
     expect(await merge()).toBe(exitCode)
@@ -61,11 +58,9 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
     ['is retried if its history is valid', QUICK, 0, 2],
   ])('that comes after a run has recorded its history %s', async (_, text, exitCode, attempts) => {
     write('a.yaml', text)
-    vi.mocked(runTraced).mockImplementationOnce((_, parts) =>
-      runScenario({ ...parts, check: () => Promise.reject(NOT_REMOVED) }),
-    )
+    vi.mocked(checkHistory).mockRejectedValueOnce(NOT_REMOVED)
     expect(await suite('--seeds 1')).toBe(exitCode)
-    expect(runTraced).toHaveBeenCalledTimes(attempts)
+    expect(runInSimulator).toHaveBeenCalledTimes(attempts)
   })
 
   it.each([
@@ -75,17 +70,16 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     vi.mocked(removeDeadRuns).mockResolvedValue()
     vi.mocked(getImages).mockResolvedValue(undefined)
-    vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
-      store.close()
-      store.writeText('history.jsonl', history)
+    vi.mocked(startServers).mockImplementation((_system, _spec, { directory }) => {
+      writeFileSync(join(directory, 'history.jsonl'), history)
       return Promise.reject(NOT_REMOVED)
     })
     expect(await suite('--seeds 1 --retries 1')).toBe(5)
-    expect(runContainerAttempt).toHaveBeenCalledTimes(attempts)
+    expect(startServers).toHaveBeenCalledTimes(attempts)
   })
 
   it('is stored without secrets', async () => {
-    vi.mocked(runTraced).mockRejectedValueOnce(new PluginError('BROKEN', 'wrong password sesame'))
+    vi.mocked(runInSimulator).mockRejectedValueOnce(new PluginError('BROKEN', 'wrong password sesame'))
     await suite('--seeds 1', { DB_PASSWORD: 'sesame' })
     const stored = globSync(['out/*.*', 'out/*/journal.jsonl'], { cwd: folder }).map(read).join()
     expect([stored.includes('sesame'), stored.includes('{secret:DB_PASSWORD}')]).toEqual([false, true])
@@ -109,7 +103,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
   it('is reported as not judged, with the command that finds its violation', async () => {
     write('a.yaml', SKEW)
     const endBudget = mockBudget()
-    vi.mocked(runTraced).mockImplementationOnce((_, parts) => runScenario({ ...parts, check: endBudget }))
+    vi.mocked(checkHistory).mockImplementationOnce(endBudget)
     await suite('--budget 1h --first-seed 1')
     await merge()
     const [note = ''] = result().notes
@@ -122,9 +116,8 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
     const endBudget = mockBudget()
     vi.mocked(removeDeadRuns).mockResolvedValue()
     vi.mocked(getImages).mockResolvedValue(undefined)
-    vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
-      store.close()
-      store.writeText('history.jsonl', '{}\n')
+    vi.mocked(startServers).mockImplementation((_system, _spec, { directory }) => {
+      writeFileSync(join(directory, 'history.jsonl'), '{}\n')
       return endBudget()
     })
     await suite('--budget 1h --first-seed 7')
@@ -193,7 +186,7 @@ describe('the output folder of a suite', { timeout: 300_000 }, () => {
 describe('ordeal elections', { timeout: 180_000 }, () => {
   it('keeps the log lines of a node that did not start, without secrets', async () => {
     const out = temporaryFolder()
-    vi.mocked(runTraced).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
+    vi.mocked(runInSimulator).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
     const args = ['elections', 'bully', '--faults', 'kill', '--out', out]
     expect(await ordealHere(args, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
     for (const file of ['elections.html', 'elections.json']) {

@@ -2,9 +2,8 @@
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { AsyncClient } from '../../../harness/contracts/client.ts'
-import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import { withClientChecked } from '../../../harness/execute/check-new-client.ts'
+import { beginClientCheck } from '../../../harness/execute/check-new-client.ts'
 import { commandClient } from '../../../harness/plugins/command-system-client.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import type { ClientOpener } from '../../../harness/plugins/system-definition.ts'
@@ -38,27 +37,20 @@ async function start(client: ClientOpener, seen: Json, workload = 'register', fo
   const cluster = {
     nodes: ['n1', 'n2'],
     open: (node) => (followers.includes(node) ? refusing : answering),
-    stop: async () => void happened.push('stopped'),
   }
-  const runtime = withClientChecked(
-    {
-      kind: 'containers',
-      hasLeader: false,
-      start: async () => {
-        happened.push('started')
-        return cluster as unknown as AsyncCluster
-      },
-    },
-    {
-      system: defineSystem({ name: 'mine', image: 'mine', port: 7100, client }),
-      schema: workloadOn({ plainValues: true }, workload).schema,
-      settings: {},
-      key: 'k',
-      onChecked: (line) => happened.push(line),
-    },
-  )
-  if (runtime.kind === 'sim') throw new Error('the runtime has changed its kind')
-  await runtime.start([]).catch(({ exitCode, code, message }) => happened.push(`${exitCode} ${code} ${message}`))
+  const system = defineSystem({ name: 'mine', image: 'mine', port: 7100, client })
+  const run = {
+    scenario: { settings: {} },
+    workload: workloadOn({ plainValues: true }, workload),
+    store: { directory: 'k' },
+  }
+  try {
+    const check = await beginClientCheck(system, run, (line) => happened.push(line))
+    happened.push('started')
+    await check?.finish(cluster)
+  } catch ({ exitCode, code, message }) {
+    happened.push(`${exitCode} ${code} ${message}`)
+  }
   return happened
 }
 
@@ -100,10 +92,9 @@ it('the --before command does not run if the client fails its check', async () =
   expect(readdirSync(out)).not.toContain('before')
 })
 
-it('a client that returns a string instead of a number ends the run, and the cluster is stopped', async () => {
+it('a client that returns a string instead of a number ends the run', async () => {
   expect(await start(HONEST, '1')).toEqual([
     'started',
-    'stopped',
     expect.stringMatching(/^4 CLIENT_BREACH .*'read': expected an integer, got "1"; the client must convert/),
   ])
 })

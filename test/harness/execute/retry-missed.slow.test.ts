@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
-import { retryingMissed } from '../../../harness/execute/retry-missed.ts'
+import { retryMissed } from '../../../harness/execute/retries.ts'
 import { run } from '../../../harness/run-from-code.ts'
 import { partsOfScenario } from '../../../harness/scenario/parts.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -41,17 +41,12 @@ describe('a simulated run of --nemesis all that lacks a family', () => {
     const firstHalf = new HistoryBuilder()
     for (const op of [...history.ops()].slice(0, history.length / 2)) firstHalf.add(op)
     const results = [...record.results, { checker, verdict: 'unknown', reason }]
-    const execute = vi.fn(async () => ({
+    const finished = {
       record: { ...record, results, expectationMet: undefined },
       history: checker === 'stats' ? firstHalf.finish() : history,
-      directory: temporaryFolder(),
-    }))
-    await retryingMissed(
-      { ...partsOfScenario(record.scenario), scenario: record.scenario, retriesMissed: true },
-      {},
-      execute,
-    )
-    expect(execute).toHaveBeenCalledTimes(1)
+    }
+    const prepared = { ...partsOfScenario(record.scenario), scenario: record.scenario, retriesMissed: true }
+    expect(retryMissed(prepared, finished)).toBeUndefined()
   })
 
   it('is repeated through its suite, since its folder may be on another machine', async () => {

@@ -4,10 +4,11 @@ import { describe, expect, it, vi } from 'vitest'
 import { run } from '../../../harness/run-from-code.ts'
 import { examineContainers } from '../../../harness/runtime/docker/attached/examine-containers.ts'
 import { clocksRefused } from '../../../harness/runtime/docker/wall-clock/clock-helper.ts'
-import { getHelperImage, getImages, startContainers } from '../../../harness/runtime/start.ts'
+import { getHelperImage, getImages, startServers } from '../../../harness/runtime/start.ts'
 import { whyNoClockSkew } from '../../../scripts/start/choose-clocks.ts'
 import { ImageEngine } from '../../support/image-engine.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { scriptCluster } from '../../support/script-cluster.ts'
 
 vi.mock('../../../harness/runtime/start.ts', { spy: true })
 
@@ -26,7 +27,7 @@ describe.each([
   async function startsOf(nemesis) {
     await engineWith(undefined)
     const [folders, lines] = [[], []]
-    vi.mocked(startContainers).mockImplementation((_system, _scenario, { directory }, ports) => {
+    vi.mocked(startServers).mockImplementation((_system, _scenario, { directory }, ports) => {
       folders.push(directory)
       return ports.includes('wall-clock') ? refuse() : Promise.reject(new Error('started without clocks'))
     })
@@ -49,6 +50,14 @@ describe.each([
       expect([error, folders.length]).toEqual([expect.stringContaining(reason), 1])
     },
   )
+})
+
+it('any other error in the set-up ends the run, and its cluster is removed', async () => {
+  await engineWith(undefined)
+  const cluster = { ...scriptCluster(3), syncDisks: () => Promise.reject(new Error('no disk')) }
+  vi.mocked(startServers).mockReset().mockResolvedValue(cluster)
+  await expect(run({ system: 'etcd', nemesis: 'all', seed: 1, out: temporaryFolder() })).rejects.toThrow('no disk')
+  expect([cluster.stopped(), startServers.mock.calls.length]).toEqual([true, 1])
 })
 
 it.each([

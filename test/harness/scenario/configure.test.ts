@@ -5,7 +5,7 @@ import { declaredBy } from '../../../harness/contracts/declared-by.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
 import { prepareAgain, prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
-import { withSettingsRead } from '../../../harness/execute/read-settings.ts'
+import { readSettings } from '../../../harness/execute/read-settings.ts'
 import { readConfigFile } from '../../../harness/plugins/vendor-config.ts'
 import { checkScenario } from '../../../harness/scenario/check-scenario.ts'
 import { partsOfScenario } from '../../../harness/scenario/parts.ts'
@@ -243,7 +243,7 @@ describe('the settings in force', () => {
   it('include those of a topic on a user’s cluster, but not those of its servers', async () => {
     const lines = []
     const scenario = planned('kafka', { set: ['topic.replication.factor=2', 'unclean-election=on'] }, RUNNING)
-    await withSettingsRead({}, systemNamed('kafka'), scenario, { onMessage: (line) => lines.push(line) })
+    await readSettings({}, systemNamed('kafka'), scenario, { onMessage: (line) => lines.push(line) })
     expect(lines[0]).toMatch(/keep their configuration: unclean-election$/)
   })
 
@@ -267,10 +267,10 @@ describe('reading etcd’s settings back', () => {
     msg: 'Running: ',
     args: ['etcd', '--unsafe-no-fsync', '--max-txn-ops', '9', '--discovery-password=hunter22'],
   }
-  const readFrom = (lines, scenario = planned('etcd', {}, RUNNING), stop = async () => {}) => {
+  const readFrom = (lines, scenario = planned('etcd', {}, RUNNING)) => {
     const log = async () => lines.map((line) => JSON.stringify(line)).join('\n')
     const probe = { nodes: NODES.slice(0, 1), log, file: async () => '# unsafe-no-fsync: true\n' }
-    return withSettingsRead({ probe, stop }, systemNamed('etcd'), scenario, {})
+    return readSettings({ probe }, systemNamed('etcd'), scenario, {})
   }
 
   it('takes the flags without their secrets, unless a file overrules them', async () => {
@@ -293,11 +293,9 @@ describe('reading etcd’s settings back', () => {
     expect((await readFrom([])).readBack.problem).toContain('has not logged them')
   })
 
-  it('removes the cluster if etcd ignores a single setting', async () => {
-    let stops = 0
+  it('rejects if etcd ignores a single setting', async () => {
     const lines = [RUNS, { msg: 'unrecognized environment variable', 'environment-variable': 'ETCD_PREVOTE=false' }]
-    const reading = readFrom(lines, planned('etcd', { set: ['server.prevote=false'] }), async () => void stops++)
+    const reading = readFrom(lines, planned('etcd', { set: ['server.prevote=false'] }))
     await expect(reading).rejects.toThrow('server.prevote cannot be applied, because these servers ignore it')
-    expect(stops).toBe(1)
   })
 })

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { basename, join, resolve } from 'node:path'
+import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import {
   type DirectedScenario,
   NotReached,
@@ -11,12 +11,15 @@ import {
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
-import { readAttempt, writeSpec } from '../../../../harness/run/directed/attempt-files.ts'
-import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
+import { executeAttempt } from '../../../../harness/execute/directed/container-attempts.ts'
+import { readAttempt } from '../../../../harness/run/directed/attempt-files.ts'
 import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
-import { RunStore, storedKind } from '../../../../harness/run/store/store.ts'
+import { storedKind } from '../../../../harness/run/store/store.ts'
+import { startServers } from '../../../../harness/runtime/start.ts'
 import { etcd } from '../../../../systems/etcd/system.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
+
+vi.mock('../../../../harness/runtime/start.ts')
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-'))
 afterAll(() => rmSync(root, { recursive: true }))
@@ -53,7 +56,7 @@ function scenario(
   }
 }
 
-async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
+function execute(directed: DirectedScenario) {
   const plan: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
@@ -63,23 +66,47 @@ async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scri
     nodes: 3,
     attempt: 1,
   }
-  const store = RunStore.createNamed(root, 'sample', 'try1', new Date(0))
-  writeSpec(store, plan)
-  await runContainerAttempt({
-    scenario: directed,
-    system: etcd,
-    plan,
-    store,
-    startedAt: new Date(0),
-    start: async () => cluster,
-    versions: {},
-    replay: 'ordeal guarantees sample:only',
-    monotonicNs: () => process.hrtime.bigint(),
-    signal: new AbortController().signal,
-  })
-  const { record, history } = judgeStoredAttempt(store.directory, { scenario: directed, system: etcd }, NOTATION_READER)
-  return { record, history, directory: store.directory, cluster }
+  const system = { ...etcd, raftLog: NOTATION_READER }
+  return executeAttempt({ scenario: directed, system, plan }, 'sample', root, {})
 }
+
+/** Returns the first try, which runs on the given cluster. */
+async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
+  vi.mocked(startServers).mockResolvedValueOnce(cluster)
+  const [{ record, folder }] = await execute(directed)
+  const { history } = judgeStoredAttempt(folder, { scenario: directed, system: etcd }, NOTATION_READER)
+  return { record, history, directory: resolve(folder), cluster }
+}
+
+beforeEach(() => {
+  vi.mocked(startServers)
+    .mockReset()
+    .mockImplementation(async () => scriptCluster(3))
+})
+
+describe('the tries of an attempt', () => {
+  it.each([
+    ['refuted', 'proved', [1, 2, 3, 4, 5]],
+    ['proved', 'proved', [1]],
+    ['proved', 'refuted', [1]],
+    ['proved', 'unknown', [1]],
+  ])('whose situation is %s and whose guarantee is %s are %j', async (reached, held, numbers) => {
+    const tries = await execute(scenario(sampleScript, reached, held))
+    expect(tries.map(({ record }) => record.plan.attempt)).toEqual(numbers)
+  })
+
+  it('end at an error in the set-up of the cluster, which is removed', async () => {
+    const cluster = { ...scriptCluster(3), leaderProblem: () => Promise.reject(new Error('no engine')) }
+    await expect(attempt(scenario(sampleScript), cluster)).rejects.toThrow('no engine')
+    expect([cluster.stopped(), startServers.mock.calls.length]).toEqual([true, 1])
+  })
+
+  it('say if a clock fault may have missed its node', async () => {
+    const cluster = { ...scriptCluster(3), clockDoubts: async () => ['n1 ran without its helper'] }
+    const { record } = await attempt(scenario(sampleScript), cluster)
+    expect(record).toMatchObject({ verdict: 'unknown', stopped: 'n1 ran without its helper' })
+  })
+})
 
 describe('an attempt in containers', () => {
   it('executes the verbs of plans, and heals what they and the commands leave in force', async () => {
@@ -150,7 +177,9 @@ describe('an attempt in containers', () => {
       type,
       value: Array.isArray(value) && value[0] === 1 && answers++ > 0 ? [0, null] : value,
     }))
+    vi.mocked(startServers).mockClear()
     const { record } = await attempt(scenario(stops), forgetful)
+    expect(startServers).toHaveBeenCalledTimes(1)
     expect(record).toMatchObject({ outcome: 'not reached', verdict: 'invalid', stopped: 'the script: no leader came' })
   })
 

@@ -1,0 +1,100 @@
+/** The one way to get a real cluster, for runs and for attempts of directed scenarios. It knows nothing of workloads or scripts. */
+
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import { infersLeader } from '../contracts/infers-leader.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import type { PortName } from '../contracts/ports.ts'
+import { isLocal, type System } from '../contracts/system.ts'
+import { invariant } from '../core/errors.ts'
+import { limitArgs } from '../core/replay-command.ts'
+import { nodesWithClients } from '../core/roles.ts'
+import { clientFileOf } from '../plugins/vendor-config.ts'
+import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
+import { withInferredLeader } from '../runtime/leader/inferred-leader.ts'
+import { tryLeader } from '../runtime/leader/try-leader.ts'
+import { type ClusterSpec, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
+import { checkCombination } from '../scenario/check-scenario.ts'
+import { type Refusals, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
+import { declareAhead } from './declare-ahead.ts'
+import { type ExposingTest, sayOnce, testedVersion, warnOfKnownBugs } from './known-bugs.ts'
+import { readSettings } from './read-settings.ts'
+import type { RunProgress } from './waits.ts'
+
+export { getImages }
+
+/** What the caller means to do with the cluster. */
+export type ClusterNeeds = {
+  /** The functions that clients will call. */
+  readonly functions?: readonly string[]
+  /** The queues that must exist before the first fault. */
+  readonly queues?: readonly string[] | undefined
+  readonly families?: readonly FaultFamily[]
+  /** The ports to provide besides those of the families. */
+  readonly ports?: readonly PortName[]
+}
+
+export type PreparedCluster<Spec> = {
+  /** The given spec with the digests of its images, so that a repetition gets the same ones. */
+  readonly spec: Spec
+  /** The reasons why this machine cannot inject some of the faults. The caller decides whether it can do without them. */
+  readonly refusals: Refusals
+  /** Warns of the bugs of the servers' version that this test may meet, and returns the warnings for the record. */
+  warnOfKnownBugs(test: ExposingTest): readonly string[]
+  /**
+   * Starts the servers, which log below `directory`, and waits until they serve. The caller must stop the cluster, unless
+   * this rejects. A caller that has left out refused faults passes the `ports` that it still needs.
+   */
+  start(directory: string, ports?: readonly PortName[]): Promise<AsyncCluster>
+}
+
+/**
+ * Removes what dead runs left, gets the images, and finds out which faults this machine can inject. Nothing is left
+ * running, so the caller may still give up. A simulated system needs none of this, and cannot be started here.
+ */
+export async function prepareCluster<Spec extends ClusterSpec>(
+  system: System,
+  given: Spec,
+  { functions = [], queues = [], families = [], ports: otherPorts = [] }: ClusterNeeds,
+  observer: Partial<RunProgress>,
+): Promise<PreparedCluster<Spec>> {
+  const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
+  if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
+    await removeDeadRuns(onStep, onMessage)
+  const images = await getImages(system, given, observer)
+  // Validate the options again, because the first validation did not know which server version the image contains.
+  if (images !== undefined && images.version !== given.version)
+    checkCombination(system, { ...given, version: images.version, functions })
+  const spec = images === undefined ? given : pinImages(given, images)
+  observer.onStage?.('start')
+  const needed = [...new Set([...otherPorts, ...families.flatMap(({ needs }) => needs)])]
+  const refusals = {
+    ...(await tryWhatIsNeeded(system, families)),
+    ...(await tryDisksIfNeeded(system, spec, needed, observer)),
+  }
+  if (spec.attached !== undefined && spec.limits !== undefined)
+    sayOnce(observer, `warning: ${limitArgs(spec.limits).join(' ')} is ignored: your own servers keep their limits`)
+
+  async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
+    invariant(system.runtime === 'containers', 'only a real system has servers to start')
+    const options = { directory, signal, onProgress: onStep, onMessage, images, client: clientFileOf(system, spec) }
+    let cluster = await startServers(system, spec, options, ports)
+    try {
+      await tryLeader(cluster, onMessage)
+      if (infersLeader(system, spec))
+        cluster = withInferredLeader(cluster, nodesWithClients(cluster.nodes, spec.roles ?? system.roles), system)
+      // The queues come first, because their settings are read back too.
+      await declareAhead(cluster, system, { queues }, { ...observer, signal, onMessage })
+      observer.onWait?.('reading the settings of the servers')
+      return await readSettings(cluster, system, spec, observer)
+    } catch (error) {
+      await cluster.stop()
+      throw error
+    }
+  }
+  const tested = { nodes: spec.nodes, settings: spec.settings, version: testedVersion(spec, images), functions }
+  return { spec, refusals, start, warnOfKnownBugs: (test) => warnOfKnownBugs(system, { ...tested, ...test }, observer) }
+}
+
+function pinImages<Spec extends ClusterSpec>({ sameImages: _, ...spec }: Spec, { pins }: ClusterImages): Spec {
+  return { ...spec, ...(pins.length > 0 && { sameImages: [...pins] }) } as Spec
+}

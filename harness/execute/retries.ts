@@ -1,0 +1,72 @@
+/** Decides whether a run of `--nemesis all` must start again with other faults. */
+
+import { stats } from '../../checkers/stats.ts'
+import { faultFamily } from '../../nemesis/index.ts'
+import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
+import { DEFAULT_BUDGET } from '../contracts/checker.ts'
+import { workloadFor } from '../contracts/workload.ts'
+import { HarnessError } from '../core/errors.ts'
+import type { RunRecord, Schedule } from '../core/results/record.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
+import { drawSchedule } from '../scenario/check-scenario.ts'
+import { possibleFamilies } from '../scenario/possible-families.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
+import type { FinishedRun } from './finished-run.ts'
+
+/** `first` names the families that this and earlier retries have moved to the front of the schedule. */
+export type Retry = { readonly prepared: PreparedRun; readonly note: string; readonly first?: readonly string[] }
+
+/**
+ * Leaves out the clock faults if the servers refused them and the user named none. The refusal comes before any op, so no history
+ * is lost. No trial can foresee it: compose gets its images only as it starts, and only a running server shows its kind of program.
+ */
+export function retryWithoutClocks(prepared: PreparedRun, error: unknown): Retry | undefined {
+  const clocks = error instanceof HarnessError ? error.facts['clocks'] : undefined
+  const again = typeof clocks === 'string' ? prepared.prepareWithout?.({ clocks }) : undefined
+  if (again === undefined || clockFamilies(again).length > 0) return undefined
+  return { prepared: again, note: `${clocks}, so the run starts again without ${clockFamilies(prepared).join(', ')}` }
+}
+
+function clockFamilies({ scenario, families }: PreparedRun): readonly string[] {
+  return scenario.nemeses
+    .map(({ family }) => family)
+    .filter((type) => faultFamily(type, families).needs.some((port) => port === 'wall-clock' || port === 'clock'))
+}
+
+/**
+ * If a simulated run is unknown only because some families never took effect, moves them to the front of the schedule. Each
+ * retry moves at least one more, so the retries end. A retry inside the run would change the histories of seeds that find a
+ * violation without that family.
+ */
+export function retryMissed(prepared: PreparedRun, finished: FinishedRun, last?: Retry): Retry | undefined {
+  if (!mayRetry(prepared) || !lacksOnlyFaults(prepared, finished)) return undefined
+  const { scenario, system, families } = prepared
+  const drawn = drawSchedule(prepared, possibleFamilies(scenario, system, families).families)
+  const missed = missedIn(drawn, finished.record).filter((type) => !last?.first?.includes(type))
+  const first = [...(last?.first ?? []), ...missed]
+  const schedule = missed.length === 0 ? undefined : withMissedFirst(drawn, first, scenario.timeMs * 1e6)
+  if (schedule === undefined) return undefined
+  const which = missed.length === 1 ? 'that fault' : 'those faults'
+  const note = `with seed ${scenario.seed}, ${missed.join(', ')} never took effect, so the run starts again with ${which} first`
+  return { prepared: { ...prepared, scenario: { ...scenario, storedSchedule: true }, schedule }, note, first }
+}
+
+/** Retries only simulated runs with default fault timing: a retry must not shorten chosen times, and would double a real run's length. */
+function mayRetry({ scenario, system, retriesMissed }: PreparedRun): boolean {
+  const { pace, faultTime, quietTime, election } = scenario
+  const hasOwnTimes = pace !== 'adaptive' || (faultTime ?? quietTime ?? election?.faultMs) !== undefined
+  return retriesMissed === true && !hasOwnTimes && system.runtime === 'sim'
+}
+
+/** Any other reason for the verdict unknown, such as a system that did not recover, is a finding that a retry must not erase. */
+function lacksOnlyFaults(prepared: PreparedRun, { record, history }: FinishedRun): boolean {
+  if (record.verdict !== 'unknown' || record.expectationMet === true) return false
+  if (record.results.some(({ checker, verdict }) => verdict === 'unknown' && checker !== stats.name)) return false
+  const facts = factsOfRun({ ...prepared, workload: workloadFor(prepared.workload, prepared.system) })
+  return stats.check(history, { ...facts, requestedFaults: [] }, DEFAULT_BUDGET).verdict === 'valid'
+}
+
+function missedIn(drawn: Schedule, { faults }: RunRecord): readonly string[] {
+  const inForce = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
+  return [...new Set(drawn.map(({ fault }) => fault.type))].filter((type) => !inForce.has(type))
+}

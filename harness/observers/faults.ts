@@ -1,0 +1,36 @@
+/** Watches the disk and clock faults of a run or an attempt, because these can be in force and yet test nothing. */
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import { type CheckResult, unknown } from '../core/verdict.ts'
+import { diskResults } from './disks/disk-doubts.ts'
+import { DiskSupervisor } from './disks/disk-supervisor.ts'
+import { withLastLines } from './disks/last-lines.ts'
+import type { Observation, ObservedRun } from './run-observer.ts'
+
+export type FaultObserver = {
+  /** Faults must be injected through this wrapper of the cluster, or the observer misses them. */
+  readonly cluster: AsyncCluster
+  /** `doubts` has the unknown results that need no history. */
+  finish(): Promise<Observation & { readonly doubts: readonly CheckResult[] }>
+  stop(): void
+}
+
+export function observeFaults(cluster: AsyncCluster, run: Omit<ObservedRun, 'scenario'>): FaultObserver {
+  const supervisor = new DiskSupervisor(cluster, run.monotonicNs)
+  return {
+    cluster: supervisor.cluster,
+    async finish() {
+      const disks = await supervisor.finish()
+      const use = disks && (await cluster.diskUse?.())
+      const reasons = (await cluster.clockDoubts?.()) ?? []
+      const clocks = reasons.length === 0 ? [] : [unknown('clock-faults', reasons.join('; '))]
+      return {
+        doubts: [...diskResults(use, []), ...clocks],
+        conclude: ({ faults, isStopped }) => ({
+          fields: disks === undefined ? {} : { disks: withLastLines(disks, run.store.path('nodes')) },
+          results: [...(isStopped ? [] : diskResults(use, faults)), ...clocks],
+        }),
+      }
+    },
+    stop: () => supervisor.stop(),
+  }
+}
