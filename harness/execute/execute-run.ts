@@ -24,8 +24,7 @@ import {
   tearDown,
 } from '../run/run-scenario.ts'
 import { RunStore } from '../run/store/store.ts'
-import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
-import { withHolders } from '../runtime/holders/with-holders.ts'
+import { awaitFirstHolder, withHolders } from '../runtime/holders/with-holders.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
 import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
@@ -205,5 +204,5 @@ async function setUpWorkload(
   const cluster = await lookForLeader(started, run, { signal, onMessage })
   await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
   if (!hasHolders) return cluster
-  return afterFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, run.scenario.roles)))
+  return awaitFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, run.scenario.roles)))
 }

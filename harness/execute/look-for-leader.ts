@@ -30,8 +30,8 @@ export async function lookForLeader(
   const talks = async () =>
     (await cluster.traffic?.())?.some(({ caller, callee }) => members.includes(caller) && members.includes(callee))
   const leader =
-    (await leaderWithin(cluster, isNeeded ? lookMs.ifNeeded : lookMs.ifSilent, signal)) ??
-    (!isNeeded && (await talks()) ? await leaderWithin(cluster, lookMs.ifTalking - lookMs.ifSilent, signal) : undefined)
+    (await awaitLeader(cluster, isNeeded ? lookMs.ifNeeded : lookMs.ifSilent, signal)) ??
+    (!isNeeded && (await talks()) ? await awaitLeader(cluster, lookMs.ifTalking - lookMs.ifSilent, signal) : undefined)
   if (leader !== undefined) {
     onMessage(`leader     ${leader}, inferred from the traffic between the nodes`)
     return cluster
@@ -71,7 +71,7 @@ function gainsByLeader(run: PreparedRun): boolean {
   )
 }
 
-async function leaderWithin(cluster: AsyncCluster, timeMs: number, signal: AbortSignal): Promise<string | undefined> {
+async function awaitLeader(cluster: AsyncCluster, timeMs: number, signal: AbortSignal): Promise<string | undefined> {
   for (const endMs = performance.now() + timeMs; ; await sleep(POLL_MS)) {
     signal.throwIfAborted()
     const leader = await cluster.leader?.()

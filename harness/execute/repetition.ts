@@ -19,7 +19,7 @@ export type Repetition =
   | { readonly kind: 'case'; readonly planned: Case; readonly execute: (out: string) => FinishedRun }
 
 /** `path` is a stored folder of any kind, or a scenario file. */
-export async function repetitionOf(path: string, trust: Trust): Promise<Repetition> {
+export async function prepareRepetition(path: string, trust: Trust): Promise<Repetition> {
   // Read only the run's scenario file, so that a run can be repeated even if its results file is damaged.
   if ((storedKind(path) ?? 'run') === 'run')
     return { kind: 'run', prepared: await prepareStoredRun(path, trust.trustPlugins === true, trust.onMessage) }

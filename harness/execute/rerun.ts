@@ -52,12 +52,12 @@ export async function runAgain(
   const count = run.simulated ? Math.min(times, 1) : times
   for (let i = 1; i <= count; i++) {
     observer.onMessage?.(`${run.record.verdict}: re-running, ${i} of ${count}`)
-    reruns.push(await oneMore(run, runOnce, observer))
+    reruns.push(await rerunAndCompare(run, runOnce, observer))
   }
   return reruns
 }
 
-async function oneMore(
+async function rerunAndCompare(
   { record, directory, simulated }: RunToConfirm,
   runOnce: RunOnce,
   observer: Observer,

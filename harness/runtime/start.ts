@@ -23,7 +23,6 @@ import { addressRange } from './docker/subnets.ts'
 import { sealLog } from './host/log-secrets.ts'
 import { acceptingFollowers } from './leader/refusing-followers.ts'
 import { readyLimitMs } from './readiness.ts'
-import { requireLibraries } from './required-libraries.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
 
@@ -214,4 +213,19 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   // `ordeal`.
   const docker = await import('./docker/cluster.ts')
   return docker.startCluster(system, options)
+}
+
+/** Rejects with EnvironmentError LIBRARY_MISSING if a client library of the system is not installed. */
+export async function requireLibraries({ name, libraries = [] }: Pick<ContainerSystem, 'name' | 'libraries'>) {
+  for (const library of libraries) {
+    try {
+      await import(library)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error
+      throw new EnvironmentError('LIBRARY_MISSING', `clients of ${name} need the npm package ${library}`, {
+        // The hint avoids `npm install ordeal`, as ordeal is not in npm's registry. `npx -c` runs npm on the project's own Node.
+        hint: "npm leaves it out with --omit=optional, or on too old a Node. Install it with: npx -c 'npm install --include=optional'",
+      })
+    }
+  }
 }

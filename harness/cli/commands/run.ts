@@ -67,8 +67,8 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
   for (const path of paths) {
-    const { repetitionOf } = await import('../../execute/repetition.ts')
-    tasks.push(await repetitionOf(path, { trustPlugins, onMessage: printMessage }))
+    const { prepareRepetition } = await import('../../execute/repetition.ts')
+    tasks.push(await prepareRepetition(path, { trustPlugins, onMessage: printMessage }))
   }
   if (reruns > 0 && tasks.some(({ kind }) => kind === 'attempt'))
     throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a directed scenario', {

@@ -1,5 +1,5 @@
 /**
- * Turns the arguments of `ordeal guarantees` into plans for attempts. Each plan names a scenario and one of its forms,
+ * Turns the arguments of `ordeal guarantees` into prepared attempts. Each one names a scenario and one of its forms,
  * and fixes every other choice.
  */
 
@@ -44,7 +44,7 @@ export type ScriptOptions = ScenarioOptions & {
 export type PreparedAttempt = {
   readonly scenario: DirectedScenario
   readonly system: System
-  /** The plan for the first execution of the scenario's script. The plans of repetitions and retries derive from it. */
+  /** The spec for the first execution of the scenario's script. The specs of repetitions and retries derive from it. */
   readonly plan: AttemptSpec
   /** The plugins, if they were loaded from the copies in a stored folder. */
   readonly copies?: readonly UserCode[]
@@ -55,7 +55,7 @@ const DEFAULT_SYSTEM = 'etcd'
 const LOAD_RATE = 100
 
 /**
- * Plans the chosen scenario variants, and passes the others to `onLeftOut`. A simulated system uses `randomSeed` unless
+ * Prepares the chosen scenario variants, and passes the others to `onLeftOut`. A simulated system uses `randomSeed` unless
  * the options give a seed.
  * Throws UsageError for an unknown name, variant, system or setting, and if nothing is left to run.
  */
@@ -70,12 +70,12 @@ export function prepareAttempts(
   const tested = { ...cluster, settings: (options.stored ?? configure(cluster.system, options, place)).settings }
   const { chosen, leftOut } = chooseForms(names, tested, options)
   const choices = tested.attached === undefined ? choicesOf(tested.system, options, randomSeed) : {}
-  const plans = chosen.map((each) => prepareAttempt(tested, each, options, choices))
+  const forms = chosen.map((each) => prepareAttempt(tested, each, options, choices))
   for (const { reason, ...each } of leftOut) {
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })
   }
-  return plans
+  return forms
 }
 
 function testedBy(options: ScriptOptions): Omit<Tested, 'settings'> {
@@ -136,15 +136,15 @@ export function prepareAgain(stored: AttemptSpec, ownSystems: readonly System[])
     ...(hasChosenSize(stored) && { nodes: String(nodes) }),
   }
   const [prepared] = prepareAttempts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
-  invariant(prepared !== undefined, 'a named form is planned or refused')
+  invariant(prepared !== undefined, 'a named form is prepared or refused')
   const { limits, load, attempt } = stored
   return { ...prepared, plan: { ...prepared.plan, ...(limits && { limits }), ...(load && { load }), attempt } }
 }
 
 /** Returns true if the command line that repeats this scenario needs `--nodes`, because the cluster size was not the default. */
 function hasChosenSize({ scenario, form, nodes, roles }: AttemptSpec): boolean {
-  const planned = SCENARIOS.find(({ name }) => name === scenario)?.forms.find(({ name }) => name === form)
-  return roles === undefined && planned?.by === 'outside' && planned.nodes !== nodes
+  const declared = SCENARIOS.find(({ name }) => name === scenario)?.forms.find(({ name }) => name === form)
+  return roles === undefined && declared?.by === 'outside' && declared.nodes !== nodes
 }
 
 /** Returns the command line that repeats the attempt. */

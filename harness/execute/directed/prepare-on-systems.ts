@@ -1,4 +1,4 @@
-/** Plans directed scenarios for a list of systems. Each system gets the scenarios and the options that apply to it. */
+/** Prepares directed scenarios for a list of systems. Each system gets the scenarios and the options that apply to it. */
 import type { LeftOutForm } from '../../../reports/guarantee-cases.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
@@ -33,16 +33,16 @@ export function prepareOnSystems(
   const optionsOf = (system: string) => optionsFor(system, systems, options)
   if (names.length === 0)
     return systems.flatMap((system) => prepareAttempts([], optionsOf(system), randomSeed, onLeftOut))
-  const plans = names.flatMap((name) => {
+  const forms = names.flatMap((name) => {
     const tried = systems.map((system) =>
-      plansOrRefusal(() => prepareAttempts([name], optionsOf(system), randomSeed, onLeftOut)),
+      catchRefusal(() => prepareAttempts([name], optionsOf(system), randomSeed, onLeftOut)),
     )
     const refusals = tried.filter((each) => each instanceof UsageError)
     if (refusals.length === systems.length) throw refusals[0]
     for (const { message } of refusals) onLeftOut(`${message}, so it is left out`)
     return tried.flatMap((each) => (each instanceof UsageError ? [] : each))
   })
-  return systems.flatMap((system) => plans.filter(({ plan }) => plan.system === system))
+  return systems.flatMap((system) => forms.filter(({ plan }) => plan.system === system))
 }
 
 /** Returns the options that apply to this system. A setting or seed that applies to no system is kept, so that it causes an error. */
@@ -62,9 +62,9 @@ function optionsFor(
   }
 }
 
-function plansOrRefusal(plan: () => readonly PreparedAttempt[]): readonly PreparedAttempt[] | UsageError {
+function catchRefusal(prepare: () => readonly PreparedAttempt[]): readonly PreparedAttempt[] | UsageError {
   try {
-    return plan()
+    return prepare()
   } catch (error) {
     if (error instanceof UsageError && error.code === 'NOT_ON_SYSTEM') return error
     throw error

@@ -26,13 +26,13 @@ export type FormsOptions = SimulatedOptions & {
  * results, the simulated ones first. Rejects as `executeRun` does.
  */
 export async function* runForms(
-  plans: readonly PreparedAttempt[],
+  forms: readonly PreparedAttempt[],
   options: FormsOptions,
   outer: Observer,
 ): AsyncGenerator<FormResult> {
   const { repeat, out, stopOnViolation } = options
   const observer = withoutRepeatedMessages(outer)
-  const waiting = new Set(plans)
+  const waiting = new Set(forms)
   const simulated = () => [...waiting].filter(({ system }) => system.runtime === 'sim')
   while (simulated().length > 0)
     for await (const form of simulatedForms(simulated(), options, observer)) {

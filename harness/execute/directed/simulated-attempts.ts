@@ -38,13 +38,13 @@ export type SimulatedOptions = {
  * signal's reason.
  */
 export async function* simulatedForms(
-  plans: readonly PreparedAttempt[],
+  forms: readonly PreparedAttempt[],
   { repeat, out }: SimulatedOptions,
   observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
-  const later = attemptsOf(plans, repeat, observer.signal)
+  const later = attemptsOf(forms, repeat, observer.signal)
   try {
-    for (const each of plans) {
+    for (const each of forms) {
       await setImmediate() // Signal handlers can run here.
       observer.signal?.throwIfAborted()
       // The first repetition of a scenario always writes its files. Later ones write none, and are re-run if they are worth storing.
@@ -73,8 +73,8 @@ function keepAttempt(
   observer: Observer,
 ): { readonly result: AttemptResult; readonly tries: Tries } {
   const tries: Tries[number][] = []
-  const result = simulate(prepared, (tryPlan) => {
-    const kept = simulateAndKeep(tryPlan, out, observer)
+  const result = simulate(prepared, (oneTry) => {
+    const kept = simulateAndKeep(oneTry, out, observer)
     tries.push(kept)
     return kept.record
   })
@@ -82,11 +82,11 @@ function keepAttempt(
 }
 
 /** Repeats each scenario in turn, and yields the result of every repetition except the first, which the caller runs itself. */
-async function* attemptsOf(plans: readonly PreparedAttempt[], repeat: number, signal: AbortSignal | undefined) {
+async function* attemptsOf(forms: readonly PreparedAttempt[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
-    plans.length * repeat < ATTEMPTS_FOR_THREADS
-      ? servedHere(tasksOf(plans, repeat, 1), signal)
-      : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(plans, repeat, PARCEL), {
+    forms.length * repeat < ATTEMPTS_FOR_THREADS
+      ? servedHere(tasksOf(forms, repeat, 1), signal)
+      : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(forms, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
           signal,
@@ -94,8 +94,8 @@ async function* attemptsOf(plans: readonly PreparedAttempt[], repeat: number, si
   for await (const parcel of parcels) yield* parcel
 }
 
-function* tasksOf(plans: readonly PreparedAttempt[], repeat: number, parcel: number): Generator<SimulationTask> {
-  for (const { plan } of plans)
+function* tasksOf(forms: readonly PreparedAttempt[], repeat: number, parcel: number): Generator<SimulationTask> {
+  for (const { plan } of forms)
     for (let first = 1; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }
 

@@ -127,7 +127,7 @@ function nameFrom(typed: string): string {
 
 /**
  * Returns true if the name is that of the cluster's run folder, or of one of its containers, networks or volumes. A
- * cluster is named after its folder, a process id and a random suffix (startContainers in runtime/start.ts).
+ * cluster is named after its folder, a process id and a random suffix (startServers in runtime/start.ts).
  */
 function isNamed({ run, containers, leaseContainer, networks, volumes }: FoundCluster, name: string): boolean {
   if (run.startsWith(`${name}-`) && /^-\d+-[0-9a-f]{4}$/.test(run.slice(name.length))) return true

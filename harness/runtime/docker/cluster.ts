@@ -151,7 +151,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   }
   try {
     const created = await make().finally(started.resolve)
-    const cluster = await clusterOf(system, options, engine, created, image, stop)
+    const cluster = await assembleCluster(system, options, engine, created, image, stop)
     const ready = await whenReady(system, options, created, cluster)
     return withPatience(await administrator.administer(ready, system, created, options.upgrade), created.nodes)
   } catch (error) {
@@ -248,7 +248,7 @@ function leftOf(options: ClusterOptions): string {
   return `containers, networks and volumes named ${prefixOf(options)}; remove them with: ordeal clean ${options.run}`
 }
 
-async function clusterOf(
+async function assembleCluster(
   system: ContainerSystem,
   options: ClusterOptions,
   engine: Engine,
@@ -257,12 +257,8 @@ async function clusterOf(
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
   const { raftLog } = system
-  const disk =
-    disks &&
-    new DiskPort(
-      nodes.map(({ name }) => name),
-      disks,
-    )
+  const names = nodes.map(({ name }) => name)
+  const disk = disks && new DiskPort(names, disks)
   const processes = processPort(nodes, undefined, disks, (node) => disk?.hasTrap(node) === true)
   const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
   const { onProgress } = options

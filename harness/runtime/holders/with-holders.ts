@@ -2,6 +2,7 @@
  * Adds one lock holder to each node of a lock service. A holder runs in ordeal's process and behaves like an application on the
  * node's machine: it uses only that node, and it is killed, started, paused and resumed with it.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { Holder } from './holder.ts'
@@ -57,4 +58,16 @@ function latestHolder(holders: ReadonlyMap<string, Holder>): string | undefined 
     return token === null ? [] : [{ node, token }]
   })
   return claims.sort((a, b) => b.token - a.token)[0]?.node
+}
+
+const POLL_MS = 50
+
+/**
+ * Waits until a holder has the lock, because a fault aimed at the leader is skipped if there is none. After `withinMs` the run
+ * starts anyway, so that its history records the missing leader.
+ */
+export async function awaitFirstHolder(cluster: AsyncCluster, withinMs = 10_000): Promise<AsyncCluster> {
+  for (let waitedMs = 0; waitedMs < withinMs && (await cluster.leader?.()) === undefined; waitedMs += POLL_MS)
+    await sleep(POLL_MS)
+  return cluster
 }

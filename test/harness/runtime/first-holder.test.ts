@@ -1,12 +1,12 @@
 import { expect, it, vi } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
-import { afterFirstHolder } from '../../../harness/runtime/holders/first-holder.ts'
+import { awaitFirstHolder } from '../../../harness/runtime/holders/with-holders.ts'
 
 it.each([
   ['a holder has the lock', [undefined, undefined, 'n2'], 3],
   ['the timeout has passed', [], 5],
 ])('the start of a run on a lock service waits until %s', async (_, answers, questions) => {
   const leader = vi.fn(async () => answers.shift())
-  await afterFirstHolder({ leader } as unknown as AsyncCluster, 250)
+  await awaitFirstHolder({ leader } as unknown as AsyncCluster, 250)
   expect(leader).toHaveBeenCalledTimes(questions)
 })

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { requireLibraries } from '../../../harness/runtime/required-libraries.ts'
+import { requireLibraries } from '../../../harness/runtime/start.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 it('the error for a missing client library names the command that installs it', async () => {
