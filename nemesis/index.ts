@@ -7,20 +7,16 @@ import type { NemesisRequest } from '../harness/core/scenario.ts'
 import { bitFlip } from './families/bit-flip.ts'
 import type { BuiltInFamily, PlanFamily } from './families/built-in-family.ts'
 import { clientCut, clientReset, clientStall } from './families/client-links.ts'
-import { clock } from './families/clock.ts'
-import { clockJump } from './families/clock-jump.ts'
+import { clock, clockJump } from './families/clock.ts'
 import { cpu } from './families/cpu.ts'
 import { cut, cutPort, lag, lagPort } from './families/cut.ts'
 import { backup, restore, wipe } from './families/data-mishaps.ts'
-import { disk } from './families/disk.ts'
-import { fullDisk } from './families/full-disk.ts'
+import { disk, fullDisk, lyingDisk } from './families/disk.ts'
 import { gracefulStop } from './families/graceful-stop.ts'
 import { exec, killProcess } from './families/inside-mishaps.ts'
 import { kill } from './families/kill.ts'
-import { lyingDisk } from './families/lying-disk.ts'
 import { members } from './families/members.ts'
-import { netem } from './families/netem.ts'
-import { packet } from './families/packet.ts'
+import { netem, packet } from './families/packet.ts'
 import { partition } from './families/partition.ts'
 import { pause } from './families/pause.ts'
 import { power } from './families/power.ts'
@@ -29,13 +25,12 @@ import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
 import { transfer } from './families/transfer.ts'
 import { upgrade } from './families/upgrade.ts'
-import { wallDrift } from './families/wall-drift.ts'
-import { wallJump } from './families/wall-jump.ts'
-import { wallStrobe } from './families/wall-strobe.ts'
+import { wallDrift, wallJump, wallStrobe } from './families/wall-clocks.ts'
 import { targetsOf } from './targets.ts'
 
 export { cut }
 
+/** Add a new family at the end, and run `npm run docs`, which makes it a verb of TypeScript plans. */
 export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   kill,
   pause,
@@ -77,7 +72,9 @@ export const MISHAPS: readonly PlanFamily[] = [wipe, backup, restore, killProces
 export const PLAN_FAMILIES: readonly PlanFamily[] = [cut, cutPort, lag, lagPort, ...MISHAPS]
 
 /** These families were added in a later release, so a user's family may already have the same name, and then replaces them. */
-export const REPLACEABLE_FAMILIES: readonly FaultFamily[] = [gracefulStop, fullDisk]
+export const REPLACEABLE_FAMILIES: readonly FaultFamily[] = BUILT_IN_FAMILIES.slice(
+  BUILT_IN_FAMILIES.indexOf(gracefulStop),
+)
 
 /** The built-in families, followed by those that plugins have added. */
 export const FAULT_FAMILIES: readonly FaultFamily[] = [...BUILT_IN_FAMILIES]

@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
 import { HarnessError } from '../harness/core/errors.ts'
-import { FAMILIES_WITH_STEP, type OwnFamilies } from '../harness/core/faults/conduct.ts'
+import { FAMILIES_WITH_STEP } from '../harness/core/faults/built-in.generated.ts'
+import type { OwnFamilies } from '../harness/core/faults/conduct.ts'
 import { BUILT_IN_FAMILIES, isUsersFamily, PLAN_FAMILIES } from './index.ts'
 
 /** A fault that a run has applied. */

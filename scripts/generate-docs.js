@@ -1,5 +1,5 @@
 /**
- * `npm run docs` writes the pages of docs/generated/ and removes obsolete ones, and it writes the JSON Schema of plans.
+ * `npm run docs` writes the pages of docs/generated/ and removes obsolete ones, and it writes the JSON Schema and the types of plans.
  * Like harness/cli/ordeal.js, it loads the sources directly, so it needs no build.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -13,8 +13,10 @@ await import('../harness/from-source.js')
 const { OPTION_FILES } = await import('./docs/option-files.ts')
 const { referencePages } = await import('./docs/reference-pages.ts')
 const { PLAN_SCHEMA_FILE, planSchemaText } = await import('./docs/plan-schema.ts')
+const { generatedSources } = await import('./docs/plan-sources.ts')
 
 for (const [path, text] of Object.entries(OPTION_FILES)) writeFileSync(join(ROOT, path), text)
+for (const [path, text] of generatedSources()) writeFileSync(join(ROOT, path), text)
 mkdirSync(FOLDER, { recursive: true })
 const pages = referencePages()
 for (const name of readdirSync(FOLDER)) if (!pages.has(name)) rmSync(join(FOLDER, name))

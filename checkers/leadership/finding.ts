@@ -1,6 +1,7 @@
 /** Builds the anomalies of the leadership and lease checkers. */
 
-import { FAMILIES_WITH_STEP, type OwnFamilies, promisedName, takesStep } from '../../harness/core/faults/conduct.ts'
+import { FAMILIES_WITH_STEP } from '../../harness/core/faults/built-in.generated.ts'
+import { type OwnFamilies, promisedName, takesStep } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
 import type { Answer } from '../../harness/core/tenures.ts'

@@ -3,7 +3,9 @@
  * fault, and translates it into steps that inject it and measurements that confirm it (see ports.ts). It knows neither
  * the container engine nor the simulator, so it runs unchanged on both.
  */
+
 import type { Fault, Target } from '../core/faults/fault.ts'
+import type { DeclaredParameters } from '../core/plan/declaration.ts'
 import type { Random } from '../core/random.ts'
 import type { PortCheck, PortName, PortStep } from './ports.ts'
 
@@ -91,6 +93,8 @@ export type FaultFamily = {
   readonly endsAtOnce?: true
   /** The family that a plan must have applied to a node before this one, as `backup` must precede `restore`. */
   readonly comesAfter?: string
+  /** The valid values and the help of each parameter, such as `{ gapMs: { min: 0, max: 5_000, help: 'The time between kills.' } }`. */
+  readonly parameters?: DeclaredParameters
   /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
   /**

@@ -81,57 +81,17 @@ export type FaultOptions = StepOptions & {
   readonly flap?: Time
 }
 
-/** A parameter that is given with a unit, as `delay: '50ms'`, or as a number under its own name, as `delayUs: 50_000`. */
-type WithUnit<Short extends string, Suffix extends string, Text> = { readonly [name in Short]?: Text } & {
-  readonly [name in `${Short}${Suffix}`]?: Text | number
-}
+export type Sides = readonly [Nodes, Nodes] | { readonly from: Nodes; readonly to: Nodes }
 
-type Direction = { readonly direction?: 'both' | 'inbound' | 'outbound' }
-type Order = { readonly order?: number }
-type Files = { readonly files?: string }
-type Spread = { readonly spread?: boolean }
-type Seed = { readonly seed?: number }
-type Quality<Times extends string> = Direction &
-  WithUnit<'loss' | 'duplicate', 'Ppm', Percent> &
-  WithUnit<Times, 'Us', Time> & {
-    readonly reorder?: Percent | Time
-    readonly reorderPpm?: Percent | number
-    readonly reorderUs?: Time | number
-    readonly clogged?: boolean
-  }
-
-/** The parameters of the built-in families that have any. */
-export type FamilyParameters = {
-  readonly 'restart-storm': { readonly rounds?: number } & WithUnit<'down' | 'up', 'Ms', Time>
-  readonly 'rolling-restart': Order & WithUnit<'down', 'Ms', Time>
-  readonly partition: Direction
-  readonly halves: Order
-  readonly bridge: Order
-  readonly 'majorities-ring': Order
-  readonly 'minority-third': Order
-  readonly 'one-way': { readonly direction?: 'inbound' | 'outbound' }
-  readonly cpu: { readonly percent?: Percent | number }
-  readonly packet: Quality<'delay'>
-  readonly netem: Quality<'delay' | 'jitter'>
-  readonly rate: Direction & { readonly bitsPerSecond?: `${number}${'kbit' | 'Mbit'}` | number }
-  readonly clock: Spread & WithUnit<'rate', 'Ppm', Percent>
-  readonly 'clock-jump': Spread & WithUnit<'jump', 'Us', Time>
-  readonly 'wall-jump': Spread & WithUnit<'offset', 'Ms', Time>
-  readonly 'wall-drift': Spread & WithUnit<'rate', 'Ppm', Percent>
-  readonly 'wall-strobe': Spread & WithUnit<'offset' | 'period', 'Ms', Time>
-  readonly kill: { readonly reset?: boolean }
-  readonly power: Seed & { readonly torn?: boolean }
-  readonly disk: Files & {
-    readonly mishap?: 'slow' | 'fail-sync' | `${'slow' | 'fail'}-${'read' | 'write'}`
-  } & WithUnit<'delay', 'Us', Time>
-  readonly 'lying-disk': Files
-  readonly 'bit-flip': Files & Seed & { readonly records?: number; readonly truncate?: number }
-  readonly upgrade: Order
-  readonly wipe: { readonly folder?: string }
-  readonly restore: { readonly folder?: string }
-  readonly 'kill-process': { readonly name: string }
-  readonly exec: { readonly command: string | readonly string[] }
+/** The parameters as a step gives them: with a unit, as `delay: '50ms'`, or as a number under their own name, as `delayUs: 50_000`. */
+export type Given<Values> = { readonly [Name in keyof Values]: Values[Name] | WithUnit<Name> } & {
+  readonly [Name in keyof Values as ShortName<Name>]?: WithUnit<Name>
 }
+type ShortName<Name> = Name extends `${infer Short}${'Ns' | 'Us' | 'Ms' | 'Ppm'}` ? Short : never
+type WithUnit<Name> =
+  | (Name extends `${string}${'Ns' | 'Us' | 'Ms'}` ? Time : never)
+  | (Name extends `${string}${'Ppm' | 'Percent'}` | 'percent' ? Percent : never)
+  | (Name extends 'bitsPerSecond' ? `${number}${'kbit' | 'Mbit'}` : never)
 
 /** A step as written in YAML. It may name any kind of fault, so its other keys can be checked only when the plan is parsed. */
 export type StepInput = FaultOptions & { readonly [verbOrParameter: string]: unknown }

@@ -1,8 +1,10 @@
 /** The TypeScript API for fault plans. A call such as `t.kill(...)` builds the same object as a YAML step, and uses its parser. */
+
+import { FAMILY_VERBS } from '../core/faults/built-in.generated.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { callerOf } from '../core/plan/caller.ts'
 import { checkedScript, take, type Verb, verbFor } from '../core/plan/checked-script.ts'
-import { BUILT_IN_VERBS } from '../core/plan/grammar.ts'
+import { methodName, VERBS } from '../core/plan/grammar.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { readPlan, readSteps } from '../core/plan/read.ts'
 import type { FaultPlan, Place, PlanScript, PlanStep, StepOutcome } from '../core/plan/step.ts'
@@ -62,7 +64,7 @@ export function plan(
   const families = [...own]
   const script = () => checkedScript(() => (steps as (t: Verbs) => PlanScript)(verbsFor(families)), place)
   const json = isMapping ? rest : { ...rest, steps: typeof steps === 'function' ? script : (steps ?? null) }
-  const vocabulary = { families: [...BUILT_IN_VERBS, ...uses, ...families.map(({ type }) => type)] }
+  const vocabulary = { families: [...FAMILY_VERBS, ...uses, ...families.map(({ type }) => type)] }
   return {
     ...readPlan(json, name, vocabulary, () => place),
     ...(uses.length > 0 && { uses }),
@@ -103,21 +105,19 @@ export function verbsFor(families: FaultFamily[]): Verbs {
         ...(options as object),
         ...Object.fromEntries(Object.entries(keys).map(([key, value]) => [key, value ?? null])),
       }
-      const vocabulary = { families: [...BUILT_IN_VERBS, ...families.map(({ type }) => type)] }
+      const vocabulary = { families: [...FAMILY_VERBS, ...families.map(({ type }) => type)] }
       return verbFor(readSteps(json, vocabulary, () => place)[0] as PlanStep)
     }
-  const simple = (key: string) => verb(([value, options]) => [{ [key]: value }, options])
-  const camelCase = (type: string) => type.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
+  const simple = (key: string) =>
+    VERBS[key]?.keys?.includes('by')
+      ? verb(([value, by, options]) => [{ [key]: value, by }, options])
+      : verb(([value, options]) => [{ [key]: value }, options])
+  const declared = [...FAMILY_VERBS, ...Object.keys(VERBS)].filter((key) => key !== 'steps')
   return {
-    ...Object.fromEntries(
-      [...BUILT_IN_VERBS, 'at', 'wait', 'choose', 'elect', 'heal', 'isolate', 'cut', 'await-ready', 'await-sync'].map(
-        (key) => [camelCase(key), simple(key)],
-      ),
-    ),
+    ...Object.fromEntries(declared.map((key) => [methodName(key), simple(key)])),
+    at: simple('at'),
     until: simple('when'),
     healAll: verb(([options]) => [{ heal: 'all' }, options]),
-    skew: verb(([skew, by, options]) => [{ skew, by }, options]),
-    lag: verb(([lag, by, options]) => [{ lag, by }, options]),
     fault: verb(([family, nodes, options]) => {
       if (isFamily(family) && !families.some(({ type }) => type === family.type)) families.push(family)
       return [{ fault: isFamily(family) ? family.type : family, nodes }, options]

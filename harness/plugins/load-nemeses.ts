@@ -7,13 +7,14 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import { FAULT_FAMILIES, REPLACEABLE_FAMILIES } from '../../nemesis/index.ts'
+import { BUILT_IN_FAMILIES, FAULT_FAMILIES, REPLACEABLE_FAMILIES } from '../../nemesis/index.ts'
 import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { PORT_NAMES } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
-import { EVERY_TARGET } from '../core/faults/fault.ts'
+import { EVERY_TARGET, type Fault } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
+import { declaredParameters, readParameter } from '../core/plan/declaration.ts'
 import { quoted } from '../core/replay-command.ts'
 import { defaultExport, importModule, isScript, type Module } from './import-plugin.ts'
 import { nonEmpty, requireShape } from './shape.ts'
@@ -158,6 +159,20 @@ function noPort(name: string): string {
   return `unknown fault mechanism '${name}'${meant}; there are ${PORT_NAMES.join(', ')}`
 }
 
+const flag = v.optional(v.boolean())
+const whole = v.pipe(v.number(), v.safeInteger())
+const unit = v.optional(v.undefined('the end of the name gives the unit, as in gapMs or lossPpm'))
+const common = { help: nonEmpty, isRequired: flag, needsRealFiles: flag, unit }
+const choices = v.pipe(v.array(v.union([v.string(), v.number(), v.boolean()])), v.nonEmpty('name at least one'))
+const parameterSchema = v.lazy((parameter) => {
+  if ('choices' in Object(parameter)) return v.strictObject({ ...common, choices })
+  if ('example' in Object(parameter)) return v.strictObject({ ...common, example: nonEmpty, mayBeList: flag })
+  return v.pipe(
+    v.strictObject({ ...common, min: whole, max: whole }),
+    v.check(({ min, max }) => min <= max, 'min is above max'),
+  )
+})
+
 const familySchema = v.looseObject({
   type: v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first')),
   summary: nonEmpty,
@@ -187,7 +202,7 @@ function familiesIn(path: string, exported: unknown): readonly FaultFamily[] {
         hint: `Run it with: ordeal guarantees ${quoted(path)}`,
       })
     check(familySchema, family, `${path}${isList ? `, family ${i + 1}` : ''}`)
-    return guarded(family as FaultFamily, path)
+    return guardFamily(family as FaultFamily, path)
   })
 }
 
@@ -213,7 +228,8 @@ function isForPort(step: unknown): boolean {
  * Wraps the functions of a user's fault family, such as `plan` and `apply`. A result of the wrong shape then throws
  * PluginError NEMESIS_SHAPE, and an exception becomes PluginError NEMESIS_THREW.
  */
-function guarded(family: FaultFamily, path: string): FaultFamily {
+function guardFamily(family: FaultFamily, path: string): FaultFamily {
+  check(v.record(v.string(), parameterSchema), declaredParameters(family), `${path}, the parameters of ${family.type}`)
   const guard = <Given extends unknown[], Answer>(
     name: string,
     schema: v.GenericSchema,
@@ -235,7 +251,9 @@ function guarded(family: FaultFamily, path: string): FaultFamily {
   // A renamed copy of a family would generate faults under the original's name, so the name is overwritten.
   const named =
     (plan: FaultFamily['plan']): FaultFamily['plan'] =>
-    (...given) => ({ ...plan(...given), type: family.type })
+    (...given) =>
+      checkParameters(family, { ...plan(...given), type: family.type })
+  const apply = guard('apply', stepsSchema, family.apply)
   const { planLasting, planDefaults } = family
   // A copy of a built-in fault may inherit its overrides for containers (`onRealFiles`). Drop them, or they replace the user's code.
   const { onRealFiles: _, ...own } = family as FaultFamily & { readonly onRealFiles?: unknown }
@@ -244,10 +262,20 @@ function guarded(family: FaultFamily, path: string): FaultFamily {
     plan: named(guard('plan', plannedSchema, family.plan)),
     ...(planLasting && { planLasting: named(guard('planLasting', plannedSchema, planLasting)) }),
     ...(planDefaults && { planDefaults: guard('planDefaults', v.record(v.string(), v.any()), planDefaults) }),
-    apply: guard('apply', stepsSchema, family.apply),
+    apply: (applied) => apply({ ...applied, fault: checkParameters(family, applied.fault, true) }),
     verify: guard('verify', checksSchema, family.verify),
     heal: guard('heal', stepsSchema, family.heal),
   }
+}
+
+/** Returns the fault if its parameters are as declared. A drawn fault is not complete, because a plan may add required ones. */
+function checkParameters(family: FaultFamily, fault: Fault, isComplete = false): Fault {
+  const declared = declaredParameters(family)
+  // A copy of a built-in family inherits its declaration, but may give the parameters other meanings.
+  if (BUILT_IN_FAMILIES.some(({ parameters }) => parameters === declared)) return fault
+  for (const [name, { isRequired }] of Object.entries(declared))
+    if (name in fault.parameters || (isRequired && isComplete)) readParameter(fault, declared, name)
+  return fault
 }
 
 function check(schema: v.GenericSchema, value: unknown, what: string): void {

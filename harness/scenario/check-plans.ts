@@ -27,7 +27,7 @@ import { leaderFactsOf } from '../run/judge/election-of.ts'
 import { whyNotWatched } from '../runtime/watchable.ts'
 import { withAimedDrawn } from './aimed-nemesis.ts'
 import { checkCrashPoints } from './check-crash-points.ts'
-import { notingMishaps } from './mishap-steps.ts'
+import { noteMishaps } from './mishap-steps.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 import { whyNotInjected } from './possible-families.ts'
 
@@ -83,7 +83,7 @@ export function rehearsePlans(
   checkCrashPoints(scenario, system, plans)
   const found = new Map<string, FaultFamily>()
   const family = (type: string) => {
-    const known = found.get(type) ?? familyOf(type, plans, families)
+    const known = found.get(type) ?? findFamily(type, plans, families)
     found.set(type, known)
     const [why] = whyNotInjected(known, system, { ...scenario, refusals })
     if (why === undefined) return known
@@ -93,7 +93,9 @@ export function rehearsePlans(
   for (const plan of plans) checkUses(plan, family)
   const mishaps: MishapStep[] = []
   const tried = (type: string) =>
-    system.runtime === 'sim' ? refusing(family(type)) : notingMishaps(familyOn('containers', family(type)), mishaps)
+    system.runtime === 'sim'
+      ? refuseUnsimulated(family(type))
+      : noteMishaps(familyOn('containers', family(type)), mishaps)
   const setting = {
     nodes: nodesOfScenario(scenario),
     roles,
@@ -108,7 +110,7 @@ export function rehearsePlans(
 }
 
 /** Wraps a fault family so that it rejects the disk faults that the simulator cannot inject. */
-function refusing(family: FaultFamily): FaultFamily {
+function refuseUnsimulated(family: FaultFamily): FaultFamily {
   if (!family.needs.some((port) => port === 'disk' || port === 'data')) return family
   const apply: FaultFamily['apply'] = (applied) => {
     const why = whyNotSimulated(family, applied)
@@ -119,7 +121,7 @@ function refusing(family: FaultFamily): FaultFamily {
 }
 
 /** A TypeScript plan may pass a fault family as an object. Such a family is known only once the plan reaches that step. */
-function familyOf(type: string, plans: readonly FaultPlan[], families: readonly FaultFamily[]): FaultFamily {
+function findFamily(type: string, plans: readonly FaultPlan[], families: readonly FaultFamily[]): FaultFamily {
   // Look among the user's faults first: one may share a built-in name such as `cut`, and saved plans that use it must still get it.
   const own = families.findLast((family) => family.type === type && isUsersFamily(family))
   if (own !== undefined) return own

@@ -7,7 +7,7 @@ import type { StepRecord } from '../core/results/step-record.ts'
 import { requireStorable } from '../plugins/plan-file.ts'
 
 /** Wraps a fault family for a dry run. Its steps that wipe data, run commands and so on are checked for secrets and added to `found`. */
-export function notingMishaps(family: FaultFamily, found: MishapStep[]): FaultFamily {
+export function noteMishaps(family: FaultFamily, found: MishapStep[]): FaultFamily {
   if (!family.needs.some((port) => port === 'data' || port === 'inside')) return family
   const apply: FaultFamily['apply'] = (applied) => {
     const steps = family.apply(applied)
@@ -23,7 +23,7 @@ export function commandsOf(mishaps: readonly MishapStep[]): readonly (readonly s
   return mishaps.flatMap((step) => (step.do === 'run' ? [step.command] : []))
 }
 
-/** Throws UsageError PLAN_MISTAKE if a step cannot work on a node that it names, or works on none. Other targets are not known yet. */
+/** Throws UsageError PLAN_MISTAKE if a step is sure to fail. Which node leads is not known yet, so a step on a role must fail on all nodes. */
 export async function requireMishapsPossible(
   { nodes, ports }: Pick<AsyncCluster, 'nodes' | 'ports'>,
   { mishaps, steps }: { readonly mishaps: readonly MishapStep[]; readonly steps: readonly StepRecord[] },

@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { familyOn } from '../../nemesis/families/real-files.ts'
-import { SPREAD } from '../../nemesis/families/spread.ts'
 import { faultFamily, targetOf } from '../../nemesis/index.ts'
 import { isPossibleTarget, resolveTarget } from '../../nemesis/targets.ts'
 import { infersLeader } from '../contracts/infers-leader.ts'
@@ -101,7 +100,7 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
   if (stranger !== undefined) throw unknownName('SCHEDULE_FORMAT', 'node', stranger, names)
 }
 
-/** A fault family does not declare its parameters, so they are discovered by generating this many sample faults. */
+/** A fault family need not declare its parameters, so they are also discovered by generating this many sample faults. */
 const DRAWS = 200
 /** A parameter counts as an enumeration if sampling gives at most this many different strings for it. */
 const CHOICES_MAX = 10
@@ -112,10 +111,11 @@ function checkParameters({ id, fault }: PlannedFault, family: FaultFamily, nodes
     const lasting = i % 2 === 0 ? family.planLasting?.(random, fault.target) : undefined
     return (lasting ?? family.plan(random, fault.target)).parameters
   })
-  const isSpread = parametersOf(family).has('spread')
-  const names = [...new Set([...draws.flatMap((draw) => Object.keys(draw)), ...Object.keys(isSpread ? SPREAD : {})])]
+  const undrawn = [...parametersOf(family).keys()].filter((name) => !family.parameters?.[name]?.needsRealFiles)
+  const names = [...new Set([...draws.flatMap((draw) => Object.keys(draw)), ...undrawn])]
   for (const [name, value] of Object.entries(fault.parameters)) {
     if (!names.includes(name)) throw unknownName('SCHEDULE_FORMAT', `parameter of ${family.type}:`, name, names)
+    if ('example' in Object(family.parameters?.[name])) continue
     const examples = [
       ...new Set([...draws.map((draw) => draw[name]), ...(parametersOf(family).get(name) ?? [])]),
     ].filter((each) => each !== undefined)

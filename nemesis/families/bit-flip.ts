@@ -6,23 +6,33 @@
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import type { PortStep } from '../../harness/contracts/ports.ts'
-import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter } from './parameters.ts'
-import { drawSeed, FILES, filesOf, seedOf } from './real-files.ts'
+import { DISK_FAULT } from './disk.ts'
+import { drawSeed, FILES, filesOf, SEED, seedOf } from './real-files.ts'
 
 const RECORDS = [1, 1, 3, 20] as const
-const RECORDS_MAX = 1_000
 /** One in three random faults on containers cuts a file short. */
 const TRUNCATED_BYTES = [0, 0, 0, 0, 0, 0, 1, 100, 4096] as const
 
+const PARAMETERS = {
+  records: { min: 1, max: 1_000, help: 'The number of damaged records, or on containers of flipped bits in one file.' },
+  truncate: {
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    needsRealFiles: true,
+    help: 'One file is cut short by this many bytes, and no bit flips.',
+  },
+  ...SEED,
+  ...FILES,
+}
+
 export const bitFlip: BuiltInFamily = {
+  ...DISK_FAULT,
   type: 'bit-flip',
   summary: 'damages durable data of nodes permanently, or cuts a file short; takes effect when they restart',
-  group: 'none',
-  needs: ['disk'],
-  targets: TARGETS,
   beyondPromises: true,
+  parameters: PARAMETERS,
   plan: (random, target) => ({ type: 'bit-flip', target, parameters: { records: random.pick(RECORDS) } }),
   onRealFiles: {
     plan(random, target) {
@@ -32,16 +42,13 @@ export const bitFlip: BuiltInFamily = {
     },
     planDefaults: (given) => ({ records: given['truncate'] ? 0 : 1, truncate: 0 }),
   },
-  moreParameters: { truncate: [100], seed: [1], ...FILES },
   apply: (applied) => [stepOf(applied)],
-  verify: ({ id, hit }) => [{ port: 'disk', fault: id, nodes: hit }],
-  heal: ({ id }) => [{ port: 'disk', do: 'reset', fault: id }],
 }
 
 function stepOf(applied: AppliedFault): PortStep {
   const { id, fault, hit } = applied
   const place = { fault: id, nodes: hit, seed: seedOf(applied), ...filesOf(fault) }
-  const bytes = 'truncate' in fault.parameters ? integerParameter(fault, 'truncate', 0, Number.MAX_SAFE_INTEGER) : 0
+  const bytes = 'truncate' in fault.parameters ? readParameter(fault, PARAMETERS, 'truncate') : 0
   if (bytes > 0) return { port: 'disk', do: 'truncate', ...place, bytes }
-  return { port: 'disk', do: 'flip', ...place, records: integerParameter(fault, 'records', 1, RECORDS_MAX) }
+  return { port: 'disk', do: 'flip', ...place, records: readParameter(fault, PARAMETERS, 'records') }
 }

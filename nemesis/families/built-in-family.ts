@@ -1,6 +1,5 @@
 /** The type of the fault families that ordeal ships. */
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { Json } from '../../harness/core/json.ts'
 
 /**
  * Systems promise their guarantees under whole groups of families (systems/fault-groups.ts), so a new family of a group is covered
@@ -22,8 +21,6 @@ export type BuiltInFamily = FaultFamily & {
   readonly group: FaultGroup
   /** On containers, these replace the fault type's `plan` and `planDefaults`, which pick random and default parameters (real-files.ts). */
   readonly onRealFiles?: Pick<FaultFamily, 'plan' | 'planDefaults'>
-  /** Example values for the fault parameters that work only on containers. `plan`, which picks random parameters, never sets them. */
-  readonly moreParameters?: { readonly [name: string]: readonly Json[] }
   /** Why the simulator cannot inject these faults although it has all that `needs` lists, such as 'simulated disks have no size'. */
   readonly whyNotSimulated?: string
 }

@@ -6,11 +6,13 @@
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { CPU_PERCENT_MIN } from '../../harness/core/faults/cpu-squeeze.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter } from './parameters.ts'
 
 /** These shares of one CPU are enough to finish an election, but too small to keep up with the clients. */
 const PERCENTS = [5, 10, 25] as const
+
+const PARAMETERS = { percent: { min: CPU_PERCENT_MIN, max: 100, help: 'The share of one CPU that each node gets.' } }
 
 export const cpu: BuiltInFamily = {
   type: 'cpu',
@@ -19,6 +21,7 @@ export const cpu: BuiltInFamily = {
   effects: ['slows'],
   needs: ['cpu'],
   targets: TARGETS,
+  parameters: PARAMETERS,
   plan: (random, target) => ({ type: 'cpu', target, parameters: { percent: random.pick(PERCENTS) } }),
   apply: (applied) => [
     { port: 'cpu', do: 'squeeze', fault: applied.id, nodes: applied.hit, percent: percentOf(applied) },
@@ -28,5 +31,5 @@ export const cpu: BuiltInFamily = {
 }
 
 function percentOf({ fault }: AppliedFault): number {
-  return integerParameter(fault, 'percent', CPU_PERCENT_MIN, 100)
+  return readParameter(fault, PARAMETERS, 'percent')
 }

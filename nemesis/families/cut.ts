@@ -4,12 +4,14 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { Grudge } from '../../harness/core/faults/fault.ts'
+import { PluginError } from '../../harness/core/errors.ts'
+import type { Fault, Grudge } from '../../harness/core/faults/fault.ts'
 import { GOOD, NO_TCP_PORTS, type QualityCheck } from '../../harness/core/faults/link-quality.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
+import { TCP_PORT } from '../../harness/core/plan/grammar.ts'
 import type { PlanFamily } from './built-in-family.ts'
 import { isolate, union } from './grudge.ts'
-import { choiceParameter, integerParameter, nodesParameter } from './parameters.ts'
-import { DELAY_US_MAX, QUALITY_FAULT } from './quality-fault.ts'
+import { QUALITY, QUALITY_FAULT } from './packet.ts'
 
 export const cut: FaultFamily = {
   type: 'cut',
@@ -63,15 +65,21 @@ export const cutPort: PlanFamily = {
 
 function badLinksOf(applied: AppliedFault): QualityCheck {
   const { fault } = applied
-  const harm =
-    'delayUs' in fault.parameters ? { delayUs: integerParameter(fault, 'delayUs', 1, DELAY_US_MAX) } : { lossPpm: 1e6 }
-  const only = 'port' in fault.parameters && { tcpPort: integerParameter(fault, 'port', 1, 65_535) }
+  const harm = 'delayUs' in fault.parameters ? { delayUs: readParameter(fault, QUALITY, 'delayUs') } : { lossPpm: 1e6 }
+  const only = 'port' in fault.parameters && { tcpPort: readParameter(fault, TCP_PORT, 'port') }
   return { port: 'quality', links: grudgeOf(applied), quality: { ...GOOD, ...harm }, ...only }
 }
 
 /** The groups may overlap, as in `cut: [leader, all]`. A node never loses its link to itself. */
 function grudgeOf({ fault, nodes }: AppliedFault): Grudge {
-  const [from, to] = [nodesParameter(fault, 'from', nodes), nodesParameter(fault, 'to', nodes)]
-  const direction = choiceParameter(fault, 'oneWay', [true, false]) ? 'outbound' : 'both'
+  const [from, to] = [readSide(fault, 'from', nodes), readSide(fault, 'to', nodes)]
+  const direction = fault.parameters['oneWay'] === true ? 'outbound' : 'both'
   return union(...from.map((node) => isolate([node], to, direction)))
+}
+
+function readSide({ type, parameters }: Fault, name: string, nodes: readonly string[]): readonly string[] {
+  const side = parameters[name]
+  if (Array.isArray(side) && side.length > 0 && side.every((node) => nodes.includes(node))) return side
+  const message = `a fault of the family '${type}' needs '${name}', a list of some of ${nodes.join(', ')}`
+  throw new PluginError('FAULT_PARAMETERS', message, { facts: { type, parameters } })
 }

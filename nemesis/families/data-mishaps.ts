@@ -5,12 +5,16 @@
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
 import type { DataStep } from '../../harness/core/faults/mishaps.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { PlanFamily } from './built-in-family.ts'
 import { kill } from './kill.ts'
-import { textParameter } from './parameters.ts'
+
+const PARAMETERS = {
+  folder: { example: '/data', needsRealFiles: true, help: 'Only the volumes at or below this path are changed.' },
+}
 
 function stepOf(what: DataStep['do'], { id, fault, hit }: AppliedFault): DataStep {
-  const folder = 'folder' in fault.parameters && { folder: textParameter(fault, 'folder') }
+  const folder = 'folder' in fault.parameters && { folder: readParameter(fault, PARAMETERS, 'folder') }
   return { port: 'data', do: what, fault: id, nodes: hit, ...folder }
 }
 
@@ -29,7 +33,7 @@ function losingData(type: 'wipe' | 'restore'): Omit<PlanFamily, 'summary'> {
     ...onData(type),
     effects: ['stops-node'],
     beyondPromises: true,
-    moreParameters: { folder: ['/data'] },
+    parameters: PARAMETERS,
     apply: (applied) => [...kill.apply(applied), stepOf(type, applied)],
     heal: kill.heal,
   }

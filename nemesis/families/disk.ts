@@ -1,15 +1,9 @@
-/**
- * The fault `disk` makes fsync slow on some nodes, or makes their next fsync fail with EIO. On containers it
- * can also make reads or writes slow, or make all of them fail. The data that a failed
- * fsync should have covered stays in doubt permanently ("Can Applications Recover from fsync Failures?", USENIX ATC
- * 2020).
- */
-
+/** The faults under which the calls on a disk are slow, fail or lie. */
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import type { PortStep } from '../../harness/contracts/ports.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { choiceParameter, integerParameter } from './parameters.ts'
 import { FILES, filesOf } from './real-files.ts'
 
 const MISHAPS = ['slow', 'fail-sync', 'slow-read', 'slow-write', 'fail-read', 'fail-write'] as const
@@ -20,18 +14,35 @@ const DELAYS_US = [5_000, 50_000, 200_000, 1_000_000] as const
 const TOLERABLE_DELAYS_US = [5_000, 50_000, 200_000] as const
 /** The delay of a slow disk if a plan does not give one. */
 const PLAN_DELAY_US = 200_000
-/** The longest fsync delay is one minute. */
-const DELAY_US_MAX = 60_000_000
 
+export const DISK_FAULT = {
+  group: 'none',
+  needs: ['disk'],
+  targets: TARGETS,
+  verify: ({ id, hit }) => [{ port: 'disk', fault: id, nodes: hit }],
+  heal: ({ id }) => [{ port: 'disk', do: 'reset', fault: id }],
+} satisfies Partial<BuiltInFamily>
+
+const PARAMETERS = {
+  mishap: { choices: MISHAPS, help: 'Each fsync is slow, or the next one fails. The others need containers.' },
+  delayUs: { min: 1, max: 60_000_000, help: 'The delay that is added to each slow call.' },
+  ...FILES,
+}
+
+/**
+ * The fault `disk` makes fsync slow on some nodes, or makes their next fsync fail with EIO. On containers it
+ * can also make reads or writes slow, or make all of them fail. The data that a failed
+ * fsync should have covered stays in doubt permanently ("Can Applications Recover from fsync Failures?", USENIX ATC
+ * 2020).
+ */
 export const disk: BuiltInFamily = {
+  ...DISK_FAULT,
   type: 'disk',
   summary: 'makes fsync slow or fail with EIO, and on containers also reads and writes',
-  group: 'none',
   // The fault counts as stopping a node, because a node exits when an fsync fails.
   effects: ['slows', 'stops-node'],
   sentence: 'The disk of {nodes} was faulty',
-  needs: ['disk'],
-  targets: TARGETS,
+  parameters: PARAMETERS,
   plan(random, target) {
     const mishap = random.pick(['slow', 'fail-sync'] as const)
     return { type: 'disk', target, parameters: { mishap, delayUs: mishap === 'slow' ? random.pick(DELAYS_US) : 0 } }
@@ -49,11 +60,8 @@ export const disk: BuiltInFamily = {
       return { type: 'disk', target, parameters: { mishap, delayUs: isFailure(mishap) ? 0 : random.pick(delays) } }
     },
   },
-  moreParameters: { mishap: MISHAPS, ...FILES },
   planDefaults: (given) => (isFailure(given['mishap']) ? { delayUs: 0 } : { mishap: 'slow', delayUs: PLAN_DELAY_US }),
   apply: (applied) => [stepOf(applied)],
-  verify: ({ id, hit }) => [{ port: 'disk', fault: id, nodes: hit }],
-  heal: ({ id }) => [{ port: 'disk', do: 'reset', fault: id }],
 }
 
 function isFailure(mishap: unknown): mishap is `fail-${string}` {
@@ -61,10 +69,38 @@ function isFailure(mishap: unknown): mishap is `fail-${string}` {
 }
 
 function stepOf({ id, fault, hit }: AppliedFault): PortStep {
-  const mishap = choiceParameter(fault, 'mishap', MISHAPS)
+  const mishap = readParameter(fault, PARAMETERS, 'mishap')
   const place = { fault: id, nodes: hit, ...filesOf(fault) }
   if (isFailure(mishap)) return { port: 'disk', do: mishap, ...place }
-  const delayUs = integerParameter(fault, 'delayUs', 1, DELAY_US_MAX)
+  const delayUs = readParameter(fault, PARAMETERS, 'delayUs')
   const call = mishap === 'slow-read' ? 'read' : 'write'
   return { port: 'disk', do: 'slow', ...place, delayUs, ...(mishap !== 'slow' && { call }) }
+}
+
+/**
+ * The fault `lying-disk` makes some nodes' disks acknowledge fsync without persisting anything, like a drive that does
+ * not flush its cache. The damage appears only after a power loss, and no system tolerates it on a majority. It follows
+ * Jepsen's use of LazyFS.
+ */
+export const lyingDisk: BuiltInFamily = {
+  ...DISK_FAULT,
+  type: 'lying-disk',
+  summary: 'acknowledges fsync without persisting anything; takes effect when power is lost',
+  beyondPromises: true,
+  plan: (_random, target) => ({ type: 'lying-disk', target, parameters: {} }),
+  parameters: FILES,
+  apply: ({ id, fault, hit }) => [{ port: 'disk', do: 'lie', fault: id, nodes: hit, ...filesOf(fault) }],
+}
+
+/** The fault `full-disk` makes every call that needs more space fail with ENOSPC, until healing frees the space again. */
+export const fullDisk: BuiltInFamily = {
+  ...DISK_FAULT,
+  type: 'full-disk',
+  summary: 'fails writes that need more space with ENOSPC; not in the simulator',
+  // Many servers exit when they cannot write.
+  effects: ['stops-node'],
+  sentence: 'The disk of {nodes} was full',
+  whyNotSimulated: 'simulated disks have no size',
+  plan: (_random, target) => ({ type: 'full-disk', target, parameters: {} }),
+  apply: ({ id, hit }) => [{ port: 'disk', do: 'fill', fault: id, nodes: hit }],
 }

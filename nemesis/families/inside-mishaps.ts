@@ -1,8 +1,18 @@
 /** The faults `exec` and `kill-process` do what an operator does in a shell on a node. */
 import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { PlanFamily } from './built-in-family.ts'
 import { kill } from './kill.ts'
-import { commandParameter, textParameter } from './parameters.ts'
+
+const COMMAND = {
+  command: {
+    example: 'rabbitmqctl stop_app',
+    mayBeList: true,
+    isRequired: true,
+    help: 'A text is run by `sh -c`. A list gives a program and its arguments.',
+  },
+}
+const NAME = { name: { example: 'epmd', isRequired: true, help: 'The name that `ps -o comm` shows.' } }
 
 export const exec: PlanFamily = {
   type: 'exec',
@@ -12,10 +22,12 @@ export const exec: PlanFamily = {
   targets: TARGETS,
   endsAtOnce: true,
   plan: (_random, target) => ({ type: 'exec', target, parameters: {} }),
-  moreParameters: { command: ['rabbitmqctl stop_app'] },
-  apply: ({ id, fault, hit }) => [
-    { port: 'inside', do: 'run', fault: id, nodes: hit, command: commandParameter(fault, 'command') },
-  ],
+  parameters: COMMAND,
+  apply({ id, fault, hit }) {
+    const given = readParameter(fault, COMMAND, 'command')
+    const command = typeof given === 'string' ? ['sh', '-c', given] : given.map(String)
+    return [{ port: 'inside', do: 'run', fault: id, nodes: hit, command }]
+  },
   verify: ({ id, hit }) => [{ port: 'inside', fault: id, nodes: hit }],
   heal: () => [],
 }
@@ -27,9 +39,9 @@ export const killProcess: PlanFamily = {
   needs: ['inside', 'process'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'kill-process', target, parameters: {} }),
-  moreParameters: { name: ['epmd'] },
+  parameters: NAME,
   apply: ({ id, fault, hit }) => [
-    { port: 'inside', do: 'kill-named', fault: id, nodes: hit, name: textParameter(fault, 'name') },
+    { port: 'inside', do: 'kill-named', fault: id, nodes: hit, name: readParameter(fault, NAME, 'name') },
   ],
   verify: exec.verify,
   heal: kill.heal,

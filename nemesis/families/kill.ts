@@ -16,7 +16,12 @@ export const kill: BuiltInFamily = {
   needs: ['process'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'kill', target, parameters: {} }),
-  moreParameters: { reset: [false, true] },
+  parameters: {
+    reset: {
+      choices: [false, true],
+      help: 'If true, peers in containers learn of the death at once, even across a cut, and what the server had not sent is gone.',
+    },
+  },
   apply: ({ hit, fault }) => [
     { port: 'process', do: 'kill', nodes: hit, ...(fault.parameters['reset'] === true && { reset: true }) },
   ],

@@ -6,9 +6,13 @@
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { type Grudge, TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { DIRECTIONS, isolate, separate } from './grudge.ts'
-import { choiceParameter } from './parameters.ts'
+
+export const DIRECTION = {
+  direction: { choices: DIRECTIONS, help: 'The nodes receive inbound packets, and send outbound ones.' },
+}
 
 export const partition: BuiltInFamily = {
   type: 'partition',
@@ -18,6 +22,7 @@ export const partition: BuiltInFamily = {
   needs: ['links'],
   targets: TARGETS,
   minNodes: 2,
+  parameters: DIRECTION,
   plan(random, target) {
     // A third of the partitions are one-way, which is rarer in practice but harder for a system to handle. The target
     // 'all' always cuts both directions.
@@ -35,6 +40,6 @@ export const partition: BuiltInFamily = {
  * every link.
  */
 export function linksOf({ fault, hit, nodes }: AppliedFault): Grudge {
-  const direction = choiceParameter(fault, 'direction', DIRECTIONS)
+  const direction = readParameter(fault, DIRECTION, 'direction')
   return hit.length === nodes.length ? separate(nodes.map((node) => [node])) : isolate(hit, nodes, direction)
 }

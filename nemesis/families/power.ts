@@ -5,9 +5,14 @@
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { choiceParameter } from './parameters.ts'
-import { drawSeed, seedOf } from './real-files.ts'
+import { drawSeed, SEED, seedOf } from './real-files.ts'
+
+const PARAMETERS = {
+  torn: { choices: [false, true], needsRealFiles: true, help: 'If true, a part of the unsynced data survives.' },
+  ...SEED,
+}
 
 export const power: BuiltInFamily = {
   type: 'power',
@@ -18,6 +23,7 @@ export const power: BuiltInFamily = {
   isInstant: true,
   needs: ['process', 'disk'],
   targets: TARGETS,
+  parameters: PARAMETERS,
   plan: (_random, target) => ({ type: 'power', target, parameters: {} }),
   onRealFiles: {
     plan(random, target) {
@@ -26,7 +32,6 @@ export const power: BuiltInFamily = {
     },
     planDefaults: (given) => (given['torn'] === true ? {} : { torn: false, seed: 0 }),
   },
-  moreParameters: { torn: [false, true], seed: [1] },
   apply: (applied) => [{ port: 'process', do: 'power', nodes: applied.hit, fault: applied.id, ...tearOf(applied) }],
   verify: ({ id, hit }) => [{ port: 'process', nodes: hit, state: 'dead', powerLoss: id }],
   heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
@@ -34,7 +39,5 @@ export const power: BuiltInFamily = {
 
 function tearOf(applied: AppliedFault): { readonly tornSeed?: number } {
   const { fault } = applied
-  return 'torn' in fault.parameters && choiceParameter(fault, 'torn', [false, true])
-    ? { tornSeed: seedOf(applied) }
-    : {}
+  return 'torn' in fault.parameters && readParameter(fault, PARAMETERS, 'torn') ? { tornSeed: seedOf(applied) } : {}
 }

@@ -6,14 +6,16 @@
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter } from './parameters.ts'
-import { linksOf } from './partition.ts'
+import { DIRECTION, linksOf } from './partition.ts'
 
 const MBIT = 1_000_000
-/** The range of bits per second. Below it even heartbeats are late, and above it no probe can measure the limit. */
-const SLOWEST = 8_000
-const FASTEST = 100 * MBIT
+const PARAMETERS = {
+  ...DIRECTION,
+  // Below this range even heartbeats are late, and above it no probe can measure the limit.
+  bitsPerSecond: { min: 8_000, max: 100 * MBIT, help: 'The bandwidth of each link.' },
+}
 
 export const rate: BuiltInFamily = {
   type: 'rate',
@@ -23,6 +25,7 @@ export const rate: BuiltInFamily = {
   needs: ['rate'],
   targets: TARGETS,
   minNodes: 2,
+  parameters: PARAMETERS,
   plan(random, target) {
     const direction = random.pick(['both', 'both', 'inbound', 'outbound'] as const)
     const bitsPerSecond = random.pick([MBIT, MBIT, 10 * MBIT])
@@ -37,5 +40,5 @@ export const rate: BuiltInFamily = {
 }
 
 function bitsPerSecondOf({ fault }: AppliedFault): number {
-  return integerParameter(fault, 'bitsPerSecond', SLOWEST, FASTEST)
+  return readParameter(fault, PARAMETERS, 'bitsPerSecond')
 }

@@ -5,16 +5,16 @@
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { whySimulatorLacks } from '../../harness/core/faults/disk-faults.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter, textParameter } from './parameters.ts'
 
 type Family = FaultFamily & Partial<BuiltInFamily>
 
-const SEED_MAX = 2 ** 31 - 1
-
-/** An example value of the parameter `files`. A plan may set that parameter, but random faults never do. */
-export const FILES = { files: ['*.wal'] } as const
+export const FILES = { files: { example: '*.wal', needsRealFiles: true, help: 'Only files that match are hit.' } }
+export const SEED = {
+  seed: { min: 0, max: 2 ** 31 - 1, needsRealFiles: true, help: 'The seed that chooses which data is damaged.' },
+}
 
 /** Returns the fault type for this runtime. In containers, `onRealFiles` overrides its random parameters and defaults. */
 export function familyOn(runtime: 'sim' | 'containers', family: Family): FaultFamily {
@@ -29,9 +29,7 @@ export function whyNeverSimulated(family: Family): string | undefined {
 /** Returns why the simulator cannot inject this fault, or undefined if it can. */
 export function whyNotSimulated(family: Family, applied: AppliedFault): string | undefined {
   const steps = family.apply(applied).filter((step) => 'port' in step && step.port === 'disk')
-  const ignored = Object.keys(family.moreParameters ?? {}).find(
-    (name) => name !== 'mishap' && name in applied.fault.parameters,
-  )
+  const ignored = Object.keys(applied.fault.parameters).find((name) => family.parameters?.[name]?.needsRealFiles)
   if (ignored !== undefined) return `'${ignored}' needs real files, which simulated nodes do not have`
   return steps.map(whySimulatorLacks).find((why) => why !== undefined)
 }
@@ -42,9 +40,9 @@ export function drawSeed(random: Random): number {
 
 /** A fault without a seed, such as one of a schedule that a user wrote, uses its id as the seed. */
 export function seedOf({ id, fault }: AppliedFault): number {
-  return 'seed' in fault.parameters ? integerParameter(fault, 'seed', 0, SEED_MAX) : id
+  return 'seed' in fault.parameters ? readParameter(fault, SEED, 'seed') : id
 }
 
 export function filesOf(fault: Fault): { readonly files?: string } {
-  return 'files' in fault.parameters ? { files: textParameter(fault, 'files') } : {}
+  return 'files' in fault.parameters ? { files: readParameter(fault, FILES, 'files') } : {}
 }

@@ -13,20 +13,21 @@
 
 import type { FaultStep } from '../../harness/contracts/nemesis.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
-import { Random } from '../../harness/core/random.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter } from './parameters.ts'
+import { ORDER, ORDER_MAX, shuffleNodes } from './order.ts'
 
 const ROUNDS = [2, 3, 4] as const
 const DOWN_MS = [0, 50, 200] as const
 const UP_MS = [20, 100, 500] as const
-/** The longest gap between a kill and a start, or the reverse, is one minute. */
-const GAP_MS_MAX = 60_000
-const ROUNDS_MAX = 100
-
-const ORDERS = 2 ** 32
 /** The time that a restarted node gets to answer before the next node is killed. etcd takes about one second. */
 const READY_MS = 5_000
+
+const PARAMETERS = {
+  rounds: { min: 1, max: 100, help: 'The number of restarts before the last kill.' },
+  downMs: { min: 0, max: 60_000, help: 'The time from a kill to the restart.' },
+  upMs: { min: 0, max: 60_000, help: 'The time from a restart to the next kill.' },
+}
 
 export const restartStorm: BuiltInFamily = {
   type: 'restart-storm',
@@ -35,15 +36,16 @@ export const restartStorm: BuiltInFamily = {
   effects: ['stops-node'],
   needs: ['process'],
   targets: TARGETS,
+  parameters: PARAMETERS,
   plan: (random, target) => ({
     type: 'restart-storm',
     target,
     parameters: { rounds: random.pick(ROUNDS), downMs: random.pick(DOWN_MS), upMs: random.pick(UP_MS) },
   }),
   apply({ fault, hit }) {
-    const rounds = integerParameter(fault, 'rounds', 1, ROUNDS_MAX)
-    const downMs = integerParameter(fault, 'downMs', 0, GAP_MS_MAX)
-    const upMs = integerParameter(fault, 'upMs', 0, GAP_MS_MAX)
+    const rounds = readParameter(fault, PARAMETERS, 'rounds')
+    const downMs = readParameter(fault, PARAMETERS, 'downMs')
+    const upMs = readParameter(fault, PARAMETERS, 'upMs')
     const round = [...restart(hit, downMs), { do: 'wait', ms: upMs } as const]
     return [...Array.from({ length: rounds }, () => round).flat(), kill(hit)]
   },
@@ -59,19 +61,20 @@ export const rollingRestart: BuiltInFamily = {
   needs: ['process'],
   targets: ['all'],
   minNodes: 2,
+  parameters: { ...ORDER, downMs: PARAMETERS.downMs },
   plan: (random, target) => ({
     type: 'rolling-restart',
     target,
-    parameters: { order: random.integer(0, ORDERS - 1), downMs: random.pick(DOWN_MS) },
+    parameters: { order: random.integer(0, ORDER_MAX), downMs: random.pick(DOWN_MS) },
   }),
   apply({ fault, hit }) {
-    const downMs = integerParameter(fault, 'downMs', 0, GAP_MS_MAX)
-    const order = orderOf(integerParameter(fault, 'order', 0, ORDERS - 1), hit)
+    const downMs = readParameter(fault, PARAMETERS, 'downMs')
+    const order = shuffleNodes(fault, hit)
     const turns = order.slice(0, -1).map((node) => [...restart([node], downMs), READY])
     return [...turns.flat(), kill(order.slice(-1))]
   },
   verify({ fault, hit }) {
-    const order = orderOf(integerParameter(fault, 'order', 0, ORDERS - 1), hit)
+    const order = shuffleNodes(fault, hit)
     return [
       { port: 'process', nodes: order.slice(-1), state: 'dead' },
       { port: 'process', nodes: order.slice(0, -1), state: 'running' },
@@ -94,8 +97,4 @@ function restart(nodes: readonly string[], downMs: number): readonly FaultStep[]
 
 function kill(nodes: readonly string[]): FaultStep {
   return { port: 'process', do: 'kill', nodes }
-}
-
-function orderOf(order: number, hit: readonly string[]): readonly string[] {
-  return Random.stream(order, 'order').shuffle(hit)
 }

@@ -16,14 +16,13 @@
 
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Grudge, Target } from '../../harness/core/faults/fault.ts'
-import { Random } from '../../harness/core/random.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { isolate } from './grudge.ts'
 import { bridge as bridgeOf, halves as halvesOf, minorityThird as minorityThirdOf } from './grudge-shapes.ts'
 import { majoritiesRing as majoritiesRingOf } from './majorities-ring.ts'
-import { choiceParameter, integerParameter } from './parameters.ts'
-
-const ORDERS = 2 ** 32
+import { ORDER, ORDER_MAX, shuffleNodes } from './order.ts'
+import { DIRECTION } from './partition.ts'
 
 export const halves = shaped('halves', 'cuts the network in two halves', ['one', 'leader', 'all'], 2, halvesOf)
 
@@ -51,6 +50,8 @@ export const minorityThird = shaped(
   minorityThirdOf,
 )
 
+const ONE_WAY = { direction: { ...DIRECTION.direction, choices: ['inbound', 'outbound'] } } as const
+
 export const oneWay: BuiltInFamily = {
   type: 'one-way',
   summary: 'cuts nodes off from the others in one direction only',
@@ -58,14 +59,13 @@ export const oneWay: BuiltInFamily = {
   needs: ['links'],
   targets: ['one', 'minority', 'leader'],
   minNodes: 2,
+  parameters: ONE_WAY,
   plan: (random, target) => ({
     type: 'one-way',
     target,
     parameters: { direction: random.pick(['inbound', 'outbound'] as const) },
   }),
-  ...cutting(({ fault, hit, nodes }) =>
-    isolate(hit, nodes, choiceParameter(fault, 'direction', ['inbound', 'outbound'])),
-  ),
+  ...cutting(({ fault, hit, nodes }) => isolate(hit, nodes, readParameter(fault, ONE_WAY, 'direction'))),
 }
 
 /**
@@ -87,7 +87,8 @@ function shaped(
     targets,
     minNodes,
     hitsChosen: true,
-    plan: (random, target) => ({ type, target, parameters: { order: random.integer(0, ORDERS - 1) } }),
+    parameters: ORDER,
+    plan: (random, target) => ({ type, target, parameters: { order: random.integer(0, ORDER_MAX) } }),
     ...cutting((applied) => inOrder(shape(orderOf(applied)), applied.nodes)),
   }
 }
@@ -101,9 +102,8 @@ function cutting(grudgeOf: (applied: AppliedFault) => Grudge): Pick<FaultFamily,
 }
 
 function orderOf({ fault, hit, nodes }: AppliedFault): readonly string[] {
-  const order = integerParameter(fault, 'order', 0, ORDERS - 1)
   const others = nodes.filter((node) => !hit.includes(node))
-  return [...hit, ...Random.stream(order, 'order').shuffle(others)]
+  return [...hit, ...shuffleNodes(fault, others)]
 }
 
 /** Lists the grudge's cuts in the order of the nodes, so that equivalent grudges are equal values. */

@@ -2,7 +2,9 @@
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 
 /** `spread` gives each node a different skew. schedule/clock-skew.ts sets it, as a random draw would change existing seeds' faults. */
-export const SPREAD = { spread: [false, true] } as const
+export const SPREAD = {
+  spread: { choices: [false, true], help: 'If true, the nodes get 1, -1/2, 1/3 and so on of the offset or rate.' },
+}
 
 type Share = { readonly nodes: readonly string[]; readonly of: (amount: number) => number }
 

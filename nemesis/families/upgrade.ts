@@ -3,11 +3,8 @@
  * other families hit a cluster with mixed versions.
  */
 
-import { Random } from '../../harness/core/random.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { integerParameter } from './parameters.ts'
-
-const ORDER_MAX = 2 ** 32 - 1
+import { ORDER, ORDER_MAX, shuffleNodes } from './order.ts'
 
 export const upgrade: BuiltInFamily = {
   type: 'upgrade',
@@ -16,11 +13,9 @@ export const upgrade: BuiltInFamily = {
   group: 'none',
   needs: ['version'],
   targets: ['all'],
+  parameters: ORDER,
   plan: (random, target) => ({ type: 'upgrade', target, parameters: { order: random.integer(0, ORDER_MAX) } }),
-  apply({ id, fault, hit }) {
-    const nodes = Random.stream(integerParameter(fault, 'order', 0, ORDER_MAX), 'order').shuffle(hit)
-    return [{ port: 'version', do: 'next', fault: id, nodes }]
-  },
+  apply: ({ id, fault, hit }) => [{ port: 'version', do: 'next', fault: id, nodes: shuffleNodes(fault, hit) }],
   verify: ({ id }) => [{ port: 'version', fault: id }],
   heal: ({ id }) => [{ port: 'version', do: 'end', fault: id }],
 }

@@ -1,17 +1,18 @@
 /**
  * Generates the JSON Schema that gives editors completion for plans, from the tables that the reader uses. It is draft 7, which editors
- * support best. It cannot compare times or check the range of a parameter, so the reader refuses some plans that it accepts.
+ * support best. It cannot compare times or check the range of a value with a unit, so the reader refuses some plans that it accepts.
  */
-import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Units } from '../../harness/core/amount.ts'
 import { NANOSECONDS } from '../../harness/core/duration.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../../harness/core/faults/disk-faults.ts'
+import { helpText, type Parameter } from '../../harness/core/plan/declaration.ts'
 import * as grammar from '../../harness/core/plan/grammar.ts'
-import { parameterKeys } from '../../harness/core/plan/parameters.ts'
+import { type Planner, parameterKeys, parametersOf } from '../../harness/core/plan/parameters.ts'
+import { shortName, unitOf } from '../../harness/core/plan/quantity.ts'
 import { IT, NODE_WORDS } from '../../harness/core/plan/step.ts'
 import { MESSAGE_TYPES } from '../../harness/core/raft/message.ts'
+import { familyOn } from '../../nemesis/families/real-files.ts'
 import { BUILT_IN_FAMILIES, MISHAPS } from '../../nemesis/index.ts'
-import { type DescribedParameter, describedParameters } from './plan-parameters.ts'
 
 export const PLAN_SCHEMA_FILE = 'nemesis/plan.schema.json'
 
@@ -89,27 +90,33 @@ function triggerSchema(): Schema {
   return anyOf({ enum: grammar.TRIGGER_WORDS }, mapping({ ...kinds, ...ofFile, ...WHERE }, rules))
 }
 
-function parametersSchemas(family: FaultFamily): Schemas {
-  const parameters = describedParameters(family)
-  const valuesOf = (key: string, { name, unit, examples, isText }: DescribedParameter): readonly Schema[] => [
-    ...(unit === undefined ? [] : [quantity(unit.units, '+-', unit.example)]),
-    ...(name === 'command' ? [{ type: 'array', minItems: 1 }] : []),
-    ...(key === name
-      ? [typeof examples[0] === 'number' ? { type: 'integer' } : isText ? GLOB : { enum: examples }]
-      : []),
+/** Returns the schemas of a parameter's values without a unit. `drawn` has 0 if runs write that for a parameter that a fault does not use. */
+function valueSchemas(parameter: Parameter, drawn: readonly unknown[] = []): readonly Schema[] {
+  if ('choices' in parameter) return [{ enum: parameter.choices }]
+  if ('example' in parameter) return [GLOB, ...(parameter.mayBeList ? [{ type: 'array', minItems: 1 }] : [])]
+  return [
+    {
+      type: 'integer',
+      minimum: drawn.includes(0) ? Math.min(0, parameter.min) : parameter.min,
+      maximum: parameter.max,
+    },
   ]
-  return Object.fromEntries(
-    parameterKeys(family).map((key) => {
-      const meant = parameters.filter(({ name, short }) => key === name || key === short)
+}
+
+function parametersSchemas(owner: Planner): Schemas {
+  const schemaOf = (key: string): Schema => {
+    const meant = Object.entries(owner.parameters ?? {}).filter(([name]) => key === name || key === shortName(name))
+    if (meant.length === 0) throw new Error(`Declare '${key}' in the \`parameters\` of ${owner.type}.`)
+    const values = meant.flatMap(([name, parameter]) => {
+      const unit = unitOf(name)
       return [
-        key,
-        {
-          description: meant.map(({ meaning }) => meaning).join(' '),
-          ...anyOf(...meant.flatMap((one) => valuesOf(key, one))),
-        },
+        ...(unit === undefined ? [] : [quantity(unit.units, '+-', unit.example)]),
+        ...(key === name ? valueSchemas(parameter, parametersOf(owner).get(name)) : []),
       ]
-    }),
-  )
+    })
+    return { description: meant.map(([, parameter]) => helpText(parameter)).join(' '), ...anyOf(...values) }
+  }
+  return Object.fromEntries(parameterKeys(owner).map((key) => [key, schemaOf(key)]))
 }
 
 /** Returns the schema rule that a step with this action may have only the keys in `own` and the keys common to all steps. */
@@ -125,25 +132,18 @@ function onlyBeside(
 }
 
 function verbRules(): readonly Schema[] {
-  const lasting = Object.keys(grammar.LASTING_KEYS)
-  const port = { description: 'Only the packets to and from this TCP port are affected.', ...COUNT }
-  const ofFamily = (family: FaultFamily): Schema => {
-    const parameters = parametersSchemas(family)
-    // A key such as 'rate' names a fault family, except in a step of another family that has a parameter of that name.
-    const takers = BUILT_IN_FAMILIES.filter((other) => parameterKeys(other).includes(family.type)).map(
-      ({ type }) => type,
-    )
-    return onlyBeside(family.type, [...lasting, 'was', 'with'], parameters, [...takers, 'fault'])
-  }
-  return [
-    ...[...BUILT_IN_FAMILIES, ...MISHAPS].map(ofFamily),
-    onlyBeside('isolate', [...lasting, 'was']),
-    onlyBeside('skew', [...lasting, 'was', 'by']),
-    onlyBeside('cut', lasting, { port }),
-    onlyBeside('lag', [...lasting, 'by'], { port }),
-    onlyBeside('elect', ['for']),
-    ...['heal', 'wait', 'choose', 'steps', 'parallel', 'await-ready', 'await-sync'].map((verb) => onlyBeside(verb, [])),
+  const keys = [...Object.keys(grammar.LASTING_KEYS), 'was', 'with']
+  const verbs = [
+    ...[...BUILT_IN_FAMILIES, ...MISHAPS].map((family) => ({ ...familyOn('containers', family), keys })),
+    // The parameters beside `fault` depend on the family that it names.
+    ...Object.entries(grammar.VERBS).flatMap(([type, verb]) => (verb.takes === 'family' ? [] : { ...verb, type })),
   ]
+  return verbs.map((verb) => {
+    // A key such as 'rate' is a verb, except in a step of another verb that has a parameter of that name.
+    const takers = verbs.filter((other) => parameterKeys(other).includes(verb.type)).map(({ type }) => type)
+    const unless = grammar.RESERVED_VERBS.includes(verb.type) ? [] : [...takers, 'fault']
+    return onlyBeside(verb.type, verb.keys ?? [], parametersSchemas(verb), unless)
+  })
 }
 
 function stepSchema(): Schema {
@@ -151,6 +151,7 @@ function stepSchema(): Schema {
     listOf(NODES, { minItems: 2, maxItems: 2 }),
     mapping({ from: NODES, to: NODES }, { required: ['from', 'to'] }),
   )
+  const taken = { sides, time: TIME, steps: ref('steps'), parallel: ref('parallel'), family: { type: 'string' } }
   const verbs = {
     ...Object.fromEntries(
       [...BUILT_IN_FAMILIES, ...MISHAPS].map(({ type, summary }) => [
@@ -158,19 +159,15 @@ function stepSchema(): Schema {
         { description: `This fault ${summary}.`, allOf: [ref('hit')] },
       ]),
     ),
-    ...described(grammar.LATER_ACTION_KEYS, { lag: sides, 'await-ready': NODES, 'await-sync': NODES }),
-    ...described(grammar.ACTION_KEYS, {
-      isolate: ref('hit'),
-      skew: ref('hit'),
-      cut: sides,
-      heal: NODES,
-      wait: TIME,
-      choose: NODES,
-      elect: NODES,
-      steps: ref('steps'),
-      parallel: ref('parallel'),
-      fault: { type: 'string' },
-    }),
+    ...Object.fromEntries(
+      Object.entries(grammar.VERBS).map(([verb, { help, takes, family }]) => [
+        verb,
+        {
+          description: help,
+          allOf: [takes === undefined ? ref(family === undefined ? 'nodes' : 'hit') : taken[takes]],
+        },
+      ]),
+    ),
   }
   const timing = described(grammar.TIMING_KEYS, {
     at: { allOf: [TIME, { not: { type: 'string', pattern: '^[+]' } }] },

@@ -1,37 +1,44 @@
 /** Generates the sections of docs/generated/nemeses.md that are about plans. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { helpText, validValuesText } from '../../harness/core/plan/declaration.ts'
+import { VERBS } from '../../harness/core/plan/grammar.ts'
+import { shortName } from '../../harness/core/plan/quantity.ts'
 import { loadPlanFile } from '../../harness/plugins/plan-file.ts'
 import { BUILT_IN_FAMILIES, MISHAPS } from '../../nemesis/index.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'
-import { type DescribedParameter, describedParameters } from './plan-parameters.ts'
 
 const SHIPPED = join(import.meta.dirname, '../../nemesis/plans')
 
 export function parametersSection(): string {
   const rows = new Map<string, { readonly cells: readonly string[]; readonly families: string[] }>()
-  for (const family of [...BUILT_IN_FAMILIES, ...MISHAPS])
-    for (const parameter of describedParameters(family)) {
-      const { name, short, meaning } = parameter
-      const cells = [codes([...new Set([short, name])]), valuesOf(parameter), plain(meaning)]
+  const verbs = Object.entries(VERBS).map(([type, verb]) => ({ ...verb, type }))
+  for (const family of [...BUILT_IN_FAMILIES, ...MISHAPS, ...verbs])
+    for (const [name, parameter] of Object.entries(family.parameters ?? {})) {
+      const cells = [
+        codes([...new Set([shortName(name), name])]),
+        plain(validValuesText(name, parameter)),
+        plain(helpText(parameter)),
+      ]
       const families = [...(rows.get(cells.join())?.families ?? []), family.type]
       rows.set(cells.join(), { cells, families })
     }
   return [
+    verbsSection(),
     '\n## Parameters in plans\n\n',
     'A step of a [plan](../reference/plans.md#parameters) may give these. Where two names are listed, the first takes a value with a\n',
-    'unit, and the second also takes a number in the unit that it ends with. A family that is not listed has no parameters.\n\n',
+    'unit, and the second also takes a number in the unit that it ends with. A verb that is not listed has no parameters.\n\n',
     markdownTable(
-      ['families', 'parameter', 'values', 'meaning'],
+      ['verbs', 'parameter', 'values', 'meaning'],
       [...rows.values()].map(({ cells, families }) => [codes(families), ...cells]),
     ),
   ].join('')
 }
 
-function valuesOf({ unit, examples, isText }: DescribedParameter): string {
-  if (isText) return `such as ${codes(examples.map(String))}`
-  if (unit !== undefined) return `such as ${code(unit.example)}`
-  return typeof examples[0] === 'number' ? 'a whole number' : codes(examples.map(String))
+function verbsSection(): string {
+  const rows = Object.entries(VERBS).map(([verb, { help, keys = [] }]) => [code(verb), plain(help), codes(keys)])
+  const table = markdownTable(['verb', 'what it does', 'keys beside it'], rows)
+  return `\n## Verbs of plans\n\nEvery family is a verb of [plans](../reference/plans.md#actions), and so are these.\n\n${table}`
 }
 
 export function shippedPlansSection(): string {

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { OPTION_FILES } from '../../scripts/docs/option-files.ts'
+import { PLAN_SCHEMA_FILE, planSchemaText } from '../../scripts/docs/plan-schema.ts'
+import { generatedSources } from '../../scripts/docs/plan-sources.ts'
 import { referencePages } from '../../scripts/docs/reference-pages.ts'
 import { ROOT } from '../support/source-files.ts'
 
@@ -34,5 +36,11 @@ describe('docs/generated', () => {
       return rows.filter((row) => cells(row) !== cells(head))
     })
     expect(broken).toEqual([])
+  })
+})
+
+describe('what is generated from the declarations of families and verbs', () => {
+  it.each([...generatedSources(), [PLAN_SCHEMA_FILE, planSchemaText()]])('is current in %s', (path, text) => {
+    expect(readFileSync(join(ROOT, path), 'utf8'), 'Run `npm run docs`, and commit what it writes.').toBe(text)
   })
 })

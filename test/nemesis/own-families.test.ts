@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { firstClockFault } from '../../checkers/leadership/finding.ts'
-import { FAMILIES_WITH_STEP, takesStep } from '../../harness/core/faults/conduct.ts'
+import { FAMILIES_WITH_STEP } from '../../harness/core/faults/built-in.generated.ts'
+import { takesStep } from '../../harness/core/faults/conduct.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import { Random } from '../../harness/core/random.ts'
 import { BUILT_IN_FAMILIES, faultFamily, MISHAPS } from '../../nemesis/index.ts'

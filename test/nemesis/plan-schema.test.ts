@@ -9,7 +9,7 @@ import { planText } from '../../harness/core/plan/write.ts'
 import { Random } from '../../harness/core/random.ts'
 import { parsePlanText } from '../../harness/plugins/plan-file.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
-import { PLAN_SCHEMA_FILE, planSchemaText } from '../../scripts/docs/plan-schema.ts'
+import { planSchemaText } from '../../scripts/docs/plan-schema.ts'
 import { codeBlocks } from '../support/markdown.ts'
 import { VALID_STEPS, WRONG_STEPS } from '../support/plan-samples.ts'
 import { typeErrors } from '../support/snippets.ts'
@@ -22,10 +22,6 @@ const validate = new Ajv({ strictTypes: false, keywords: ['patternErrorMessage']
 const accepts = (yaml) => validate(parse(yaml))
 
 describe('the JSON Schema of plans', () => {
-  it('is shipped as `npm run docs` writes it', () => {
-    expect(textOf(PLAN_SCHEMA_FILE)).toBe(planSchemaText())
-  })
-
   it('accepts the steps that the reader accepts', () => {
     expect(VALID_STEPS.map(([yaml]) => yaml).filter((yaml) => !accepts(`- ${yaml}`))).toEqual([])
   })
@@ -33,6 +29,16 @@ describe('the JSON Schema of plans', () => {
   it('refuses the steps that the reader refuses, at any depth', () => {
     const plans = WRONG_STEPS.flatMap(([yaml]) => [`- ${yaml}`, `{ time: 5s, parallel: [[{ steps: [${yaml}] }]] }`])
     expect(plans.filter(accepts)).toEqual([])
+  })
+
+  it('checks the declared range of a number, but accepts the 0 that runs write for an unused parameter', () => {
+    const steps = [
+      'cpu: n1, percent: 100',
+      'cpu: n1, percent: 101',
+      'restart-storm: n1, rounds: 0',
+      'bit-flip: n1, records: 0',
+    ]
+    expect(steps.map((step) => accepts(`- { ${step} }`))).toEqual([true, false, false, true])
   })
 
   it('accepts the shipped plans, and the faults that runs write', () => {
@@ -80,11 +86,13 @@ describe('the types of the verbs', () => {
       return `export const keys${i}: Record<keyof FamilyParameters['${family.type}'], 1> = { ${keys} }`
     })
     const code = `import { plan } from './harness/contracts/plan.ts'
-      import type { FamilyParameters } from './harness/contracts/plan-steps.ts'
+      import type { FamilyParameters } from './harness/contracts/plan-verbs.ts'
       import type { Verbs } from './harness/contracts/plan-verbs.ts'
       import type { Script } from './harness/contracts/script.ts'
       ${same.join('\n')}
       export function* script(t: Verbs): Script { yield* t.kill(yield* t.choose('leader')) }
+      declare const own: import('./harness/contracts/nemesis.ts').FaultFamily
+      const nap = { ...own, parameters: { gapMs: { min: 0, max: 9, help: '' } } }
       export const list = plan([{ packet: 'n1', loss: '2%', for: '3s' }])
       export const all = plan(function* (t) {
         const old = yield* t.isolate('leader')
@@ -96,6 +104,15 @@ describe('the types of the verbs', () => {
         yield* t.kill('n1', { loss: '2%' })
         // @ts-expect-error
         yield* t.until('new_leader')
+        yield* t.packet('n1', { reorder: '2%' })
+        yield* t.packet('n1', { reorder: '2ms' })
+        yield* t.fault(own, 'n1', { anything: [1], for: '1s' })
+        yield* t.fault('own', 'n1', { anything: [1] })
+        yield* t.fault(nap, 'n1', { gap: '5ms', for: '1s' })
+        // @ts-expect-error
+        yield* t.fault(nap, 'n1', { gap: '5%' })
+        // @ts-expect-error
+        yield* t.exec('n1', {})
       })`
     expect(typeErrors([{ page: '', file: 'verbs.ts', code }])).toBe('')
   }, 120_000)

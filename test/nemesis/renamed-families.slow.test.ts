@@ -12,7 +12,7 @@ import { familiesOf, ran, withFiles } from '../support/plan-runs.ts'
 
 const copyOf = (type) => `
 import { faultFamily } from '${new URL('../../nemesis/index.ts', import.meta.url)}'
-const { group, onRealFiles, moreParameters, ...family } = faultFamily('${type}')
+const { group, onRealFiles, parameters, ...family } = faultFamily('${type}')
 export default { ...family, type: 'mine' }`
 
 const clientOpsOf = ({ history }) => history.split('\n').filter((line) => !line.includes('"process":"nemesis"'))

@@ -123,6 +123,8 @@ export const WRONG_STEPS = [
   ['{ restart-storm: n1, rounds: two }', "'rounds' needs a number"],
   ['{ cut: [n1, n2, n3] }', 'needs two sides'],
   ['{ cut: { from: n1 } }', "'to' needs nodes"],
+  ['{ cut: [n1, n2], port: 70000 }', 'from 1 to 65535, but got 70000'],
+  ['{ elect: n1, flap: 1s, for: 2s }', "'flap' cannot go with 'elect'"],
   ['{ fault: kill }', "'nodes' needs nodes"],
 ]
 

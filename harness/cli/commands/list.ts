@@ -5,7 +5,7 @@
 
 import { FILE_MODELS } from '../../../checkers/history-file.ts'
 import { CHECKERS, OWN_MODELS } from '../../../checkers/index.ts'
-import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { FAULT_FAMILIES, MISHAPS } from '../../../nemesis/index.ts'
 import { targetsOf } from '../../../nemesis/targets.ts'
 import { counted, wrapped } from '../../../reports/format.ts'
 import { table } from '../../../reports/text/table.ts'
@@ -20,6 +20,9 @@ import type { Workload } from '../../contracts/workload.ts'
 import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { AIMED } from '../../core/plan/aimed.ts'
+import { type DeclaredParameters, declaredParameters, helpText, validValuesText } from '../../core/plan/declaration.ts'
+import { VERBS } from '../../core/plan/grammar.ts'
+import { shortName } from '../../core/plan/quantity.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { loadPlanFile, readPlanText } from '../../plugins/plan-file.ts'
@@ -68,6 +71,14 @@ const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
     CRASH_POINTS_LISTING,
   ],
   plans: planListings,
+  verbs: () => [
+    ...Object.entries(VERBS).map(([name, verb]) => ({ name, summary: verb.help, details: parametersText(verb) })),
+    ...[...FAULT_FAMILIES, ...MISHAPS].map((family) => ({
+      name: family.type,
+      summary: `This fault ${family.summary}.`,
+      details: parametersText(family),
+    })),
+  ],
   checkers: () => CHECKERS.map((checker) => ({ ...checker, details: checkerDetails(checker) })),
   models: () => [...FILE_MODELS, ...OWN_MODELS],
 }
@@ -144,7 +155,16 @@ function familyDetails(family: FaultFamily): string {
     `targets (--nemesis ${type}:TARGET; without one, each in turn)\n${table(targets.map((target) => [target]))}`,
     onRequest.length === 0 ? '' : `on request, too\n${table(onRequest.map((target) => [target]))}`,
     `needs of the runtime\n${table(needs.map((port) => [port]))}`,
+    parametersText(family),
   ].join('')
+}
+
+function parametersText(owner: { readonly parameters?: DeclaredParameters }): string {
+  const rows = Object.entries(declaredParameters(owner)).flatMap(([name, parameter]) => [
+    [shortName(name), validValuesText(name, parameter)],
+    ['', helpText(parameter)],
+  ])
+  return rows.length === 0 ? '' : `parameters in plans\n${table(rows)}`
 }
 
 /** Returns the text of `ordeal list systems NAME`, which fits what a user needs to run the system on one screen. */

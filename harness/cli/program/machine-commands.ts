@@ -9,7 +9,7 @@ export function addList(program: Command, ended: Ended): void {
     .command('list')
     .summary('list systems, workloads, faults, checkers and so on')
     .description('Lists what ordeal has. With NAME, shows one in detail: settings, promises, outcomes.')
-    .argument('<kind>', 'systems, workloads, scenarios, nemeses, plans, checkers or models')
+    .argument('<kind>', 'systems, workloads, scenarios, nemeses, plans, verbs, checkers or models')
     .argument('[name]')
     .option('--all', 'with NAME: everything, such as the sources of promises')
     .action(async (kind, name, options) =>

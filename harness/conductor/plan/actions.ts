@@ -1,9 +1,10 @@
 /** Carries out the actions of a plan that touch the cluster: it chooses nodes, injects a fault, or heals. */
+
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { sparedBy, WHY_SPARED } from '../../contracts/takes-out.ts'
 import { HarnessError } from '../../core/errors.ts'
+import { FAMILY_VERBS } from '../../core/faults/built-in.generated.ts'
 import { dependsOnLeader, type Fault } from '../../core/faults/fault.ts'
-import { MISHAP_VERBS } from '../../core/plan/grammar.ts'
 import { type Action, type NodeChoice, type Place, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Random } from '../../core/random.ts'
@@ -23,11 +24,13 @@ import {
   trueTarget,
 } from './node-choice.ts'
 import { ACTIVE_MAX, type Scope } from './scope.ts'
-import { seconds } from './step-log.ts'
+import { type StepLog, seconds } from './step-log.ts'
 import { type Bell, Group } from './waiting.ts'
 import type { WriteWatch } from './write-watch.ts'
 
 const FLAP_MIN_NS = 1_000_000
+/** The families that were added after plans could already heal a service by its name. */
+const LATER_FAMILIES = ['lag', ...FAMILY_VERBS.slice(FAMILY_VERBS.indexOf('full-disk') + 1)]
 
 export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
 
@@ -37,6 +40,7 @@ export type Stage = {
   readonly hasLeader: boolean
   readonly random: Random
   readonly faults: PlanFaults
+  readonly log: StepLog
   readonly bell: Bell
   readonly writes: WriteWatch
   /** Returns the fault family, or undefined if this run lacks it. With `isNeeded`, it may instead throw a Mistake that says why. */
@@ -66,7 +70,7 @@ export function contextOf({ host, roles, faults, random }: Stage, names: Scope, 
   return { nodes: host.nodes, roles, names, leader, faulty, random }
 }
 
-function* leaderFor(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
+function* askLeader(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
   if (!needsLeader(choice, scope)) return undefined
   if (!stage.hasLeader) throw noLeaders()
   return (yield { ask: 'leader' }).leader
@@ -97,7 +101,7 @@ export function* choose(
     if (isOver()) throw runEnded(step)
     const askedNs = host.nowNs()
     firstNs ??= askedNs
-    const leader = yield* leaderFor(stage, choices, scope)
+    const leader = yield* askLeader(stage, choices, scope)
     const sides = chooseEach(choices, { ...contextOf(stage, scope, leader), spared })
     // The two sides of a cut must together contain at least two different nodes.
     if (sides !== undefined && (!hasSides || new Set(sides.flat()).size > 1 || isUnknowable(stage, choices, scope)))
@@ -147,7 +151,7 @@ export function* inject(
   requireEarlier(stage, family, hit)
   const number = faults.nextFault()
   const random = stage.random.stream(`fault ${number}`)
-  const fault = faultOfAction(stage, family, action, sides, random, due.step.place)
+  const fault = drawFault(stage, family, action, sides, random, due.step.place)
   const isRemembered = action.do === 'fault' && action.was !== undefined
   const leading = isRemembered && dependsOnLeader(fault) ? (yield { ask: 'leader' }).leader : leader
   const target = isRemembered
@@ -198,7 +202,7 @@ function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: 
   return action.isOneWay && !`${asked} `.includes(` ${resolved} `) ? `${asked}, that is ${resolved}` : asked
 }
 
-function faultOfAction(
+function drawFault(
   { host, roles }: Stage,
   family: FaultFamily,
   action: FaultAction,
@@ -238,14 +242,14 @@ function tryFamily(ask: () => unknown): void {
 }
 
 /** Keeps the faults of one step in force, or flaps them, until their time is over, and then heals them. */
-export function* last(stage: Stage, [first, ...others]: readonly ActiveFault[], forNs: number): Task {
+export function* holdFaults(stage: Stage, [first, ...others]: readonly ActiveFault[], forNs: number): Task {
   const beside = new Group(stage.host)
-  for (const fault of others) beside.spawn(lastOne(stage, fault, forNs))
-  if (first !== undefined) yield* lastOne(stage, first, forNs)
+  for (const fault of others) beside.spawn(holdFault(stage, fault, forNs))
+  if (first !== undefined) yield* holdFault(stage, first, forNs)
   if (others.length > 0) yield* beside.join()
 }
 
-function* lastOne({ faults, bell, isOver, isRehearsal }: Stage, fault: ActiveFault, forNs: number): Task {
+function* holdFault({ faults, bell, isOver, isRehearsal }: Stage, fault: ActiveFault, forNs: number): Task {
   const endNs = fault.beganNs + forNs
   if (fault.flapNs !== undefined && !isRehearsal) yield* faults.flap(fault, fault.flapNs, endNs, isOver)
   yield* bell.until(() => isOver() || isEnding(fault), endNs)
@@ -290,8 +294,7 @@ function faultsMeant(
   if (named.length > 0) return own.filter(({ label }) => named.includes(label.fault))
   if (what === 'all') return own
   // If a service is named like a fault added later, such as 'backup', `heal` means the service, so that older plans keep working.
-  const isService =
-    [...MISHAP_VERBS, 'lag'].includes(what) && [...context.nodes, ...roleNames(context.roles)].includes(what)
+  const isService = LATER_FAMILIES.includes(what) && [...context.nodes, ...roleNames(context.roles)].includes(what)
   if (!isService && context.names.get(what) === undefined && stage.family(what) !== undefined)
     return own.filter(
       ({ label, writtenAs = label.family }) => writtenAs === what || (label.family === what && what.endsWith('-port')),

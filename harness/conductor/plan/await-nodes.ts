@@ -1,20 +1,20 @@
 /** Carries out `await-ready` and `await-sync`, with which a plan waits for a node as a careful operator does. */
-import { type NodeChoice, WITHIN_NS } from '../../core/plan/step.ts'
+import { type NodeAction, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
 import { choose, type Due, type Stage } from './actions.ts'
 import { Missed, Mistake, RunEnded } from './mistake.ts'
-import { type StepLog, seconds } from './step-log.ts'
+import { seconds } from './step-log.ts'
 
 const POLL_NS = 100_000_000
 
 /** The index that the nodes must reach. It is read once, because a follower under load never has the leader's very last entry. */
 type Goal = { index?: number }
 
-export function* awaitNodes(stage: Stage, choice: NodeChoice, due: Due, log: StepLog): Task<readonly string[]> {
-  const { host, bell, isOver } = stage
-  const { action, withinNs = WITHIN_NS } = due.step
-  const nodes = (yield* choose(stage, [choice], due)).sides.flat()
+export function* awaitNodes(stage: Stage, action: NodeAction, due: Due): Task<readonly string[]> {
+  const { host, bell, log, isOver } = stage
+  const { withinNs = WITHIN_NS } = due.step
+  const nodes = (yield* choose(stage, [action.nodes], due)).sides.flat()
   const [sinceNs, goal, asksSync] = [host.nowNs(), {}, action.do === 'await-sync']
   for (const node of nodes)
     for (;;) {

@@ -6,7 +6,7 @@
  *                  n1 | n2 n3     until a write succeeds again
  */
 import { listed } from '../../core/listed.ts'
-import { type Action, WITHIN_NS } from '../../core/plan/step.ts'
+import { type NodeAction, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import { nodesWithClients, nodesWithRole } from '../../core/roles.ts'
 import type { Task } from '../ask.ts'
@@ -16,13 +16,13 @@ import { Missed, Mistake, RunEnded } from './mistake.ts'
 import { seconds } from './step-log.ts'
 
 /** Returns the elected node, after the cuts have been healed. */
-export function* elect(stage: Stage, action: Action & { readonly do: 'elect' }, due: Due): Task<string> {
+export function* elect(stage: Stage, action: NodeAction<'elect'>, due: Due): Task<readonly string[]> {
   const { host, faults, bell, isOver } = stage
   const { sides, waitedNs } = yield* choose(stage, [action.nodes], due)
   const [node, second] = sides.flat()
   if (node === undefined || second !== undefined)
     throw new Mistake(`'${actionText(action)}' must name exactly one node`, 'Write `elect: follower` or `elect: n2`.')
-  const [helpers, behind] = yield* halvesBeside(stage, node, due)
+  const [helpers, behind] = yield* halveOtherVoters(stage, node, due)
   const cuts: ActiveFault[] = []
   function* cut(from: readonly string[], to: readonly string[], dueNs: number): Task {
     const text = `cut off ${listed(from)} to elect ${node}`
@@ -50,11 +50,11 @@ export function* elect(stage: Stage, action: Action & { readonly do: 'elect' }, 
     throw error
   }
   yield* healOldest()
-  return node
+  return [node]
 }
 
 /** Halves the other voters. The half that will commit a write with `node` gets the leader, to save an election, then fault-free nodes. */
-function* halvesBeside(stage: Stage, node: string, { scope }: Due): Task<readonly [string[], string[]]> {
+function* halveOtherVoters(stage: Stage, node: string, { scope }: Due): Task<readonly [string[], string[]]> {
   const { nodes, roles, faulty } = contextOf(stage, scope)
   const alike = nodesWithRole(nodes, roles, roles?.[nodes.indexOf(node)]?.role ?? '')
   // The voters are the nodes with this node's role. If each has its own role, as is common with compose, use the nodes with clients.

@@ -9,6 +9,7 @@ import {
   type Body,
   IT,
   NODE_WORDS,
+  type NodeAction,
   type PlanScript,
   type PlanStep,
   STEPS_MAX,
@@ -20,7 +21,7 @@ import {
 import { actionText, placeText, triggerText } from '../../core/plan/text.ts'
 import { overdueOf } from '../../core/results/overdue-steps.ts'
 import type { Task } from '../ask.ts'
-import { choose, contextOf, type Due, heal, last, type Stage } from './actions.ts'
+import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './actions.ts'
 import { awaitNodes } from './await-nodes.ts'
 import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
@@ -29,7 +30,7 @@ import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
 import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
-import { type StepLog, seconds } from './step-log.ts'
+import { seconds } from './step-log.ts'
 import { checkMessageNodes, type EventSource, type Fired } from './triggers.ts'
 import { Group } from './waiting.ts'
 
@@ -41,6 +42,18 @@ const ROUND_MIN_NS = 1_000_000
 const REHEARSAL_SLACK_NS = 50_000_000
 const NEVER = Number.POSITIVE_INFINITY
 
+/** Carries out a verb, and returns the nodes that `as` then names. */
+type Executor<Action> = (stage: Stage, action: Action, due: Due) => Task<readonly string[]>
+
+const EXECUTORS: { readonly [Verb in NodeAction['do']]: Executor<NodeAction<Verb>> } = {
+  *choose(stage, { nodes }, due) {
+    return (yield* choose(stage, [nodes], due)).sides.flat()
+  },
+  elect,
+  'await-ready': awaitNodes,
+  'await-sync': awaitNodes,
+}
+
 export class Interpreter {
   /** The steps that run in the background and that the end of the plans waits for. */
   readonly background: Group
@@ -49,17 +62,15 @@ export class Interpreter {
   hasEndlessStep = false
   readonly #stage: Stage
   readonly #events: EventSource
-  readonly #log: StepLog
   /** The steps that have been executed at least once. */
   readonly #executed = new Set<string>()
   #stepCount = 0
   #eventCount = 0
   #trapCount = 0
 
-  constructor(stage: Stage, events: EventSource, log: StepLog) {
+  constructor(stage: Stage, events: EventSource) {
     this.#stage = stage
     this.#events = events
-    this.#log = log
     this.background = new Group(stage.host)
     this.endless = new Group(stage.host)
   }
@@ -67,7 +78,7 @@ export class Interpreter {
   /** Executes a list of steps or a script in sequence, and returns the outcome of its last step. */
   *body(body: Body, scope: Scope): Done {
     let outcome: StepOutcome | undefined = this.#outcome(scope.get(IT) ?? [])
-    if (typeof body === 'function') return yield* this.#script(body, scope, outcome)
+    if (typeof body === 'function') return yield* this.#runScript(body, scope, outcome)
     const lasting = new Group(this.#stage.host)
     for (const [i, step] of body.entries()) {
       // A step with a fixed time (`at`) does not wait for the duration (`for`) of the previous step's fault to pass.
@@ -82,22 +93,22 @@ export class Interpreter {
   *step(step: PlanStep, scope: Scope, lasting?: Group): Done {
     const isEndless = step.times === 'forever'
     if (step.isBackground !== true && !isEndless)
-      return yield* this.#noting(step, scope, this.#timed(step, scope, lasting))
+      return yield* this.#noteMiss(step, scope, this.#schedule(step, scope, lasting))
     this.hasEndlessStep ||= isEndless
     const branch = scope.branch(step)
     const group = branch.isEndless ? this.endless : this.background
     // A background fault that is due now is injected before the next step, so that step can refer to it by name.
-    if (isImmediateFault(step)) return yield* this.#noting(step, scope, this.#timed(step, scope, group))
-    group.spawn(ignoring(this.#noting(step, branch, this.#timed(step, branch))))
+    if (isImmediateFault(step)) return yield* this.#noteMiss(step, scope, this.#schedule(step, scope, group))
+    group.spawn(dropResult(this.#noteMiss(step, branch, this.#schedule(step, branch))))
     return this.#outcome([])
   }
 
-  *#script(body: Body & ((event: StepOutcome) => PlanScript), scope: Scope, event: StepOutcome): Done {
-    const script = ofUser(scope, () => body(event))
+  *#runScript(body: Body & ((event: StepOutcome) => PlanScript), scope: Scope, event: StepOutcome): Done {
+    const script = callPlan(scope, () => body(event))
     let outcome: StepOutcome | undefined = event
     while (outcome !== undefined) {
       const answer: StepAnswer = { timeNs: this.#stage.host.nowNs(), outcome }
-      const { done, value: command } = ofUser(scope, () => script.next(answer))
+      const { done, value: command } = callPlan(scope, () => script.next(answer))
       if (done === true) break
       if (command?.do !== 'step')
         throw planThrew(scope, 'it yielded something that is no step. Call each verb with `yield*`')
@@ -106,7 +117,7 @@ export class Interpreter {
     return outcome
   }
 
-  *#noting(step: PlanStep, scope: Scope, task: Done): Done {
+  *#noteMiss(step: PlanStep, scope: Scope, task: Done): Done {
     try {
       return yield* task
     } catch (error) {
@@ -114,12 +125,12 @@ export class Interpreter {
       const isRepeatCutShort = error instanceof RunEnded && scope.isEndless && this.#executed.has(keyOf(step))
       // Do not suggest a longer run if this one was stopped early, for example at a violation.
       const hint = error instanceof RunEnded && this.#stage.isEarly() ? undefined : error.hint
-      if (!isRepeatCutShort) this.#log.doubt(scope.originOf(step), error.message, hint, error instanceof Mistake)
+      if (!isRepeatCutShort) this.#stage.log.doubt(scope.originOf(step), error.message, hint, error instanceof Mistake)
       return scope.plan.isAimed === true && !this.#stage.isOver() ? this.#outcome([]) : undefined
     }
   }
 
-  *#timed(step: PlanStep, scope: Scope, lasting?: Group): Done {
+  *#schedule(step: PlanStep, scope: Scope, lasting?: Group): Done {
     const { host } = this.#stage
     const { atNs, afterNs = 0, when } = step
     const reachedNs = host.nowNs()
@@ -133,20 +144,20 @@ export class Interpreter {
         `the step is due at ${seconds(atNs)}, but the steps before it last until ${seconds(reachedNs)}`,
         '`at` counts from the start of the run. Use `after` for a delay, or `background: true` on the step before.',
       )
-    if (when !== undefined) return yield* this.#reacting(step, when, scope, lasting)
+    if (when !== undefined) return yield* this.#react(step, when, scope, lasting)
     const dueNs = (atNs ?? reachedNs) + afterNs
     const isOnce = step.times === undefined && step.duringNs === undefined
-    return yield* isOnce ? this.#round({ step, scope, dueNs }, lasting) : this.#repeating(step, scope, dueNs)
+    return yield* isOnce ? this.#act({ step, scope, dueNs }, lasting) : this.#repeat(step, scope, dueNs)
   }
 
-  *#repeating(step: PlanStep, scope: Scope, firstNs: number): Done {
+  *#repeat(step: PlanStep, scope: Scope, firstNs: number): Done {
     const { host, bell, isOver } = this.#stage
     const { times, everyNs } = step
     const lastNs = firstNs + (step.duringNs ?? NEVER)
     let outcome: StepOutcome | undefined
     for (let round = 0, dueNs = firstNs; round < this.#roundsOf(step) && dueNs < lastNs; round++) {
       const events = this.#eventCount
-      outcome = yield* this.#round({ step, scope, dueNs })
+      outcome = yield* this.#act({ step, scope, dueNs })
       if (outcome === undefined || (scope.isEndless && isOver())) return outcome
       const isInstant = everyNs === undefined && events === this.#eventCount && host.nowNs() - dueNs < ROUND_MIN_NS
       if (this.#stage.isRehearsal && isInstant && typeof times !== 'number')
@@ -174,7 +185,7 @@ export class Interpreter {
    * Runs the step each time its triggering event occurs. Executions may overlap, so that a new leader is hit on time while the
    * old one is still paused. File operations come too fast for that, so the next is intercepted only after the step has ended.
    */
-  *#reacting(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: Group): Done {
+  *#react(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: Group): Done {
     const { host, bell, isOver, hasLeader } = this.#stage
     const { atNs = 0, afterNs = 0, times, duringNs } = step
     if (trigger.on === 'new-leader' && !hasLeader) throw noLeaders()
@@ -190,7 +201,7 @@ export class Interpreter {
     for (let count = 0; count < this.#roundsOf(step) && !rounds.hasFailed; count++) {
       const untilNs = count < needed ? Math.min(lastNs, host.nowNs() + withinNs) : lastNs
       const trap = trigger.on === 'file' ? new FileTrap(this.#trapCount++) : undefined
-      const event = yield* this.#nextEvent(step, trigger, scope, { reachedNs, untilNs }, trap)
+      const event = yield* this.#awaitEvent(step, trigger, scope, { reachedNs, untilNs }, trap)
       if (event === undefined && trap !== undefined) yield* trap.release()
       if (event === undefined && count >= needed) break
       if (event === undefined) {
@@ -204,7 +215,7 @@ export class Interpreter {
       branch.trap = trap ?? branch.trap
       branch.aimedNs = event.timeNs + afterNs
       const dueNs = Math.max(branch.aimedNs, reachedNs)
-      rounds.spawn(branch, this.#noting(step, branch, this.#round({ step, scope: branch, dueNs }, lasting)))
+      rounds.spawn(branch, this.#noteMiss(step, branch, this.#act({ step, scope: branch, dueNs }, lasting)))
       if (trap === undefined) continue
       yield* rounds.join()
       yield* trap.release()
@@ -219,7 +230,7 @@ export class Interpreter {
     return this.#executed.has(keyOf(step)) ? 'did not fire again' : 'never fired'
   }
 
-  *#nextEvent(
+  *#awaitEvent(
     step: PlanStep,
     trigger: Trigger,
     scope: Scope,
@@ -244,7 +255,7 @@ export class Interpreter {
     if (event === undefined) return undefined
     this.#eventCount += 1
     const times = { plannedNs: event.timeNs, beganNs: host.nowNs(), doneNs: host.nowNs() }
-    this.#log.add(scope.originOf(step), {
+    this.#stage.log.add(scope.originOf(step), {
       did: 'trigger',
       text: event.text ?? triggerText(trigger),
       nodes: event.node === '' ? [] : [event.node],
@@ -254,7 +265,7 @@ export class Interpreter {
     return event
   }
 
-  *#round(due: Due, lasting?: Group): Done {
+  *#act(due: Due, lasting?: Group): Done {
     const stage = this.#stage
     const { step, scope, dueNs } = due
     const { action } = step
@@ -268,36 +279,32 @@ export class Interpreter {
     switch (action.do) {
       case 'wait':
         if (step.atNs !== undefined && !stage.isOver())
-          this.#log.checkTime(scope.originOf(step), 'the step', stage.host.nowNs() - action.ns, dueNs)
-        return this.#named(due, step.when === undefined ? [] : (scope.get(IT) ?? []))
-      case 'choose':
-        return this.#named(due, (yield* choose(stage, [action.nodes], due)).sides.flat())
-      case 'elect':
-        return this.#named(due, [yield* elect(stage, action, due)])
-      case 'await-ready':
-      case 'await-sync':
-        return this.#named(due, yield* awaitNodes(stage, action.nodes, due, this.#log))
+          this.#stage.log.checkTime(scope.originOf(step), 'the step', stage.host.nowNs() - action.ns, dueNs)
+        return this.#finish(due, step.when === undefined ? [] : (scope.get(IT) ?? []))
       case 'heal':
-        return this.#named(due, yield* heal(stage, action.what, due))
+        return this.#finish(due, yield* heal(stage, action.what, due))
       case 'steps':
-        return yield* this.#group(action.bodies, due)
-      default: {
+        return yield* this.#runGroup(action.bodies, due)
+      case 'fault':
+      case 'cut': {
         const injected = yield* injectAll(stage, action, due)
         if (scope.trap !== undefined) yield* scope.trap.release()
         const [nodes, faults] = [injected[0]?.applied.hit ?? [], injected.map(({ label }) => label.fault)]
         scope.noteInjected({ nodes, faults })
-        const outcome = this.#named(due, nodes, faults)
+        const outcome = this.#finish(due, nodes, faults)
         const { forNs = injected[0]?.family.endsAtOnce && 0 } = action
         if (injected.length === 0 || forNs === undefined) return outcome
-        if (lasting === undefined) yield* last(stage, injected, forNs)
-        else lasting.spawn(last(stage, injected, forNs))
+        if (lasting === undefined) yield* holdFaults(stage, injected, forNs)
+        else lasting.spawn(holdFaults(stage, injected, forNs))
         return outcome
       }
+      default:
+        return this.#finish(due, yield* (EXECUTORS[action.do] as Executor<NodeAction>)(stage, action, due))
     }
   }
 
   /** Runs a group of steps. If the group is named with `as`, that name refers to all faults that its steps inject. */
-  *#group(bodies: readonly Body[], due: Due): Done {
+  *#runGroup(bodies: readonly Body[], due: Due): Done {
     const { step, scope } = due
     const branches = new Branches(this.#stage, scope)
     const injected: NonNullable<Scope['injected']> = []
@@ -309,7 +316,7 @@ export class Interpreter {
     const outcome = yield* branches.join()
     if (outcome === undefined) return undefined
     const nodes = new Set([outcome, ...injected].flatMap((each) => each.nodes))
-    return this.#named(
+    return this.#finish(
       due,
       [...nodes],
       injected.flatMap(({ faults }) => faults),
@@ -317,7 +324,7 @@ export class Interpreter {
   }
 
   /** Notes that the step has been executed, and binds its nodes to the name in its `as`, if it has one. */
-  #named({ step, scope }: Due, nodes: readonly string[], faults: readonly number[] = []): StepOutcome {
+  #finish({ step, scope }: Due, nodes: readonly string[], faults: readonly number[] = []): StepOutcome {
     const { as: name } = step
     this.#executed.add(keyOf(step))
     if (name === undefined) return this.#outcome(nodes)
@@ -336,7 +343,7 @@ function isImmediateFault({ action, atNs, when, afterNs, times, duringNs }: Plan
   return (action.do === 'fault' || action.do === 'cut') && (atNs ?? when ?? afterNs ?? times ?? duringNs) === undefined
 }
 
-export function* ignoring(task: Task<unknown>): Task {
+export function* dropResult(task: Task<unknown>): Task {
   yield* task
 }
 
@@ -353,7 +360,7 @@ function keyOf({ place, action }: PlanStep): string {
   return `${place?.file} ${place?.line} ${actionText(action)}`
 }
 
-function ofUser<Result>(scope: Scope, code: () => Result): Result {
+function callPlan<Result>(scope: Scope, code: () => Result): Result {
   try {
     return code()
   } catch (error) {

@@ -10,7 +10,7 @@ import type { Holder } from '../fault-steps.ts'
 import type { InForce, PlansBeside } from '../nemesis-script.ts'
 import type { Stage } from './actions.ts'
 import { PlanFaults } from './faults.ts'
-import { Interpreter, ignoring } from './interpreter.ts'
+import { dropResult, Interpreter } from './interpreter.ts'
 import { Mistake } from './mistake.ts'
 import { trueTarget } from './node-choice.ts'
 import { PointSearch } from './point-search.ts'
@@ -70,6 +70,7 @@ export class PlanRunner implements PlansBeside {
       hasLeader,
       random: Random.stream(seed, 'plan'),
       faults: this.faults,
+      log: this.log,
       bell,
       writes: new WriteWatch(),
       family,
@@ -77,7 +78,7 @@ export class PlanRunner implements PlansBeside {
       isRehearsal: rehearsed !== undefined,
       isEarly: () => host.nowNs() < this.endNs,
     }
-    this.interpreter = new Interpreter(this.#stage, rehearsed ?? this.#triggers, this.log)
+    this.interpreter = new Interpreter(this.#stage, rehearsed ?? this.#triggers)
   }
 
   /** The time at which the last plan ended, apart from steps that repeat forever. */
@@ -124,7 +125,8 @@ export class PlanRunner implements PlansBeside {
     const { interpreter, log } = this
     const { application } = this.#setting
     const scope = new Scope(plan)
-    if (plan.crashPoints === undefined || application === undefined) return ignoring(interpreter.body(plan.body, scope))
+    if (plan.crashPoints === undefined || application === undefined)
+      return dropResult(interpreter.body(plan.body, scope))
     const work = new WorkWatch(application.consumers)
     this.#work = work
     this.#search = new PointSearch({

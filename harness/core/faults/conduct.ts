@@ -2,28 +2,13 @@
  * Says what the faults of a family do, for the checkers that must know. A history gives only the family's name. The record therefore keeps
  * what the user's own families did, so that a later check needs none of their code.
  */
+import { FAMILIES_WITH_STEP } from './built-in.generated.ts'
 
 /** What a fault family does: the same as a built-in family, or a list of kinds of action such as 'process kill'. */
 type Conduct = { readonly sameAs: string } | { readonly steps: readonly string[] }
 
 /** What each user-defined fault family did: the same as a built-in family, or a list of actions such as 'process kill'. */
 export type OwnFamilies = { readonly [family: string]: Conduct }
-
-/** For each kind of action, the built-in families whose faults always perform it. A test compares this with their code. */
-export const FAMILIES_WITH_STEP = {
-  'process kill': ['kill', 'restart-storm', 'rolling-restart', 'graceful-stop', 'wipe', 'restore'],
-  'process power': ['power'],
-  'process pause': ['pause', 'backup'],
-  'data wipe': ['wipe'],
-  'data restore': ['restore'],
-  'clock set': ['clock'],
-  'clock jump': ['clock-jump'],
-  'wall-clock set': ['wall-jump', 'wall-drift', 'wall-strobe'],
-  'disk flip': ['bit-flip'],
-  'disk truncate': [],
-  'disk lie': ['lying-disk'],
-  'disk fail-sync': [],
-} as const
 
 export type StepKind = keyof typeof FAMILIES_WITH_STEP
 

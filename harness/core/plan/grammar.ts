@@ -1,4 +1,5 @@
 /** The keys that a plan may have, each with its description. The reader, the JSON Schema and the docs all use these tables. */
+import type { DeclaredParameters } from './declaration.ts'
 
 export const PLAN_KEYS = {
   summary: 'One line that says what the plan does.',
@@ -11,31 +12,78 @@ export const PLAN_KEYS = {
   parallel: 'Steps that run side by side. An item may be a list, which runs in sequence.',
 } as const
 
-/** The plan actions, such as `wait` and `heal`, that are not named after a fault type, each with its description. */
-export const ACTION_KEYS = {
-  isolate: 'Cuts the nodes off from all others, in both directions.',
-  skew: 'Sets the wall clocks of the nodes ahead or back, by the offset in `by`.',
-  cut: 'Cuts the links between two choices of nodes: [A, B] in both directions, or { from: A, to: B } in one.',
-  heal: 'Heals all faults of this plan, or those of a name, of a family or on some nodes.',
-  wait: 'Waits for this long.',
-  choose: 'Chooses nodes without hitting them, so that `as` can name them.',
-  elect: 'Makes this node the leader of a Raft cluster by cuts alone, and heals them. It needs a workload that writes.',
-  steps: PLAN_KEYS.steps,
-  parallel: PLAN_KEYS.parallel,
-  fault: 'Names a family whose name is also a key of plans. `nodes` chooses its nodes.',
-} as const
+export type VerbDeclaration = {
+  readonly help: string
+  /** What follows the verb. The default is a choice of nodes. */
+  readonly takes?: 'sides' | 'time' | 'steps' | 'parallel' | 'family'
+  /** The keys that may stand beside the verb, apart from its parameters and those of every step. */
+  readonly keys?: readonly (keyof typeof LASTING_KEYS | keyof typeof VERB_KEYS)[]
+  readonly parameters?: DeclaredParameters
+  /** The verb is short for a fault of this family. */
+  readonly family?: string
+}
 
-/** Plan actions added in a later release. A user's fault type or parameter of the same name takes precedence, so old plans still work. */
-export const LATER_ACTION_KEYS = {
-  lag: 'Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`.',
-  'await-ready': 'Waits until the nodes answer clients.',
-  'await-sync': 'Waits until the nodes answer clients, and have caught up with the others.',
-} as const
+/** These verbs act on a choice of nodes. A new one needs a row here, and a function in `EXECUTORS` of the interpreter. */
+const NODE_VERBS = {
+  choose: { help: 'Chooses nodes without hitting them, so that `as` can name them.' },
+  elect: {
+    help: 'Makes this node the leader by cuts alone, while a workload writes. `for` keeps the last cut that much longer.',
+    keys: ['for'],
+  },
+  'await-ready': { help: 'Waits until the nodes answer clients.' },
+  'await-sync': { help: 'Waits until the nodes answer clients, and have caught up with the others.' },
+} as const satisfies { readonly [verb: string]: VerbDeclaration & { takes?: never; keys?: readonly 'for'[] } }
+
+export type NodeVerbs = typeof NODE_VERBS
+
+export const TCP_PORT = { port: { min: 1, max: 65_535, help: 'Only packets to and from this TCP port are affected.' } }
+
+/** All verbs of plans, apart from the names of fault families. */
+export const VERBS: { readonly [verb: string]: VerbDeclaration } = {
+  isolate: {
+    help: 'Cuts the nodes off from all others, both ways.',
+    family: 'partition',
+    keys: ['for', 'flap', 'was'],
+  },
+  skew: {
+    help: 'Sets the wall clocks of the nodes ahead or back, by the offset in `by`.',
+    family: 'wall-jump',
+    keys: ['by', 'for', 'flap', 'was'],
+  },
+  cut: {
+    help: 'Cuts the links between two choices of nodes: [A, B] in both directions, or { from: A, to: B } in one.',
+    takes: 'sides',
+    keys: ['for', 'flap'],
+    parameters: TCP_PORT,
+  },
+  lag: {
+    help: 'Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`.',
+    takes: 'sides',
+    keys: ['by', 'for', 'flap'],
+    parameters: TCP_PORT,
+  },
+  heal: { help: 'Heals all faults of this plan, or those of a name, of a family or on some nodes.' },
+  wait: { help: 'Waits for this long.', takes: 'time' },
+  ...NODE_VERBS,
+  steps: { help: PLAN_KEYS.steps, takes: 'steps' },
+  parallel: { help: PLAN_KEYS.parallel, takes: 'parallel' },
+  fault: {
+    help: 'Names a family whose name is also a key of plans. `nodes` chooses its nodes.',
+    takes: 'family',
+    keys: ['nodes', 'with', 'for', 'flap', 'was'],
+  },
+}
+
+/** Every other verb yields to a user's family or parameter of its name, so that a new verb breaks no plan. This list never grows. */
+export const RESERVED_VERBS = ['isolate', 'skew', 'cut', 'heal', 'wait', 'choose', 'steps', 'parallel', 'fault']
+
+/** Returns the name of a verb in TypeScript, such as awaitSync. */
+export function methodName(verb: string): string {
+  return verb.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
+}
 
 /** The fault families that implement the plan actions `cut` and `lag`, which act between two groups of nodes. */
 export const BETWEEN_GROUPS: readonly string[] = ['cut', 'cut-port', 'lag', 'lag-port']
-
-export const MISHAP_VERBS = ['wipe', 'backup', 'restore', 'kill-process', 'exec'] as const
 
 /** The keys that every step may have. */
 export const TIMING_KEYS = {
@@ -65,12 +113,7 @@ export const VERB_KEYS = {
   nodes: 'The nodes of `fault`.',
 } as const
 
-export const STEP_KEYS: readonly string[] = Object.keys({
-  ...ACTION_KEYS,
-  ...TIMING_KEYS,
-  ...LASTING_KEYS,
-  ...VERB_KEYS,
-})
+export const STEP_KEYS = [...RESERVED_VERBS, ...Object.keys({ ...TIMING_KEYS, ...LASTING_KEYS, ...VERB_KEYS })]
 
 export const TRIGGER_KEYS = {
   log: "A line in a node's log that contains this text, or that matches /PATTERN/ or /PATTERN/i.",
@@ -93,54 +136,5 @@ export const OPERATION_TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 export const MESSAGE_BOUNDS = ['termAtLeast', 'termAtMost', 'indexAtLeast', 'commitAtLeast'] as const
 export const MESSAGE_FLAGS = ['reject', 'withEntries'] as const
 
-/** The network faults that take a single list of nodes, whereas `partition` also accepts one list for each side. */
-export const ON_LINKS: readonly string[] = [
-  'isolate',
-  'halves',
-  'bridge',
-  'majorities-ring',
-  'minority-third',
-  'one-way',
-  'packet',
-  'netem',
-  'rate',
-]
-
 /** Matches the valid names that a plan step can give to its nodes with `as`. */
 export const NAME = /^[\p{L}_][\p{L}\p{N}_-]*$/u
-
-/** The built-in families, which TypeScript plans need before any family is loaded. A test compares this list with the registry. */
-export const BUILT_IN_VERBS = [
-  'kill',
-  'pause',
-  'power',
-  'restart-storm',
-  'rolling-restart',
-  'partition',
-  'halves',
-  'bridge',
-  'majorities-ring',
-  'minority-third',
-  'one-way',
-  'client-cut',
-  'client-stall',
-  'client-reset',
-  'cpu',
-  'packet',
-  'netem',
-  'rate',
-  'clock',
-  'clock-jump',
-  'wall-jump',
-  'wall-drift',
-  'wall-strobe',
-  'disk',
-  'transfer',
-  'members',
-  'lying-disk',
-  'bit-flip',
-  'upgrade',
-  'graceful-stop',
-  'full-disk',
-  ...MISHAP_VERBS,
-] as const

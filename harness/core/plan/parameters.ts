@@ -2,9 +2,11 @@
  * The parameters of fault families in plans. The end of a parameter's name gives its unit, so a plan may write `delayUs: 50000` as
  * `delay: 50ms`, and `lossPpm: 200000` as `loss: 20%`, for the user's families too.
  */
+
 import type { Fault, Target } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import { Random } from '../random.ts'
+import { type DeclaredParameters, declaredParameters, type Parameter } from './declaration.ts'
 import { LASTING_KEYS, TIMING_KEYS } from './grammar.ts'
 import { parseQuantity, shortName, type Unit, unitOf } from './quantity.ts'
 import type { Place } from './step.ts'
@@ -12,11 +14,12 @@ import { Written } from './written.ts'
 
 export type Parameters = Fault['parameters']
 
-/** The fields of a FaultFamily that are needed to discover its parameters. */
+/** The fields of a FaultFamily that reveal its parameters. A verb has only the first two. */
 export type Planner = {
   readonly type: string
-  readonly targets: readonly Target[]
-  plan(random: Random, target: Target): Fault
+  readonly parameters?: DeclaredParameters
+  readonly targets?: readonly Target[]
+  plan?(random: Random, target: Target): Fault
   planLasting?(random: Random, target: Target): Fault
   planDefaults?(given: Parameters): Parameters
   readonly moreParameters?: { readonly [name: string]: readonly Json[] }
@@ -39,23 +42,28 @@ export function vocabularyOf(families: readonly Planner[]): Vocabulary {
 const DRAWS = 256
 const examples = new WeakMap<Planner, ReadonlyMap<string, readonly Json[]>>()
 
-/** Returns a fault family's parameter names with sample values. They are not declared, so they are found by generating random faults. */
+/** Returns a fault family's parameter names with sample values. A user's family need not declare them, so random faults add to them. */
 export function parametersOf(family: Planner): ReadonlyMap<string, readonly Json[]> {
   const known = examples.get(family)
   if (known !== undefined) return known
   const random = Random.stream(0, 'parameters')
-  const draws = Array.from({ length: DRAWS }, () => random.pick(family.targets)).flatMap((target) => [
-    family.plan(random, target).parameters,
-    family.planLasting?.(random, target).parameters ?? {},
-  ])
+  const draws = Array.from({ length: DRAWS }, () => random.pick(family.targets ?? ['one' as const])).flatMap(
+    (target) => [family.plan?.(random, target).parameters ?? {}, family.planLasting?.(random, target).parameters ?? {}],
+  )
   const values = new Map<string, Set<Json>>()
   for (const [name, value] of [...draws, family.planDefaults?.({}) ?? {}].flatMap(Object.entries))
     values.set(name, (values.get(name) ?? new Set<Json>()).add(value))
-  for (const [name, more] of Object.entries(family.moreParameters ?? {}))
+  // Declared names come last, so that `delay` means the `delayMs` that a user's copy of a family draws, and not an inherited `delayUs`.
+  const declared = Object.entries(declaredParameters(family)).map(([name, each]) => [name, samplesOf(each)] as const)
+  for (const [name, more] of [...Object.entries(family.moreParameters ?? {}), ...declared])
     values.set(name, new Set([...(values.get(name) ?? []), ...more]))
   const found = new Map([...values].map(([name, each]) => [name, [...each]]))
   examples.set(family, found)
   return found
+}
+
+function samplesOf(parameter: Parameter): readonly Json[] {
+  return 'choices' in parameter ? parameter.choices : ['min' in parameter ? parameter.min : parameter.example]
 }
 
 /** Returns every key under which a step may give a parameter of the family. */
@@ -70,14 +78,14 @@ export function readParameters(
 ): Parameters {
   const parameters = new Map<string, Json>()
   for (const [key, written] of given) {
-    const [name, value] = family === undefined ? [key, written.json()] : readParameter(family, key, written)
+    const [name, value] = family === undefined ? [key, written.json()] : convertParameter(family, key, written)
     if (parameters.has(name)) throw written.mistake(`the step gives '${shortName(name)}' twice`, 'Remove one of them.')
     parameters.set(name, value)
   }
   return Object.fromEntries(parameters)
 }
 
-function readParameter(family: Planner, key: string, written: Written): readonly [string, Json] {
+function convertParameter(family: Planner, key: string, written: Written): readonly [string, Json] {
   const known = parametersOf(family)
   const names = known.has(key) ? [key] : [...known.keys()].filter((name) => shortName(name) === key)
   if (names.length === 0) {

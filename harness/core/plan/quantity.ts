@@ -42,12 +42,11 @@ export function shortName(name: string): string {
   return name.replace(unitOf(name)?.suffix ?? '', '')
 }
 
-/** Returns a parameter as a plan would give it, such as 'delay 20ms' for delayUs. */
-export function parameterText(name: string, value: Json): string {
+/** Returns the value of a parameter as a plan would give it, such as '20ms' for a delayUs of 20 000. */
+export function quantityText(name: string, value: Json): string {
   const unit = unitOf(name)
-  if (typeof value !== 'number' || unit === undefined)
-    return `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`
+  if (typeof value !== 'number' || unit === undefined) return typeof value === 'string' ? value : JSON.stringify(value)
   const percent = unit.units['%']
-  if (percent !== undefined) return `${shortName(name)} ${value / percent}%`
-  return `${shortName(name)} ${unit.units === NANOSECONDS ? durationText(value * unit.per) : value}`
+  if (percent !== undefined) return `${value / percent}%`
+  return unit.units === NANOSECONDS && Number.isFinite(value) ? durationText(value * unit.per) : String(value)
 }

@@ -1,20 +1,14 @@
 /** Parses the action of a fault plan's step, such as `kill: leader`. */
-import { ACTION_KEYS, LASTING_KEYS, LATER_ACTION_KEYS, ON_LINKS, STEP_KEYS, TIMING_KEYS } from './grammar.ts'
-import { parameterKeys, readParameters, type Vocabulary } from './parameters.ts'
+import { ON_LINKS } from '../faults/built-in.generated.ts'
+import { isValid, needsText } from './declaration.ts'
+import { RESERVED_VERBS, STEP_KEYS, TIMING_KEYS, VERBS } from './grammar.ts'
+import { type Parameters, type Planner, parameterKeys, readParameters, type Vocabulary } from './parameters.ts'
 import { readNodes, readWord } from './read-nodes.ts'
-import type { Action, NodeChoice } from './step.ts'
+import type { Action, NodeAction, NodeChoice } from './step.ts'
 import type { Written } from './written.ts'
 
 const TIMING = Object.keys(TIMING_KEYS)
-const LASTING = Object.keys(LASTING_KEYS)
-const ACTIONS = Object.keys(ACTION_KEYS)
-const LATER_ACTIONS = Object.keys(LATER_ACTION_KEYS)
-
-/** Maps each shorthand action of plans, such as `isolate`, to the fault family that it injects. */
-export const SHORTHANDS: ReadonlyMap<string, string> = new Map([
-  ['isolate', 'partition'],
-  ['skew', 'wall-jump'],
-])
+const PLANNERS = new Map<string, Planner>(Object.entries(VERBS).map(([type, verb]) => [type, { ...verb, type }]))
 
 /** The error hint for each key that a plan step may have only with certain actions, such as `flap`, which needs a fault. */
 const MISPLACED: { readonly [key: string]: string } = {
@@ -29,12 +23,11 @@ const MISPLACED: { readonly [key: string]: string } = {
 /** Returns the key that holds the step's action, or undefined for a step that only waits for its time or its trigger. */
 export function verbOf(step: Written, vocabulary: Vocabulary): string | undefined {
   const verbs = step.keys.filter(
-    (key) =>
-      [...ACTIONS, ...LATER_ACTIONS].includes(key) || (vocabulary.families.includes(key) && !STEP_KEYS.includes(key)),
+    (key) => Object.hasOwn(VERBS, key) || (vocabulary.families.includes(key) && !STEP_KEYS.includes(key)),
   )
   // In `{ clock: leader, rate: +10% }`, 'rate' is a parameter and not the family of that name.
   const isParameter = (key: string) =>
-    !ACTIONS.includes(key) && verbs.some((other) => other !== key && takes(step, other, key, vocabulary))
+    !RESERVED_VERBS.includes(key) && verbs.some((other) => other !== key && takes(step, other, key, vocabulary))
   const [verb = verbs[0], second] = verbs.filter((key) => !isParameter(key))
   if (second !== undefined)
     throw step
@@ -52,7 +45,7 @@ export function verbOf(step: Written, vocabulary: Vocabulary): string | undefine
         'To make a link flap, write `{ cut: [n1, n2], flap: 100ms, for: 5s }`.',
       )
   const stranger = step.keys.find((key) => !STEP_KEYS.includes(key))
-  const all = [...vocabulary.families, ...ACTIONS, ...LATER_ACTIONS]
+  const all = [...vocabulary.families, ...Object.keys(VERBS)]
   if (stranger !== undefined) throw step.at(stranger).unknown('verb or key', stranger, all, [...all, ...STEP_KEYS])
   if (step.keys.every((key) => TIMING.includes(key)) && ['at', 'when', 'after'].some((key) => step.has(key)))
     return undefined
@@ -63,16 +56,22 @@ export function verbOf(step: Written, vocabulary: Vocabulary): string | undefine
 }
 
 function takes(step: Written, verb: string, key: string, { find }: Vocabulary): boolean {
+  if (keysBeside(verb).includes(key)) return true
   const name = verb === 'fault' ? String(step.at(verb).value) : verb
   if (find === undefined) return verb === 'fault' || /^[\d+-]/.test(String(step.at(key).value))
   const family = find(name)
   return family !== undefined && parameterKeys(family).includes(key)
 }
 
-/** Throws if the plan step has a key other than its action (`verb`), the timing keys such as `at`, and those in `others`. */
-export function allowBeside(step: Written, verb: string, others: readonly string[] = []): void {
-  refuseMisplaced(step, verb, others)
-  step.allowOnly([verb, ...others, ...TIMING])
+function keysBeside(verb: string): readonly string[] {
+  const planner = PLANNERS.get(verb)
+  return planner === undefined ? [] : [...(VERBS[verb]?.keys ?? []), ...parameterKeys(planner)]
+}
+
+/** Throws if the step has a key that is neither declared for its verb nor a timing key such as `at`. */
+export function refuseOtherKeys(step: Written, verb: string): void {
+  refuseMisplaced(step, verb, keysBeside(verb))
+  step.allowOnly([verb, ...keysBeside(verb), ...TIMING])
 }
 
 function refuseMisplaced(step: Written, verb: string, allowed: readonly string[]): void {
@@ -82,32 +81,33 @@ function refuseMisplaced(step: Written, verb: string, allowed: readonly string[]
 
 /** Reads any action but `steps` and `parallel`. */
 export function readAction(step: Written, verb: string, vocabulary: Vocabulary): Action {
-  if (verb === 'cut') return readCut(step, verb)
-  // A user's family with the same name takes precedence, since the user's plans may predate the built-in verb.
-  const isFree = !vocabulary.families.includes(verb)
-  if (verb === 'lag' && isFree) return readCut(step, verb)
-  if ((verb === 'await-ready' || verb === 'await-sync') && isFree) {
-    allowBeside(step, verb)
-    return { do: verb, nodes: readNodes(step.at(verb)) }
-  }
-  if (verb === 'elect' && isFree) {
-    allowBeside(step, verb, ['for'])
-    return { do: 'elect', nodes: readNodes(step.at(verb)), ...readLasting(step) }
-  }
-  if (verb !== 'heal' && verb !== 'choose' && verb !== 'wait') return readFault(step, verb, vocabulary)
-  allowBeside(step, verb)
-  if (verb === 'heal') return { do: 'heal', what: withFamilies(readNodes(step.at(verb))) }
-  return verb === 'wait' ? { do: 'wait', ns: step.at(verb).time() } : { do: 'choose', nodes: readNodes(step.at(verb)) }
+  const isFamily = vocabulary.families.includes(verb) && !RESERVED_VERBS.includes(verb)
+  if (isFamily || verb === 'fault' || VERBS[verb]?.family !== undefined)
+    return readFault(step, verb, vocabulary, isFamily)
+  refuseOtherKeys(step, verb)
+  if (verb === 'cut' || verb === 'lag') return readCut(step, verb)
+  if (verb === 'wait') return { do: 'wait', ns: step.at(verb).time() }
+  const nodes = readNodes(step.at(verb))
+  if (verb === 'heal') return { do: 'heal', what: withFamilies(nodes) }
+  const declared = VERBS[verb]?.parameters && { parameters: readVerbParameters(step, verb) }
+  return { do: verb as NodeAction['do'], nodes, ...declared, ...readLasting(step) }
+}
+
+function readVerbParameters(step: Written, verb: string): Parameters {
+  const given = readParameters(PLANNERS.get(verb), givenParameters(step, verb))
+  for (const [name, parameter] of Object.entries(VERBS[verb]?.parameters ?? {}))
+    if ((name in given || parameter.isRequired) && !isValid(parameter, given[name]))
+      throw step.mistake(`'${verb}' ${needsText(name, parameter, given[name])}`, parameter.help)
+  return given
 }
 
 /** Replaces shorthands with their fault families, so that `heal: skew` heals the `wall-jump` faults that `skew` injects. */
 function withFamilies(what: NodeChoice): NodeChoice {
-  if (typeof what === 'string') return SHORTHANDS.get(what) ?? what
+  if (typeof what === 'string') return VERBS[what]?.family ?? what
   return 'role' in what ? what : what.map(withFamilies)
 }
 
 function readCut(step: Written, verb: 'cut' | 'lag'): Action {
-  allowBeside(step, verb, [...LASTING, 'port', ...(verb === 'lag' ? ['by'] : [])])
   const ends = step.at(verb)
   ends.allowOnly(['from', 'to'])
   const [from, to, third] = ends.isMapping ? [ends.at('from'), ends.at('to')] : ends.items()
@@ -122,20 +122,20 @@ function readCut(step: Written, verb: 'cut' | 'lag'): Action {
     to: readNodes(to),
     isOneWay: ends.isMapping,
     ...(verb === 'lag' && { delayUs: Math.ceil(step.at('by').positiveTime() / 1e3) }),
-    ...step.optional('port', 'port', (port) => port.integer(1, 'the number of a TCP port')),
+    ...readVerbParameters(step, verb),
     ...readLasting(step),
   }
 }
 
-function readFault(step: Written, verb: string, vocabulary: Vocabulary): Action {
-  const own = verb === 'fault' ? ['nodes', 'with'] : verb === 'skew' ? ['by'] : verb === 'isolate' ? [] : ['with']
+function readFault(step: Written, verb: string, vocabulary: Vocabulary, isFamily: boolean): Action {
+  const shortFor = isFamily ? undefined : VERBS[verb]?.family
   if (verb === 'isolate' && step.has('direction'))
     throw step
       .at('direction')
       .mistake("'isolate' cuts both directions", 'For one direction, use `partition` with `direction`.')
-  if (SHORTHANDS.has(verb)) allowBeside(step, verb, [...own, ...LASTING, 'was'])
-  else refuseMisplaced(step, verb, [...own, ...LASTING, 'was'])
-  const family = verb === 'fault' ? readFamily(step.at(verb), vocabulary) : (SHORTHANDS.get(verb) ?? verb)
+  if (shortFor !== undefined) refuseOtherKeys(step, verb)
+  else refuseMisplaced(step, verb, isFamily ? ['with', 'for', 'flap', 'was'] : keysBeside(verb))
+  const family = verb === 'fault' ? readFamily(step.at(verb), vocabulary) : (shortFor ?? verb)
   const nodes = step.at(verb === 'fault' ? 'nodes' : verb)
   const wasSkipped = step.has('was') && nodes.isList && nodes.items().length === 0
   return {
@@ -157,7 +157,7 @@ function hasSides(nodes: Written, verb: string): boolean {
   const items = nodes.items()
   const lists = items.filter(({ isList }) => isList).length
   if (verb === 'partition') return items.length > 1 && lists > 0
-  if (lists < 2 || !ON_LINKS.includes(verb)) return false
+  if (lists < 2 || !['isolate', ...ON_LINKS].includes(verb)) return false
   throw nodes.mistake(
     `'${verb}' takes one group of nodes, but got ${lists} lists`,
     'Put the nodes in one list. To separate sides, write `partition: [[n1, n2], [n3]]` or `cut: { from: A, to: B }`.',
@@ -169,7 +169,7 @@ function readFamily(name: Written, { families, find }: Vocabulary): string {
 }
 
 function givenParameters(step: Written, verb: string): readonly (readonly [string, Written])[] {
-  if (step.has('by')) return [['offset', step.at('by')]]
+  if (verb === 'skew' && step.has('by')) return [['offset', step.at('by')]]
   const inside = step.at('with')
   if (step.has('with') && !inside.isMapping) throw inside.expected('a mapping of parameters')
   return [

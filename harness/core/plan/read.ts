@@ -2,9 +2,9 @@
  * Turns plain values into the steps of a plan. Files, lists in suites and the verbs of TypeScript plans all go through this reader,
  * so they share one grammar. Every function throws UsageError PLAN_MISTAKE, with the place of the mistake.
  */
-import { NAME, PLAN_KEYS, STEP_KEYS } from './grammar.ts'
+import { NAME, PLAN_KEYS, STEP_KEYS, VERBS } from './grammar.ts'
 import type { Vocabulary } from './parameters.ts'
-import { allowBeside, readAction, SHORTHANDS, verbOf } from './read-action.ts'
+import { readAction, refuseOtherKeys, verbOf } from './read-action.ts'
 import { readTrigger } from './read-trigger.ts'
 import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, type PlanStep } from './step.ts'
 import { type PlaceOf, Written } from './written.ts'
@@ -14,13 +14,13 @@ const TOP_KEYS = [...Object.keys(PLAN_KEYS), '$schema']
 
 /** Reads a list of steps, or a single one. */
 export function readSteps(json: unknown, vocabulary: Vocabulary, placeOf?: PlaceOf): readonly PlanStep[] {
-  return stepsIn(new Written(json, placeOf), vocabulary)
+  return readList(new Written(json, placeOf), vocabulary)
 }
 
 /** Parses a plan: steps, or a mapping of steps and settings. The faults that it imports (`familyFilesOf`) must be in `vocabulary`. */
 export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, placeOf?: PlaceOf): FaultPlan {
   const plan = new Written(json, placeOf)
-  if (!hasSettings(plan)) return { name, body: stepsIn(plan, vocabulary) }
+  if (!hasSettings(plan)) return { name, body: readList(plan, vocabulary) }
   const stray = plan.keys.find((key) => !TOP_KEYS.includes(key) && [...STEP_KEYS, ...vocabulary.families].includes(key))
   if (stray !== undefined)
     throw plan
@@ -41,7 +41,9 @@ export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, pl
       drawn.items().map((item) => item.text('a fault, such as pause:leader')),
     ),
     body:
-      verb === 'steps' ? bodyIn(steps, vocabulary) : [{ action: groupIn(steps, verb, vocabulary), ...placed(steps) }],
+      verb === 'steps'
+        ? readBody(steps, vocabulary)
+        : [{ action: readGroup(steps, verb, vocabulary), ...placed(steps) }],
   }
 }
 
@@ -59,16 +61,16 @@ function hasSettings(plan: Written): boolean {
   return plan.keys.every((key) => TOP_KEYS.includes(key)) || plan.keys.some((key) => !STEP_KEYS.includes(key))
 }
 
-function stepsIn(list: Written, vocabulary: Vocabulary): readonly PlanStep[] {
+function readList(list: Written, vocabulary: Vocabulary): readonly PlanStep[] {
   return list.items().map((step) => readStep(step, vocabulary))
 }
 
-function bodyIn(body: Written, vocabulary: Vocabulary): Body {
-  return typeof body.value === 'function' ? (body.value as Body) : stepsIn(body, vocabulary)
+function readBody(body: Written, vocabulary: Vocabulary): Body {
+  return typeof body.value === 'function' ? (body.value as Body) : readList(body, vocabulary)
 }
 
-function groupIn(group: Written, verb: 'steps' | 'parallel', vocabulary: Vocabulary): Action {
-  return { do: 'steps', bodies: (verb === 'steps' ? [group] : group.items()).map((body) => bodyIn(body, vocabulary)) }
+function readGroup(group: Written, verb: 'steps' | 'parallel', vocabulary: Vocabulary): Action {
+  return { do: 'steps', bodies: (verb === 'steps' ? [group] : group.items()).map((body) => readBody(body, vocabulary)) }
 }
 
 function placed({ place }: Written): Pick<PlanStep, 'place'> {
@@ -80,18 +82,18 @@ function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
     const hint = step.isList ? 'Put a list of steps under `steps`.' : 'A colon and a space follow each key.'
     throw step.expected('steps such as { kill: leader, for: 3s }', hint)
   }
-  const read: PlanStep = { action: actionOf(step, vocabulary), ...placed(step), ...readTiming(step) }
+  const read: PlanStep = { action: readActionOrGroup(step, vocabulary), ...placed(step), ...readTiming(step) }
   refuseContradictions(step, read)
   const isEndless = read.everyNs !== undefined && read.times === undefined && read.duringNs === undefined
   return isEndless ? { ...read, times: 'forever' } : read
 }
 
-function actionOf(step: Written, vocabulary: Vocabulary): Action {
+function readActionOrGroup(step: Written, vocabulary: Vocabulary): Action {
   const verb = verbOf(step, vocabulary)
   if (verb === undefined) return { do: 'wait', ns: 0 }
   if (verb !== 'steps' && verb !== 'parallel') return readAction(step, verb, vocabulary)
-  allowBeside(step, verb)
-  return groupIn(step.at(verb), verb, vocabulary)
+  refuseOtherKeys(step, verb)
+  return readGroup(step.at(verb), verb, vocabulary)
 }
 
 function readTiming(step: Written): Omit<PlanStep, 'action'> {
@@ -123,7 +125,7 @@ function readAt(written: Written): number {
 function readName(written: Written): string {
   const name = written.text('a name')
   if (!NAME.test(name)) throw written.expected('a name of letters, digits and dashes that begins with a letter')
-  if ([...NODE_WORDS, IT, ...SHORTHANDS.keys()].includes(name))
+  if ([...NODE_WORDS, IT].includes(name) || VERBS[name]?.family !== undefined)
     throw written.mistake(
       `'${name}' already has a meaning in plans, so it cannot be a name`,
       'Take another name, such as `old`.',

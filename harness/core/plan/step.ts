@@ -2,9 +2,12 @@
  * The steps of a plan of faults, after they have been read and checked. A YAML file and the verbs of a TypeScript plan both
  * produce these, and one interpreter (harness/conductor/plan/) executes them. docs/reference/plans.md describes what users write.
  */
+
 import type { CallMoment, FileCall } from '../faults/disk-faults.ts'
 import type { Json } from '../json.ts'
 import type { MessagePattern } from '../raft/message.ts'
+import type { ParameterValues } from './declaration.ts'
+import type { NodeVerbs } from './grammar.ts'
 
 /**
  * A choice of nodes, which is resolved when its step begins.
@@ -59,6 +62,14 @@ type Lasting = {
   readonly flapNs?: number
 }
 
+/** The action of a verb such as `elect`, with the parameters that the verb declares. */
+export type NodeAction<Verb extends keyof NodeVerbs = keyof NodeVerbs> = {
+  readonly do: Verb
+  readonly nodes: NodeChoice
+  readonly forNs?: number
+  readonly parameters?: NodeVerbs[Verb] extends { parameters: infer P } ? Partial<ParameterValues<P>> : object
+}
+
 export type Action =
   | (Lasting & {
       readonly do: 'fault'
@@ -88,11 +99,7 @@ export type Action =
     })
   /** `what` is `all`, a name that a step gave with `as`, a family, or a choice of nodes. Only the plan's own faults are healed. */
   | { readonly do: 'heal'; readonly what: NodeChoice }
-  /** The step only chooses nodes, so that `as` can name them. */
-  | { readonly do: 'choose'; readonly nodes: NodeChoice }
-  /** Forces a node's election through a series of partitions. The last partition stays for `forNs` afterwards. */
-  | { readonly do: 'elect'; readonly nodes: NodeChoice; readonly forNs?: number }
-  | { readonly do: 'await-ready' | 'await-sync'; readonly nodes: NodeChoice }
+  | NodeAction
   /** Sleeps for `ns`. A plan step with a start time (`at`) or a trigger (`when`) but no action becomes a sleep of 0 ns. */
   | { readonly do: 'wait'; readonly ns: number }
   /** Each of `bodies` is a sequence of steps, and the sequences run concurrently. */

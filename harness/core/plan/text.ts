@@ -1,7 +1,8 @@
 /** Describes the parts of a plan in a few words, for timelines, reports and errors. */
+import type { Json } from '../json.ts'
 import { listed } from '../listed.ts'
-import { durationText, parameterText } from './quantity.ts'
-import type { Action, NodeChoice, Place, PlanStep, Trigger } from './step.ts'
+import { durationText, quantityText, shortName } from './quantity.ts'
+import type { Action, NodeChoice, Place, Trigger } from './step.ts'
 
 /** Formats a location in a plan file, such as 'x.yaml:3'. */
 export function placeText({ file, line }: Place): string {
@@ -25,15 +26,12 @@ export function actionText(action: Action): string {
       return cutText(action)
     case 'heal':
       return `heal ${nodesText(action.what)}`
-    case 'choose':
-    case 'await-ready':
-    case 'await-sync':
-    case 'elect':
-      return `${action.do} ${nodesText(action.nodes)}`
     case 'wait':
       return action.ns === 0 ? 'wait' : `wait ${durationText(action.ns)}`
     case 'steps':
       return action.bodies.length === 1 ? 'run steps' : 'run steps side by side'
+    default:
+      return `${action.do} ${nodesText(action.nodes)}${withText(Object.entries(action.parameters ?? {}).map(parameterText))}`
   }
 }
 
@@ -49,11 +47,19 @@ function faultText({ family, nodes, parameters, hasSides }: Action & { readonly 
   // A plan recorded from a run lists every parameter, so omit those that have no effect, and the shuffle seed `order`.
   const given = Object.entries(parameters)
     .filter(([name, value]) => Boolean(value) && value !== 'both' && name !== 'order')
-    .map(([name, value]) => parameterText(name, value))
+    .map(parameterText)
   const [, offset] = /^offset \+?(\S+)$/.exec(given.join(' ')) ?? []
   if (family === 'wall-jump' && offset !== undefined)
     return `skew ${hit} by ${offset.startsWith('-') ? '' : '+'}${offset}`
-  return `${family} ${hit}${given.length === 0 ? '' : ` with ${listed(given)}`}`
+  return `${family} ${hit}${withText(given)}`
+}
+
+function parameterText([name, value]: readonly [string, Json]): string {
+  return `${typeof value === 'number' ? shortName(name) : name} ${quantityText(name, value)}`
+}
+
+function withText(parameters: readonly string[]): string {
+  return parameters.length === 0 ? '' : ` with ${listed(parameters)}`
 }
 
 /** Describes the event that a plan step waits for, such as 'a new leader'. */
@@ -102,23 +108,4 @@ function withArticle(word: string): string {
 function ordinal(n: number): string {
   const isTeen = Math.floor(n / 10) % 10 === 1
   return `${n}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][n % 10]) ?? 'th'}`
-}
-
-/** Describes a plan step with its timing, such as 'pause leader for 3s, 200ms after a new leader, 5 times'. */
-export function stepText({ action, atNs, when, afterNs, times, duringNs, everyNs }: PlanStep): string {
-  const timed = (word: string, ns?: number) => (ns === undefined ? '' : `${word} ${durationText(ns)}`)
-  const { forNs } = 'forNs' in action ? action : {}
-  const { flapNs } = 'flapNs' in action ? action : {}
-  const delay = afterNs === undefined ? 'on' : `${durationText(afterNs)} after`
-  return [
-    `${actionText(action)}${timed(' for', forNs)}`,
-    timed('flapping every', flapNs),
-    timed(when === undefined ? 'at' : 'from', atNs),
-    when === undefined ? timed('after', afterNs) : `${delay} ${triggerText(when)}`,
-    timed('every', everyNs),
-    times === 'forever' ? 'until the run ends' : (times ?? 1) > 1 ? `${times} times` : '',
-    timed('during', duringNs),
-  ]
-    .filter((part) => part !== '')
-    .join(', ')
 }

@@ -1,7 +1,9 @@
 /** Writes a plan as YAML, one step a line, so that reading the text gives the same steps. */
+
 import { invariant } from '../errors.ts'
+import { FAMILY_VERBS } from '../faults/built-in.generated.ts'
 import type { Json } from '../json.ts'
-import { BUILT_IN_VERBS, STEP_KEYS } from './grammar.ts'
+import { STEP_KEYS } from './grammar.ts'
 import { durationText } from './quantity.ts'
 import type { Action, Body, FaultPlan, NodeChoice, PlanStep, Trigger } from './step.ts'
 
@@ -82,8 +84,8 @@ function actionFields(action: Action): Fields {
   if (action.do === 'steps') return {}
   if (action.do === 'wait') return { wait: time(action.ns) }
   if (action.do === 'heal') return { heal: action.what }
-  if (action.do === 'elect') return { elect: action.nodes, for: time(action.forNs) }
-  if (action.do !== 'cut' && action.do !== 'fault') return { [action.do]: action.nodes }
+  if (action.do !== 'cut' && action.do !== 'fault')
+    return { [action.do]: action.nodes, ...action.parameters, for: time(action.forNs) }
   const lasting = { flap: time(action.flapNs), for: time(action.forNs) }
   if (action.do === 'cut') {
     const { from, to, delayUs, port } = action
@@ -91,7 +93,7 @@ function actionFields(action: Action): Fields {
     return { ...(delayUs === undefined ? { cut: ends } : { lag: ends, by: time(delayUs * 1e3) }), port, ...lasting }
   }
   const { family, nodes, parameters, was } = action
-  const isTaken = (name: string) => name === family || [...STEP_KEYS, ...BUILT_IN_VERBS].includes(name)
+  const isTaken = (name: string) => name === family || [...STEP_KEYS, ...FAMILY_VERBS].includes(name)
   return {
     ...verbFields(family, nodes),
     ...(Object.keys(parameters).some(isTaken) ? { with: parameters } : parameters),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { rehearse } from '../../../harness/conductor/plan/rehearse.ts'
 import { isPlan, plan, verbsFor } from '../../../harness/contracts/plan.ts'
-import { BUILT_IN_VERBS } from '../../../harness/core/plan/grammar.ts'
+import { FAMILY_VERBS } from '../../../harness/core/faults/built-in.generated.ts'
 import { parsePlanText } from '../../../harness/plugins/plan-file.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { BUILT_IN_FAMILIES, knownFamily, MISHAPS } from '../../../nemesis/index.ts'
@@ -151,9 +151,11 @@ describe('a TypeScript plan', () => {
 
 describe('the verbs', () => {
   it('include every built-in family, each with its type and comment', () => {
-    expect(BUILT_IN_VERBS).toEqual([...BUILT_IN_FAMILIES, ...MISHAPS].map(({ type }) => type))
-    const types = readFileSync(new URL('../../../harness/contracts/plan-verbs.ts', import.meta.url), 'utf8')
-    const declared = [...types.matchAll(/\*\/\n {2}(\w+)\(/g)].map(([, name]) => name)
+    expect(FAMILY_VERBS).toEqual([...BUILT_IN_FAMILIES, ...MISHAPS].map(({ type }) => type))
+    const types = ['plan-verbs.ts', 'plan-verbs.generated.ts']
+      .map((file) => readFileSync(new URL(`../../../harness/contracts/${file}`, import.meta.url), 'utf8'))
+      .join('')
+    const declared = [...types.matchAll(/\*\/\n {2}(\w+)[(<]/g)].map(([, name]) => name)
     expect(declared.sort()).toEqual(Object.keys(verbs).sort())
     expect(stepOf(verbs.majoritiesRing('all')).action.family).toBe('majorities-ring')
   })

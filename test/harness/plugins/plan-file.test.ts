@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { stepText } from '../../../harness/core/plan/text.ts'
+import { actionText } from '../../../harness/core/plan/text.ts'
 import { loadPlanFile, parsePlanText } from '../../../harness/plugins/plan-file.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
@@ -13,6 +13,7 @@ function load(name, bytes) {
   writeFileSync(path, bytes)
   return loadPlanFile(path)
 }
+const stepText = ({ action }) => `${actionText(action)}${action.forNs ? ` for ${action.forNs / 1e9}s` : ''}`
 
 describe('a file with a plan', () => {
   it.each([

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { completeParameters, vocabularyOf } from '../../../../harness/core/plan/parameters.ts'
 import { readPlan, readSteps } from '../../../../harness/core/plan/read.ts'
-import { stepText } from '../../../../harness/core/plan/text.ts'
+import { actionText, triggerText } from '../../../../harness/core/plan/text.ts'
 import { BUILT_IN_FAMILIES } from '../../../../nemesis/index.ts'
 import { SUBTLY_WRONG_STEPS, VALID_STEPS, WRONG_STEPS } from '../../../support/plan-samples.ts'
 
@@ -98,15 +98,9 @@ describe("the parameters of a user's family", () => {
 
 describe('the description of a step', () => {
   it.each([
-    ['{ at: 5s, isolate: leader }', 'isolate leader, at 5s'],
-    [
-      '{ kill: { role: leader, not: [n1, n2] }, every: 1.5s }',
-      'kill leader (not n1 and n2), every 1.5s, until the run ends',
-    ],
-    [
-      '{ when: new-leader, times: 5, after: 200ms, pause: it, for: 3s }',
-      'pause it for 3s, 200ms after a new leader, 5 times',
-    ],
+    ['{ at: 5s, isolate: leader }', 'isolate leader'],
+    ['{ kill: { role: leader, not: [n1, n2] }, every: 1.5s }', 'kill leader (not n1 and n2)'],
+    ['{ when: new-leader, times: 5, after: 200ms, pause: it, for: 3s }', 'pause it, on a new leader'],
     [
       '{ cut: { from: n1, to: n2 }, when: { log: x, nodes: [n1, n2] } }',
       'cut n1 -> n2, on a log line of n1 or n2 that matches /x/',
@@ -115,5 +109,8 @@ describe('the description of a step', () => {
     ['{ skew: n1, by: 30s, when: { operation: 112 } }', 'skew n1 by +30s, on the 112th operation'],
     ['{ skew: n1, by: -5ms, when: { message: append } }', 'skew n1 by -5ms, on an append message'],
     ['{ packet: all, loss: 0.5%, delay: 20ms, clogged: false }', 'packet all with loss 0.5% and delay 20ms'],
-  ])('of %s is %j', (yaml, text) => expect(stepText(read(yaml))).toBe(text))
+  ])('of %s is %j', (yaml, text) => {
+    const { action, when } = read(yaml)
+    expect(`${actionText(action)}${when ? `, on ${triggerText(when)}` : ''}`).toBe(text)
+  })
 })
