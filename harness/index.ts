@@ -25,7 +25,14 @@ export type {
 export type { AsyncClient, ClientRequest, Completion } from './contracts/client.ts'
 export type { AsyncCluster, SimCluster } from './contracts/cluster.ts'
 export type { ContainerSystem, ImageRecipe, LocalNode } from './contracts/container-system.ts'
-export type { Context, Generator, GeneratorEvent, OpRequest, Step, Worker } from './contracts/generator.ts'
+export type {
+  Context,
+  Generator,
+  GeneratorEvent,
+  GeneratorStep as Step,
+  OpRequest,
+  Worker,
+} from './contracts/generator.ts'
 export type { ObjectCall, ObjectModel } from './contracts/model.ts'
 export type { AppliedFault, FaultFamily } from './contracts/nemesis.ts'
 export { type OptionTable, resolveSettings, type Settings } from './contracts/options.ts'

@@ -3,7 +3,7 @@
  * is a faster equivalent of timeLimit(any(nemesis(nemesisGenerator(faults)), clients(plannedOperations(operations)))):
  * one call instead of six, several times for each of thousands of operations.
  */
-import { type Context, DONE, type Generator, type GeneratorEvent, type Step } from '../contracts/generator.ts'
+import { type Context, DONE, type Generator, type GeneratorEvent, type GeneratorStep } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
 
 /** `untilNs` is both the duration and the deadline, because the main phase begins at time 0. */
@@ -22,7 +22,7 @@ class MainPhase implements Generator {
     this.#untilNs = untilNs
   }
 
-  next(context: Context): Step {
+  next(context: Context): GeneratorStep {
     const untilNs = this.#untilNs
     if (context.timeNs >= untilNs) return DONE
     const ofFaults = this.#faults.next(context)
@@ -42,6 +42,6 @@ class MainPhase implements Generator {
   }
 }
 
-function wakeAtNs(step: Step): number {
+function wakeAtNs(step: GeneratorStep): number {
   return step.type === 'pending' ? (step.wakeAtNs ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY
 }

@@ -3,7 +3,7 @@
  * free after that, and each worker keeps the order of its operations. The generator is done when all have begun.
  */
 
-import { type Context, DONE, type Generator, type Step } from '../contracts/generator.ts'
+import { type Context, DONE, type Generator, type GeneratorStep } from '../contracts/generator.ts'
 import type { PlannedOperation } from '../core/case.ts'
 import { pending } from '../generator/steps.ts'
 
@@ -36,7 +36,7 @@ class Planned implements Generator {
     this.#left = left
   }
 
-  next({ timeNs, free }: Context): Step {
+  next({ timeNs, free }: Context): GeneratorStep {
     if (this.#left === 0) return DONE
     const earliest = this.#earliest(free)
     if (earliest === undefined) return pending(this, undefined)

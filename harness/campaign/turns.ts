@@ -3,7 +3,7 @@
  * responses, such as a lock's token, so a new case fixes only when each client acts. Before the case is stored, these
  * placeholders are replaced by the operations that ran, so it replays and shrinks without the generator.
  */
-import type { Context, Generator, GeneratorEvent, Step } from '../contracts/generator.ts'
+import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../contracts/generator.ts'
 import type { Workload, WorkloadContext } from '../contracts/workload.ts'
 import type { Case, PlannedOperation } from '../core/case.ts'
 import { invariant } from '../core/errors.ts'
@@ -35,7 +35,7 @@ class Turns implements Generator {
     this.#workload = workload
   }
 
-  next(context: Context): Step {
+  next(context: Context): GeneratorStep {
     const step = this.#plan.next(context)
     // Never end the main phase early, so that deleting planned operations that never began from a test case does not change its run.
     if (step.type !== 'op') return pending(this, step.type === 'done' ? undefined : step.wakeAtNs)

@@ -8,7 +8,7 @@
  */
 
 import type { Completion } from '../contracts/client.ts'
-import type { Generator, GeneratorEvent, OpRequest, Step, Worker } from '../contracts/generator.ts'
+import type { Generator, GeneratorEvent, GeneratorStep, OpRequest, Worker } from '../contracts/generator.ts'
 import { HarnessError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, OpError, PhaseOp } from '../core/history/op.ts'
 import { schemaProblem } from '../core/history/op-schema.ts'
@@ -138,7 +138,7 @@ export class Conductor {
     }
   }
 
-  #ask(generator: Generator): Step {
+  #ask(generator: Generator): GeneratorStep {
     try {
       return generator.next({ timeNs: this.#timeNs, free: this.#free, workers: this.#workers })
     } catch (error) {

@@ -52,7 +52,7 @@ export type GeneratorEvent = {
  * - `pending`: there is no operation now. Ask again after the next event, or at `wakeAtNs` if that comes first.
  * - `done`: there will never be another operation.
  */
-export type Step =
+export type GeneratorStep =
   | { readonly type: 'op'; readonly op: OpRequest; readonly next: Generator }
   | { readonly type: 'pending'; readonly wakeAtNs?: number; readonly next: Generator }
   | { readonly type: 'done' }
@@ -62,8 +62,8 @@ export type Step =
  * each operation, and again after every event while the generator is pending.
  */
 export interface Generator {
-  next(context: Context): Step
+  next(context: Context): GeneratorStep
   update(event: GeneratorEvent): Generator
 }
 
-export const DONE: Step = { type: 'done' }
+export const DONE: GeneratorStep = { type: 'done' }

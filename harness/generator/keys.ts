@@ -4,7 +4,7 @@
  * pair as its value.
  */
 
-import type { Context, Generator, GeneratorEvent, Step } from '../contracts/generator.ts'
+import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../contracts/generator.ts'
 import { PluginError } from '../core/errors.ts'
 
 /** A sequence of keys and the generator for each key. Both functions must be pure. */
@@ -31,7 +31,7 @@ const IDLE_KEYS_MAX = 10_000
  * and the number of the next unused key.
  */
 export type KeyStep = {
-  readonly step: Exclude<Step, { readonly type: 'done' }>
+  readonly step: Exclude<GeneratorStep, { readonly type: 'done' }>
   readonly active: ActiveKey
   readonly nextKey: number
 }

@@ -2,18 +2,18 @@
  * Helpers that the generator combinators share, to answer that no operation is ready, to merge wake-up times, and to
  * restrict a context to some workers.
  */
-import type { Context, Generator, Step, Worker } from '../contracts/generator.ts'
+import type { Context, Generator, GeneratorStep, Worker } from '../contracts/generator.ts'
 
 /**
  * Returns a generator's answer that it has no operation yet. It is asked again after the next event, or at `wakeAtNs`
  * if that is given.
  */
-export function pending(next: Generator, wakeAtNs: number | undefined): Step {
+export function pending(next: Generator, wakeAtNs: number | undefined): GeneratorStep {
   return wakeAtNs === undefined ? { type: 'pending', next } : { type: 'pending', wakeAtNs, next }
 }
 
 /** Equals `{ ...step, next }`, but is faster on hot paths, since a spread is slow for objects of many shapes. */
-export function followedBy(step: Exclude<Step, { type: 'done' }>, next: Generator): Step {
+export function followedBy(step: Exclude<GeneratorStep, { type: 'done' }>, next: Generator): GeneratorStep {
   return step.type === 'pending' ? pending(next, step.wakeAtNs) : { type: 'op', op: step.op, next }
 }
 

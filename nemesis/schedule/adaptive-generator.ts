@@ -9,7 +9,7 @@
  * A family that never had a turn would make the run unknown. So waits end early, and later faults come faster, if that is the only way
  * to give every family its first turn.
  */
-import type { Context, Generator, GeneratorEvent, Step } from '../../harness/contracts/generator.ts'
+import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
 import { onlyReads } from '../../harness/core/history/only-reads.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
@@ -89,7 +89,7 @@ class Adaptive implements Generator {
     this.#state = state
   }
 
-  next({ timeNs, free }: Context): Step {
+  next({ timeNs, free }: Context): GeneratorStep {
     const { position, dueNs, serving, usualNodes } = this.#state
     const moment = this.#plan.moments[position]
     if (moment === undefined) return { type: 'done' }

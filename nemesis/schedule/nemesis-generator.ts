@@ -3,7 +3,7 @@
  * 'heal', value: fault id } when it ends. The conductor looks up the id in the schedule.
  */
 
-import { type Context, DONE, type Generator, type Step } from '../../harness/contracts/generator.ts'
+import { type Context, DONE, type Generator, type GeneratorStep } from '../../harness/contracts/generator.ts'
 import type { PlannedFault } from '../../harness/core/faults/fault.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 
@@ -35,7 +35,7 @@ class Moments implements Generator {
     this.#position = position
   }
 
-  next({ timeNs, free }: Context): Step {
+  next({ timeNs, free }: Context): GeneratorStep {
     const moment = this.#moments[this.#position]
     if (moment === undefined) return DONE
     if (timeNs < moment.atNs) return { type: 'pending', wakeAtNs: moment.atNs, next: this }

@@ -3,10 +3,10 @@
  * combinators rely on them. Add each new generator to the table in generator.slow.test.ts.
  */
 import { expect } from 'vitest'
-import type { Context, Generator, GeneratorEvent, Step, Worker } from '../../harness/contracts/generator.ts'
+import type { Context, Generator, GeneratorEvent, GeneratorStep, Worker } from '../../harness/contracts/generator.ts'
 import { type Playback, type Simulation, simulate } from '../support/simulate-generator.ts'
 
-type Asked = { readonly generator: Generator; readonly context: Context; readonly step: Step }
+type Asked = { readonly generator: Generator; readonly context: Context; readonly step: GeneratorStep }
 
 /**
  * Only this many calls of a generator's `next` are repeated to check that their result stays the same. The limit keeps
@@ -41,12 +41,12 @@ export function simulateLawfully(generator: Generator, simulation: Simulation): 
 }
 
 /** Removes the successor generator from a result of `next`, so that two results can be compared. */
-function answer(step: Step): unknown {
+function answer(step: GeneratorStep): unknown {
   if (step.type === 'op') return { type: 'op', op: step.op }
   return step.type === 'done' ? step : { type: 'pending', wakeAtNs: step.wakeAtNs }
 }
 
-function holdsStill(next: Generator, context: Context, step: Step): void {
+function holdsStill(next: Generator, context: Context, step: GeneratorStep): void {
   expect(answer(next.next(context)), 'pending is pending until something changes').toEqual(answer(step))
 }
 

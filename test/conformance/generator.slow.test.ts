@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Generator, Step } from '../../harness/contracts/generator.ts'
+import type { Generator, GeneratorStep } from '../../harness/contracts/generator.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { Random } from '../../harness/core/random.ts'
 import { any } from '../../harness/generator/any.ts'
@@ -214,7 +214,7 @@ describe('the laws of generators hold for', () => {
 })
 
 /** Returns a generator whose `next` always calls `answer`, and whose `update` ignores all events. */
-function always(answer: (self: Generator) => Step): Generator {
+function always(answer: (self: Generator) => GeneratorStep): Generator {
   return {
     next() {
       return answer(this)

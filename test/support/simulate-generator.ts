@@ -3,7 +3,7 @@
  * schedule as a value that tests can compare.
  */
 
-import type { Context, Generator, OpRequest, Step, Worker } from '../../harness/contracts/generator.ts'
+import type { Context, Generator, GeneratorStep, OpRequest, Worker } from '../../harness/contracts/generator.ts'
 import { InternalError } from '../../harness/core/errors.ts'
 import type { CompletionType } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -35,7 +35,7 @@ export type Simulation = {
   /** No operation begins later than this time. By default there is no limit. */
   readonly untilNs?: number
   /** This is called with each result of the generator's `next`, before the simulation acts on it. */
-  readonly onAsk?: (generator: Generator, context: Context, step: Step) => void
+  readonly onAsk?: (generator: Generator, context: Context, step: GeneratorStep) => void
 }
 
 export type Playback = {

@@ -7,7 +7,7 @@ import {
   DONE,
   type Generator,
   type GeneratorEvent,
-  type Step,
+  type GeneratorStep,
 } from '../../../harness/contracts/generator.ts'
 import { PluginError } from '../../../harness/core/errors.ts'
 import type { OpSchema } from '../../../harness/core/history/op-schema.ts'
@@ -30,7 +30,7 @@ class Counting implements Generator {
     this.received = received
   }
 
-  next({ free }: Context): Step {
+  next({ free }: Context): GeneratorStep {
     if (this.given === this.count) return DONE
     const worker = free.find((candidate) => candidate !== 'nemesis')
     if (worker === undefined) return { type: 'pending', next: this }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { Conductor } from '../../../../harness/conductor/conductor.ts'
 import { Nemesis } from '../../../../harness/conductor/nemesis-script.ts'
 import type { AsyncClient, Completion } from '../../../../harness/contracts/client.ts'
-import type { Context, Generator, Step } from '../../../../harness/contracts/generator.ts'
+import type { Context, Generator, GeneratorStep } from '../../../../harness/contracts/generator.ts'
 import type { Op } from '../../../../harness/core/history/op.ts'
 import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { type AsyncDrive, driveAsync } from '../../../../harness/run/drive/drive-async.ts'
@@ -15,7 +15,7 @@ const SCHEMA = { put: { invoke: v.number(), ok: v.number(), keyed: false } }
 /** Generates `count` operations, put 1, put 2 and so on, each for any free client. */
 function puts(count: number, given = 0): Generator {
   const generator: Generator = {
-    next({ free }: Context): Step {
+    next({ free }: Context): GeneratorStep {
       if (given === count) return { type: 'done' }
       const worker = free.find((candidate) => candidate !== 'nemesis')
       if (worker === undefined) return { type: 'pending', next: generator }
