@@ -3,17 +3,15 @@
  * data. A server then runs code that a kill never reaches: it hands over its leadership, and closes its files.
  */
 
-import { TARGETS } from '../../harness/core/faults/fault.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
+import { CRASH } from './kill.ts'
 
 export const gracefulStop: BuiltInFamily = {
+  ...CRASH,
   type: 'graceful-stop',
   summary: 'asks server processes to shut down (SIGTERM) and restarts them on their data',
-  group: 'crash',
-  effects: ['stops-node'],
   sentence: '{nodes} {was} shutting down or stopped',
   needs: ['shutdown', 'process'],
-  targets: TARGETS,
   plan: (_random, target) => ({ type: 'graceful-stop', target, parameters: {} }),
   // A paused server cannot shut down, so a kill follows. The kill also marks the nodes as down for other code, such as an upgrade.
   apply: ({ hit }) => [
@@ -21,5 +19,4 @@ export const gracefulStop: BuiltInFamily = {
     { port: 'process', do: 'kill', nodes: hit },
   ],
   verify: ({ hit }) => [{ port: 'shutdown', nodes: hit }],
-  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }

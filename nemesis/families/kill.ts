@@ -6,15 +6,22 @@
 import { TARGETS } from '../../harness/core/faults/fault.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 
-export const kill: BuiltInFamily = {
-  type: 'kill',
-  summary: 'kills server processes (SIGKILL) and restarts them on their data',
+/** The shared part of the families that leave servers dead until they are healed. */
+export const CRASH = {
   group: 'crash',
   effects: ['stops-node'],
-  sentence: '{nodes} {was} killed',
-  isInstant: true,
   needs: ['process'],
   targets: TARGETS,
+  verify: ({ hit }) => [{ port: 'process', nodes: hit, state: 'dead' }],
+  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
+} satisfies Partial<BuiltInFamily>
+
+export const kill: BuiltInFamily = {
+  ...CRASH,
+  type: 'kill',
+  summary: 'kills server processes (SIGKILL) and restarts them on their data',
+  sentence: '{nodes} {was} killed',
+  isInstant: true,
   plan: (_random, target) => ({ type: 'kill', target, parameters: {} }),
   parameters: {
     reset: {
@@ -25,6 +32,4 @@ export const kill: BuiltInFamily = {
   apply: ({ hit, fault }) => [
     { port: 'process', do: 'kill', nodes: hit, ...(fault.parameters['reset'] === true && { reset: true }) },
   ],
-  verify: ({ hit }) => [{ port: 'process', nodes: hit, state: 'dead' }],
-  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }

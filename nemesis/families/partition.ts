@@ -17,9 +17,7 @@ export const DIRECTION = {
 export const partition: BuiltInFamily = {
   type: 'partition',
   summary: 'cuts nodes off from the others, in both directions or in one',
-  group: 'partition',
   sentence: 'A partition separated {nodes} from the rest',
-  needs: ['links'],
   targets: TARGETS,
   minNodes: 2,
   parameters: DIRECTION,
@@ -30,9 +28,18 @@ export const partition: BuiltInFamily = {
     return { type: 'partition', target, parameters: { direction: target === 'all' ? 'both' : direction } }
   },
   planDefaults: () => ({ direction: 'both' }),
-  apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: linksOf(applied) }],
-  verify: (applied) => [{ port: 'links', grudge: linksOf(applied) }],
-  heal: ({ id }) => [{ port: 'links', do: 'restore', fault: id }],
+  ...cutLinks(linksOf),
+}
+
+/** Returns the shared part of the families that cut the links of a grudge. */
+export function cutLinks(grudgeOf: typeof linksOf): Omit<BuiltInFamily, 'type' | 'summary' | 'targets' | 'plan'> {
+  return {
+    group: 'partition',
+    needs: ['links'],
+    apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: grudgeOf(applied) }],
+    verify: (applied) => [{ port: 'links', grudge: grudgeOf(applied) }],
+    heal: ({ id }) => [{ port: 'links', do: 'restore', fault: id }],
+  }
 }
 
 /**

@@ -4,9 +4,9 @@
  */
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
-import { TARGETS } from '../../harness/core/faults/fault.ts'
 import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
+import { CRASH } from './kill.ts'
 import { drawSeed, SEED, seedOf } from './real-files.ts'
 
 const PARAMETERS = {
@@ -15,14 +15,13 @@ const PARAMETERS = {
 }
 
 export const power: BuiltInFamily = {
+  ...CRASH,
   type: 'power',
   summary: 'kills server processes, drops their unsynced data or a part of it, and restarts them on the rest',
   group: 'none',
-  effects: ['stops-node'],
   sentence: 'Power failed on {nodes}',
   isInstant: true,
   needs: ['process', 'disk'],
-  targets: TARGETS,
   parameters: PARAMETERS,
   plan: (_random, target) => ({ type: 'power', target, parameters: {} }),
   onRealFiles: {
@@ -34,7 +33,6 @@ export const power: BuiltInFamily = {
   },
   apply: (applied) => [{ port: 'process', do: 'power', nodes: applied.hit, fault: applied.id, ...tearOf(applied) }],
   verify: ({ id, hit }) => [{ port: 'process', nodes: hit, state: 'dead', powerLoss: id }],
-  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }
 
 function tearOf(applied: AppliedFault): { readonly tornSeed?: number } {

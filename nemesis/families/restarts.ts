@@ -12,9 +12,9 @@
  */
 
 import type { FaultStep } from '../../harness/contracts/nemesis.ts'
-import { TARGETS } from '../../harness/core/faults/fault.ts'
 import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
+import { CRASH } from './kill.ts'
 import { ORDER, ORDER_MAX, shuffleNodes } from './order.ts'
 
 const ROUNDS = [2, 3, 4] as const
@@ -30,12 +30,9 @@ const PARAMETERS = {
 }
 
 export const restartStorm: BuiltInFamily = {
+  ...CRASH,
   type: 'restart-storm',
   summary: 'kills and restarts server processes several times in a row',
-  group: 'crash',
-  effects: ['stops-node'],
-  needs: ['process'],
-  targets: TARGETS,
   parameters: PARAMETERS,
   plan: (random, target) => ({
     type: 'restart-storm',
@@ -49,16 +46,12 @@ export const restartStorm: BuiltInFamily = {
     const round = [...restart(hit, downMs), { do: 'wait', ms: upMs } as const]
     return [...Array.from({ length: rounds }, () => round).flat(), kill(hit)]
   },
-  verify: ({ hit }) => [{ port: 'process', nodes: hit, state: 'dead' }],
-  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }
 
 export const rollingRestart: BuiltInFamily = {
+  ...CRASH,
   type: 'rolling-restart',
   summary: 'kills and restarts one server process after another, and waits until all nodes answer before the next',
-  group: 'crash',
-  effects: ['stops-node'],
-  needs: ['process'],
   targets: ['all'],
   minNodes: 2,
   parameters: { ...ORDER, downMs: PARAMETERS.downMs },
@@ -80,7 +73,6 @@ export const rollingRestart: BuiltInFamily = {
       { port: 'process', nodes: order.slice(0, -1), state: 'running' },
     ]
   },
-  heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }
 
 const READY: FaultStep = { do: 'await-ready', withinMs: READY_MS }

@@ -14,7 +14,7 @@
  * | one way         | `one-way`, of any target but a majority                                 |
  */
 
-import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import type { Grudge, Target } from '../../harness/core/faults/fault.ts'
 import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
@@ -22,7 +22,7 @@ import { isolate } from './grudge.ts'
 import { bridge as bridgeOf, halves as halvesOf, minorityThird as minorityThirdOf } from './grudge-shapes.ts'
 import { majoritiesRing as majoritiesRingOf } from './majorities-ring.ts'
 import { ORDER, ORDER_MAX, shuffleNodes } from './order.ts'
-import { DIRECTION } from './partition.ts'
+import { cutLinks, DIRECTION } from './partition.ts'
 
 export const halves = shaped('halves', 'cuts the network in two halves', ['one', 'leader', 'all'], 2, halvesOf)
 
@@ -55,8 +55,6 @@ const ONE_WAY = { direction: { ...DIRECTION.direction, choices: ['inbound', 'out
 export const oneWay: BuiltInFamily = {
   type: 'one-way',
   summary: 'cuts nodes off from the others in one direction only',
-  group: 'partition',
-  needs: ['links'],
   targets: ['one', 'minority', 'leader'],
   minNodes: 2,
   parameters: ONE_WAY,
@@ -65,7 +63,7 @@ export const oneWay: BuiltInFamily = {
     target,
     parameters: { direction: random.pick(['inbound', 'outbound'] as const) },
   }),
-  ...cutting(({ fault, hit, nodes }) => isolate(hit, nodes, readParameter(fault, ONE_WAY, 'direction'))),
+  ...cutLinks(({ fault, hit, nodes }) => isolate(hit, nodes, readParameter(fault, ONE_WAY, 'direction'))),
 }
 
 /**
@@ -82,22 +80,12 @@ function shaped(
   return {
     type,
     summary,
-    group: 'partition',
-    needs: ['links'],
     targets,
     minNodes,
     hitsChosen: true,
     parameters: ORDER,
     plan: (random, target) => ({ type, target, parameters: { order: random.integer(0, ORDER_MAX) } }),
-    ...cutting((applied) => inOrder(shape(orderOf(applied)), applied.nodes)),
-  }
-}
-
-function cutting(grudgeOf: (applied: AppliedFault) => Grudge): Pick<FaultFamily, 'apply' | 'verify' | 'heal'> {
-  return {
-    apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: grudgeOf(applied) }],
-    verify: (applied) => [{ port: 'links', grudge: grudgeOf(applied) }],
-    heal: ({ id }) => [{ port: 'links', do: 'restore', fault: id }],
+    ...cutLinks((applied) => inOrder(shape(orderOf(applied)), applied.nodes)),
   }
 }
 
