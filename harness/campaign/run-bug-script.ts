@@ -51,7 +51,7 @@ function firedOn(
   const attempt = runSimulatedAttempt({
     scenario,
     system,
-    plan: {
+    spec: {
       format: SCRIPT_RECORD_FORMAT,
       scenario: scenario.name,
       form,

@@ -30,7 +30,7 @@ export type NodeAddress = Readonly<Partial<NodeRole>> & {
   readonly services?: { readonly [service: string]: string }
 }
 
-/** The plan of a cluster, made before anything is started. */
+/** The layout of a cluster, which is chosen before anything is started. */
 export type ClusterLayout<Node = NodeAddress> = {
   /** An id that is unique to the run, and safe to use in container names and cluster tokens. */
   readonly run: string
@@ -51,7 +51,7 @@ export type ClusterLayout<Node = NodeAddress> = {
 }
 
 /**
- * Describes how to start one node's server. The runtime sets up the network, with the name and address from the plan.
+ * Describes how to start one node's server. The runtime sets up the network, with the name and address from the layout.
  */
 export type ContainerSpec = {
   readonly command: readonly string[]
@@ -184,12 +184,12 @@ export type ContainerSystem = SystemFacts & {
    * (`ownImage`).
    */
   readonly roleImages?: { readonly [role: string]: ImageSource }
-  container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
+  container(layout: ClusterLayout, node: NodeAddress): ContainerSpec
   /**
    * If this is present, the nodes run as local processes, and no image or container is used. Set `ports` to
    * ['process'].
    */
-  readonly localProcess?: (plan: ClusterLayout<LocalNode>, node: LocalNode) => ProcessSpec
+  readonly localProcess?: (layout: ClusterLayout<LocalNode>, node: LocalNode) => ProcessSpec
   /**
    * Resolves when the node answers a real client call that needs the cluster. Otherwise it may reject or hang, and is
    * called again. For a node without clients it resolves when the node is ready, which may be as soon as its container
@@ -200,7 +200,7 @@ export type ContainerSystem = SystemFacts & {
    * Prepares a new cluster whose servers have been started, before any node is asked whether it is ready. It is called
    * again until it resolves. A cluster that the user started does not get it.
    */
-  setup?(plan: ClusterLayout): Promise<void>
+  setup?(layout: ClusterLayout): Promise<void>
   /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
   /**
@@ -212,7 +212,7 @@ export type ContainerSystem = SystemFacts & {
    * Checks that a cluster's data and behaviour fit the planned run, and rejects with UsageError otherwise. It is called
    * once, when all nodes are first ready.
    */
-  examine?(plan: ClusterLayout, deadlineMs: number): Promise<void>
+  examine?(layout: ClusterLayout, deadlineMs: number): Promise<void>
   /** If set, the check of a cluster before its run (`examine`) also applies to containers that the user started. */
   readonly examinesAttached?: true
   /** Adapts the client to a user's own containers. If absent, those must be configured like the containers that ordeal starts. */
@@ -249,18 +249,18 @@ export type ContainerSystem = SystemFacts & {
    * Returns the interface for changing the cluster's members and its leader, which enables the faults `members` and
    * `transfer`. Unless it `keepsServers`, `container` must be able to start a node that joins (`ClusterLayout.joins`).
    */
-  membership?(plan: ClusterLayout, exec: Exec): Promise<Membership>
+  membership?(layout: ClusterLayout, exec: Exec): Promise<Membership>
   /** Returns false if the members cannot be changed under these settings. The default is true. */
   hasMembership?(settings: Settings): boolean
   /**
    * Returns the interface for reading the nodes' versions and preparing a version change, which enables the fault
    * `upgrade`.
    */
-  versioning?(plan: ClusterLayout, exec: Exec): Promise<Versioning>
+  versioning?(layout: ClusterLayout, exec: Exec): Promise<Versioning>
   /**
    * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterLayout.peerAddresses`).
    */
-  startPeerProxy?(plan: PeerProxyLayout): Promise<PeerProxy>
+  startPeerProxy?(layout: PeerProxyLayout): Promise<PeerProxy>
   /** Returns whether these settings ask for a proxy between the nodes. */
   usesPeerProxy?(settings: Settings): boolean
   /**

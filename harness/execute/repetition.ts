@@ -26,7 +26,7 @@ export async function prepareRepetition(path: string, trust: Trust): Promise<Rep
   const stored = openStored(path)
   if (stored.kind === 'attempt') {
     const file = join(path, SCRIPT_FILE)
-    const parsed = inFile(file, () => parseAttemptSpec(stored.plan))
+    const parsed = inFile(file, () => parseAttemptSpec(stored.spec))
     const { spec, plugins } = await admit(path, parsed, trust)
     return {
       kind: 'attempt',

@@ -33,12 +33,12 @@ export type OpenedRun = StoredRun & {
   readonly budget: Budget
 }
 
-export type OpenedAttempt = { readonly kind: 'attempt'; readonly directory: string; readonly plan: AttemptSpec }
+export type OpenedAttempt = { readonly kind: 'attempt'; readonly directory: string; readonly spec: AttemptSpec }
 
 /** Throws UsageError NOT_A_RUN unless the folder holds a test that ordeal has stored. For a damaged folder it throws the parse error. */
 export function openStored(directory: string): OpenedRun | OpenedAttempt {
   const kind = storedKind(directory)
-  if (kind === 'attempt') return { kind, directory, plan: readAttemptSpec(directory) }
+  if (kind === 'attempt') return { kind, directory, spec: readAttemptSpec(directory) }
   if (kind === 'case') return { ...readRun(directory), kind, judge: judgeStoredCase, budget: CASE_BUDGET }
   return { ...readRun(directory), kind: 'run', judge: judgeAgain, budget: DEFAULT_BUDGET }
 }

@@ -136,12 +136,12 @@ function progressText(node: string, answers: ReadonlyMap<string, string>): strin
  */
 export function withSetup<System extends Pick<ContainerSystem, 'ready' | 'setup'>>(
   system: System,
-  plan: ClusterLayout,
+  layout: ClusterLayout,
 ): System {
   if (system.setup === undefined) return system
   let attempt: Promise<void> | undefined
   const ready: ContainerSystem['ready'] = async (node, deadlineMs) => {
-    attempt ??= system.setup?.(plan).catch((cause: unknown) => {
+    attempt ??= system.setup?.(layout).catch((cause: unknown) => {
       attempt = undefined
       throw new Error(`setup failed: ${messageOf(cause)}`, { cause })
     })

@@ -113,17 +113,17 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
 }
 
 export async function runAsCell(
-  plan: PreparedRun,
+  prepared: PreparedRun,
   { out, keeps = () => true, ...observer }: CellContext,
   known?: KnownAnomalies,
 ): Promise<CellRun> {
-  const finished = await executeKeepingViolation(plan, out, observer)
+  const finished = await executeKeepingViolation(prepared, out, observer)
   const { record, history, directory } = finished
-  const { seed, expect } = plan.scenario
+  const { seed, expect } = prepared.scenario
   const found = { seed, verdict: record.verdict, records: [record], figures: figuresOfRun(record) }
   const run = {
     ...judgedRun(found, { expected: expect, known }, () => failureOfRun(record, history, known)),
-    ...fingerprintOf(plan.system, [directory]),
+    ...fingerprintOf(prepared.system, [directory]),
   }
   if (run.status === 'passed') warnOfSkippedChecks(finished, observer)
   if (keeps(run)) return { ...run, folder: withReports(finished, observer) }
@@ -137,15 +137,15 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const expected = expect === undefined ? undefined : expectationOf(expect)
   const [first, ...others] = prepareAttempts(names, options, 0)
   invariant(first !== undefined, 'a scenario has a form')
-  const { system, plan } = first
+  const { system, spec } = first
   return {
     system,
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
     forms: 1 + others.length,
-    ...(plan.configuration && { configured: plan.settings }),
-    imagesKey: imagesKeyOf(plan),
-    getImages: (observer) => getImages(system, plan, observer),
+    ...(spec.configuration && { configured: spec.settings }),
+    imagesKey: imagesKeyOf(spec),
+    getImages: (observer) => getImages(system, spec, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
       const plans = prepareAttempts(names, options, seed, (note) => observer.onMessage?.(note))
       const forms = await formsUntilInvalid(plans, { expected, known }, out, observer)

@@ -33,20 +33,20 @@ export function guarantee(name: string, options: GuaranteeTest): void {
       const expected = expectationOf(expect ?? 'valid')
       const typed = { ...asTyped(callOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const plans = prepareAttempts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
-      for (const { system } of plans) await skipWithoutEngine(system, skip)
+      const prepared = prepareAttempts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
+      for (const { system } of prepared) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []
-        for await (const { attempts } of runForms(plans, { repeat, out, stopOnViolation }, observer))
+        for await (const { attempts } of runForms(prepared, { repeat, out, stopOnViolation }, observer))
           forms.push(attempts)
         return forms
       }
       const forms = await runInTest(
         { signal, onTestFinished },
         {
-          timeoutMs: repeat * plans.length * timeoutOf({ scenario }),
+          timeoutMs: repeat * prepared.length * timeoutOf({ scenario }),
           // All configurations of a scenario use the same images, so those of the first are enough.
-          getImages: async (observer) => plans[0] && getImages(plans[0].system, plans[0].plan, observer),
+          getImages: async (observer) => prepared[0] && getImages(prepared[0].system, prepared[0].spec, observer),
           run,
         },
       )

@@ -17,10 +17,10 @@ export function peerUrl({ peerAddresses }: ClusterLayout, { name, address }: Nod
   return `http://${peerAddresses?.[name] ?? `${address}:${PEER_PORT}`}`
 }
 
-export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
-  const members = plan.nodes
-    .filter(({ name }) => plan.joins?.includes(name) ?? true)
-    .map((member) => `${member.name}=${peerUrl(plan, member)}`)
+export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
+  const members = layout.nodes
+    .filter(({ name }) => layout.joins?.includes(name) ?? true)
+    .map((member) => `${member.name}=${peerUrl(layout, member)}`)
   return {
     command: [
       'etcd',
@@ -29,23 +29,23 @@ export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
       `--listen-client-urls=http://0.0.0.0:${CLIENT_PORT}`,
       `--advertise-client-urls=http://${node.address}:${CLIENT_PORT}`,
       `--listen-peer-urls=http://0.0.0.0:${PEER_PORT}`,
-      `--initial-advertise-peer-urls=${peerUrl(plan, node)}`,
+      `--initial-advertise-peer-urls=${peerUrl(layout, node)}`,
       `--initial-cluster=${members.join(',')}`,
-      `--initial-cluster-state=${plan.joins === undefined ? 'new' : 'existing'}`,
+      `--initial-cluster-state=${layout.joins === undefined ? 'new' : 'existing'}`,
       // The token gives the cluster a unique id, so it rejects members of another run's cluster that reach this
       // address.
-      `--initial-cluster-token=${plan.run}`,
+      `--initial-cluster-token=${layout.run}`,
       // A limit of 0 makes etcd keep all files, because the whole log is needed as evidence.
       '--max-wals=0',
       '--log-level=info',
-      ...spelledFlags(plan.settings, plan.version),
+      ...spelledFlags(layout.settings, layout.version),
     ],
     environment: {
-      ...usersVariables(plan.settings),
+      ...usersVariables(layout.settings),
       // An environment variable is used because etcd ignores unknown ones. The flag was removed between two builds of 3.8.0-alpha.0.
       ETCD_MAX_SNAPSHOTS: '0',
       // Before 3.5, etcd exits on arm64 unless this variable is set. It has no effect on x86-64.
-      ...(isBefore(plan.version, '3.5') && { ETCD_UNSUPPORTED_ARCH: 'arm64' }),
+      ...(isBefore(layout.version, '3.5') && { ETCD_UNSUPPORTED_ARCH: 'arm64' }),
     },
     dataPaths: [VOLUME],
     memoryLimit: 2 ** 32, // etcd keeps about 10 000 log entries in memory, and each may hold a long list.

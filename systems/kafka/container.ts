@@ -33,14 +33,14 @@ const JVM: readonly string[] = [
   ...SIMPLE_LOGGER,
 ]
 
-export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
-  const heap = setting(plan.settings, 'heap')
+export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
+  const heap = setting(layout.settings, 'heap')
   return {
-    command: ['sh', '-c', START, 'sh', clusterId(plan.run), String(nodeId(plan.nodes, node)), DATA],
+    command: ['sh', '-c', START, 'sh', clusterId(layout.run), String(nodeId(layout.nodes, node)), DATA],
     environment: {
-      PROPERTIES: propertiesText(properties(plan, node)),
+      PROPERTIES: propertiesText(properties(layout, node)),
       JVM: [`-Xms${heap}`, `-Xmx${heap}`, ...JVM].join(' '),
-      ...featuresOf(plan),
+      ...featuresOf(layout),
     },
     dataPaths: [DATA],
     memoryLimit: 2 ** 31, // -Xmx limits the heap and the direct buffers to at most 512 MB each.
@@ -101,7 +101,7 @@ const FLUSH: { readonly [setting: string]: Properties } = {
   'each-record': { 'log.flush.interval.messages': 1 },
 }
 
-/** Returns Kafka's id for a node. Nodes are numbered from 1 in the order of the cluster plan. */
+/** Returns Kafka's id for a node. Nodes are numbered from 1 in the order of the cluster layout. */
 function nodeId(nodes: readonly NodeAddress[], { name }: NodeAddress): number {
   return nodes.findIndex((each) => each.name === name) + 1
 }

@@ -9,7 +9,7 @@ export const CLIENT_PORT = 5432
 export const REST_PORT = 8008
 export const ETCD_PORT = 2379
 
-export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
+export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
   const url = `http://${node.address}:${ETCD_PORT}`
   const etcd = ['etcd', '--data-dir=/data/etcd', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
   // The pid file is removed because a restarted container reuses process ids, so the old id may belong to another
@@ -17,7 +17,7 @@ export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
   const patroni = ['sh', '-c', 'rm -f /data/pg/postmaster.pid; exec patroni']
   return {
     command: isStore(node) ? etcd : patroni,
-    environment: isStore(node) ? {} : { PATRONI_CONFIGURATION: JSON.stringify(configuration(plan, node)) },
+    environment: isStore(node) ? {} : { PATRONI_CONFIGURATION: JSON.stringify(configuration(layout, node)) },
     dataPaths: ['/data'],
     rights: { capabilities: {}, writableFolders: ['/tmp'] },
   }

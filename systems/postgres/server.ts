@@ -31,7 +31,7 @@ const INITDB = 'initdb --username=postgres --locale=C --auth=reject --no-sync'
  * in, and it is not a superuser.
  *
  * From PostgreSQL 18 on, autovacuum_worker_slots and not autovacuum_max_workers counts towards the number of backends.
- * Older servers exit if it is set, so the script asks the server, whose version the plan may not know.
+ * Older servers exit if it is set, so the script asks the server, whose version the layout may not know.
  */
 const START = `
 set -eu
@@ -76,9 +76,9 @@ until [ -d "$2" ]; do sleep 0.1; done`
 
 const FEW_BACKENDS = { max_connections: 20, max_wal_senders: 4, max_worker_processes: 0, autovacuum_max_workers: 1 }
 
-export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
+export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
   return {
-    command: ['sh', '-c', START, 'sh', VOLUME, '/seed', ...argumentsOf(plan, node)],
+    command: ['sh', '-c', START, 'sh', VOLUME, '/seed', ...argumentsOf(layout, node)],
     environment: {},
     dataPaths: [VOLUME],
     user: USER,
@@ -86,8 +86,8 @@ export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
   }
 }
 
-export function localProcess(plan: ClusterLayout<LocalNode>, node: LocalNode): ProcessSpec {
-  const [primary = node] = plan.nodes
+export function localProcess(layout: ClusterLayout<LocalNode>, node: LocalNode): ProcessSpec {
+  const [primary = node] = layout.nodes
   return {
     command: [
       'sh',
@@ -96,7 +96,7 @@ export function localProcess(plan: ClusterLayout<LocalNode>, node: LocalNode): P
       'sh',
       node.folder,
       `${primary.folder}/seed`,
-      ...argumentsOf(plan, node),
+      ...argumentsOf(layout, node),
     ],
     user: USER,
     workingFolder: node.folder,

@@ -53,8 +53,8 @@ export const VERSION_COMMAND: readonly string[] = [
  */
 const DISCOVERY_ATTEMPTS = 200_000
 
-export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec {
-  const flags = featureFlags(plan)
+export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
+  const flags = featureFlags(layout)
   return {
     command: ['sh', '-c', START],
     environment: {
@@ -69,9 +69,9 @@ export function container(plan: ClusterLayout, node: NodeAddress): ContainerSpec
       RABBITMQ_ENABLED_PLUGINS_FILE: '/tmp/enabled_plugins',
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: ERLANG.join(' '),
       ...(flags !== undefined && { RABBITMQ_FEATURE_FLAGS: flags }),
-      ORDEAL_CONFIGURATION: configuration(plan),
+      ORDEAL_CONFIGURATION: configuration(layout),
       // The cookie is unique to the run, so nodes of another run that reach this address are rejected.
-      ORDEAL_COOKIE: `ordeal-${plan.run}`,
+      ORDEAL_COOKIE: `ordeal-${layout.run}`,
     },
     dataPaths: [HOME],
     memoryLimit: 2 ** 32, // RabbitMQ already blocks publishers at 512 MB (vm_memory_high_watermark below).

@@ -32,7 +32,7 @@ export type BugTrace = {
 export function bugTrace(bug: ScriptedBug, seed: number): ScriptedBugTrace {
   const { scenario, form, nodes, settings: needed } = scriptOf(bug)
   const settings = resolveSettings(raftKv.options, { ...needed, ...bug.settings, bug: bug.name })
-  const plan = {
+  const spec = {
     format: 1,
     scenario: scenario.name,
     form,
@@ -50,7 +50,7 @@ export function bugTrace(bug: ScriptedBug, seed: number): ScriptedBugTrace {
       played: runSimulatedAttempt({
         scenario,
         system: raftKv,
-        plan,
+        spec,
         cluster,
         logged,
         startedAt: new Date(0),

@@ -7,12 +7,12 @@ import { guaranteesPage } from '../../reports/html/script/guarantees-page.ts'
 
 export function simulatedForms(names: string[], bug?: string) {
   return prepareAttempts(names, { system: 'raft-kv', set: bug === undefined ? [] : [`bug=${bug}`] }, 1).map((each) => {
-    const { scenario, plan } = each
+    const { scenario, spec } = each
     const attempt = simulateTry(each)
     const record = recordOf(attempt)
-    const name = `${plan.scenario}:${plan.form}`
-    const { summary } = scenario.forms.find((form) => form.name === plan.form)
-    const reported = { ...formOf(plan, [[{ record, folder: name }]]), summary, guarantee: scenario.guarantee }
+    const name = `${spec.scenario}:${spec.form}`
+    const { summary } = scenario.forms.find((form) => form.name === spec.form)
+    const reported = { ...formOf(spec, [[{ record, folder: name }]]), summary, guarantee: scenario.guarantee }
     return { name, record, ...attempt.evidence, reported }
   })
 }

@@ -121,13 +121,13 @@ async function loadKept(directory: string, plugins: readonly string[] = [], trus
  * Evaluates the assertions of a scripted scenario again on the stored history, logs and messages of one execution.
  * Prints the result and resolves with the exit code.
  */
-async function checkAttempt({ directory, plan }: OpenedAttempt, options: CheckOptions): Promise<number> {
+async function checkAttempt({ directory, spec }: OpenedAttempt, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))
     throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a directed scenario is checked as a whole', {
       hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
     })
-  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins, options.trustPlugins)
+  if (lacksPlugins(spec)) await loadKept(directory, spec.plugins, options.trustPlugins)
   const { record } = judgeStored(directory)
   const colour = coloursOn(process.stdout)
   if (json === true) print(`${JSON.stringify(record)}\n`)

@@ -27,7 +27,7 @@ export async function printDryRun(task: Repetition, isJson: boolean): Promise<vo
   const project =
     task.kind === 'case'
       ? undefined
-      : await projectPreview(task.kind === 'run' ? task.prepared.scenario : task.prepared.plan)
+      : await projectPreview(task.kind === 'run' ? task.prepared.scenario : task.prepared.spec)
   print(isJson ? `${JSON.stringify({ ...data, project })}\n` : `${project ? projectText(project) : ''}${text}`)
 }
 
@@ -52,9 +52,9 @@ function previewOf(task: Repetition): readonly [data: object, text: string] {
     const title = `a case of ${planned.system}, seed ${planned.seed}: ${sizeText(planned)}`
     return [{ case: planned }, `${title}\n\nIts case.json lists the operations and faults.\nNothing was started.\n`]
   }
-  const { plan } = task.prepared
-  const title = `${plan.scenario}:${plan.form} on ${plan.system}`
-  return [{ plan }, `${title}\n\nIts script chooses the faults while it runs.\nNothing was started.\n`]
+  const { spec } = task.prepared
+  const title = `${spec.scenario}:${spec.form} on ${spec.system}`
+  return [{ plan: spec }, `${title}\n\nIts script chooses the faults while it runs.\nNothing was started.\n`]
 }
 
 function timelineText({ scenario, timeline, leftOut, isEndless, warnings }: Timeline): string {

@@ -88,7 +88,7 @@ export async function repeatAttempt(prepared: PreparedAttempt, out: string, isJs
     () => removingAndKeptIn(out),
   )
   indexRuns(out, MESSAGES)
-  const form = formOf(prepared.plan, [tries])
+  const form = formOf(prepared.spec, [tries])
   if (isJson) print(`${JSON.stringify(form.shown?.record)}\n`)
   else printColoured(formText(form, coloursOn(process.stdout)))
   return EXIT[resultOf(form).verdict]

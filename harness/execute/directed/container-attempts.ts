@@ -46,8 +46,8 @@ export async function executeAttempt(
     for (let attempt = 1; ; attempt++) {
       const onStep = (step: string) =>
         waits.observer.onStep?.(`${label}${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-      const plan = { ...prepared.plan, attempt }
-      const { record, folder } = await tryOnce({ ...prepared, plan }, out, { ...waits.observer, onStep })
+      const spec = { ...prepared.spec, attempt }
+      const { record, folder } = await tryOnce({ ...prepared, spec }, out, { ...waits.observer, onStep })
       tries.push({ record, folder })
       if (!isRetried(record, attempt)) return tries
       waits.observer.onMessage?.(
@@ -64,26 +64,26 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
 
   // 1. Get the images, make sure that this machine can inject the script's faults, and create the try's folder.
-  const { scenario, system, plan: given, copies } = prepared
+  const { scenario, system, spec: given, copies } = prepared
   // Scripts use the common faults without declaring them, so request those here: a compose project prepares only requested faults.
   const ports = given.attached === undefined ? [] : CONTAINER_PORTS
   const needs = { functions: functionsOf(system, scenario), families: familiesOf(scenario, given.form), ports }
   const servers = await prepareCluster(system, given, needs, observer)
-  const plan = servers.spec
-  refuseLacking(scenario, system, plan, servers.refusals)
+  const spec = servers.spec
+  refuseLacking(scenario, system, spec, servers.refusals)
   // A black-box scenario delays packets if this host supports that, and otherwise runs without delays.
   const canDelay =
     !isFromOutside(prepared) || (await tryWhatIsNeeded(system, [faultFamily('packet')])).quality === undefined
   const warnings = servers.warnOfKnownBugs({ scenario: scenario.name })
   const startedAt = new Date()
-  const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
-  writeSpec(store, plan)
-  keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
+  const store = RunStore.createNamed(out, `${scenario.name}-${spec.form}`, `try${spec.attempt}`, startedAt)
+  writeSpec(store, spec)
+  keepSigned(store, { plugins: copies ?? codeOf(spec.plugins ?? []) })
   onBegun?.(store.directory)
 
   // 2. Start the cluster, run the script on it, and remove it whatever happens.
-  const parts = { scenario, system, plan, store, raftLog: system.raftLog, canDelay, onStep, signal }
-  const forRecord = { startedAt, versions: ownVersions(), replay: replayOf(plan), warnings }
+  const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, signal }
+  const forRecord = { startedAt, versions: ownVersions(), replay: replayOf(spec), warnings }
   let cluster: AsyncCluster | undefined
   try {
     onStep('starting')

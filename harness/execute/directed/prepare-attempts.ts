@@ -45,7 +45,7 @@ export type PreparedAttempt = {
   readonly scenario: DirectedScenario
   readonly system: System
   /** The spec for the first execution of the scenario's script. The specs of repetitions and retries derive from it. */
-  readonly plan: AttemptSpec
+  readonly spec: AttemptSpec
   /** The plugins, if they were loaded from the copies in a stored folder. */
   readonly copies?: readonly UserCode[]
 }
@@ -107,15 +107,15 @@ function notSimulated(subject: string): UsageError {
   })
 }
 
-/** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
-export function resolveAttempt(plan: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
-  const { attached, roles } = plan
-  const scenario = scenarioNamed(plan.scenario)
-  const named = () => systemAmong(ownSystems, plan.system)
-  if (attached === undefined) return { scenario, system: named(), plan }
+/** Looks up the scenario and the system that a stored spec names. Throws UsageError if either is unknown. */
+export function resolveAttempt(spec: AttemptSpec, ownSystems?: readonly System[]): PreparedAttempt {
+  const { attached, roles } = spec
+  const scenario = scenarioNamed(spec.scenario)
+  const named = () => systemAmong(ownSystems, spec.system)
+  if (attached === undefined) return { scenario, system: named(), spec }
   // Checking a stored run calls no client, so a dummy replaces the client command, whose secrets may be unavailable.
   const idle = attached.client === undefined ? {} : { client: 'false' }
-  return { scenario, system: systemOfProject({ attached: idle, ...(roles && { roles }) }, named), plan }
+  return { scenario, system: systemOfProject({ attached: idle, ...(roles && { roles }) }, named), spec }
 }
 
 /** Prepares to repeat a stored scenario run. Its file may have been edited, so it is validated like command-line options. */
@@ -138,7 +138,7 @@ export function prepareAgain(stored: AttemptSpec, ownSystems: readonly System[])
   const [prepared] = prepareAttempts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
   invariant(prepared !== undefined, 'a named form is prepared or refused')
   const { limits, load, attempt } = stored
-  return { ...prepared, plan: { ...prepared.plan, ...(limits && { limits }), ...(load && { load }), attempt } }
+  return { ...prepared, spec: { ...prepared.spec, ...(limits && { limits }), ...(load && { load }), attempt } }
 }
 
 /** Returns true if the command line that repeats this scenario needs `--nodes`, because the cluster size was not the default. */
@@ -148,18 +148,18 @@ function hasChosenSize({ scenario, form, nodes, roles }: AttemptSpec): boolean {
 }
 
 /** Returns the command line that repeats the attempt. */
-export function replayOf(plan: AttemptSpec): string {
+export function replayOf(spec: AttemptSpec): string {
   const options = {
-    ...storedOptions(plan),
-    system: plan.attached?.client === undefined ? plan.system : undefined,
-    nodes: hasChosenSize(plan) ? String(plan.nodes) : undefined,
+    ...storedOptions(spec),
+    system: spec.attached?.client === undefined ? spec.system : undefined,
+    nodes: hasChosenSize(spec) ? String(spec.nodes) : undefined,
   }
   const flags = flagsText(options, ['plugin', 'system', ...Object.keys(USERS_CLUSTER), 'nodes'])
-  return `ordeal guarantees ${quoted(`${plan.scenario}:${plan.form}`)} ${flags}`
+  return `ordeal guarantees ${quoted(`${spec.scenario}:${spec.form}`)} ${flags}`
 }
 
 /**
- * Returns the part of a plan that the options choose: the seed for a simulated system, or the version, image and
+ * Returns the part of a spec that the options choose: the seed for a simulated system, or the version, image and
  * resource limits for a system in containers.
  */
 function choicesOf(
@@ -202,7 +202,7 @@ function prepareAttempt(
     functions: functionsOf(system, scenario),
   }
   const { settings, defaults, configuration } = options.stored ?? configure(system, options, place, needed)
-  const plan: AttemptSpec = {
+  const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     ...(plugin.length === 0 ? {} : { plugins: plugin }),
     scenario: scenario.name,
@@ -218,11 +218,11 @@ function prepareAttempt(
     ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     attempt: 1,
   }
-  checkFileSystem(plan, system)
-  checkCombination(system, { ...plan, functions: place.functions })
+  checkFileSystem(spec, system)
+  checkCombination(system, { ...spec, functions: place.functions })
   familiesOf(scenario, form.name) // This refuses an unknown fault family before a cluster starts.
-  if (system.runtime === 'sim') refuseLacking(scenario, system, plan)
-  return { scenario, system, plan }
+  if (system.runtime === 'sim') refuseLacking(scenario, system, spec)
+  return { scenario, system, spec }
 }
 
 /** Throws UsageError NOT_ON_SYSTEM if the scenario uses a kind of fault that cannot be injected into this system. */

@@ -42,7 +42,7 @@ export function prepareOnSystems(
     for (const { message } of refusals) onLeftOut(`${message}, so it is left out`)
     return tried.flatMap((each) => (each instanceof UsageError ? [] : each))
   })
-  return systems.flatMap((system) => forms.filter(({ plan }) => plan.system === system))
+  return systems.flatMap((system) => forms.filter(({ spec }) => spec.system === system))
 }
 
 /** Returns the options that apply to this system. A setting or seed that applies to no system is kept, so that it causes an error. */

@@ -44,20 +44,20 @@ export async function* runForms(
     }
   const checked = new Set<string>()
   for (const each of waiting) {
-    const { system, plan } = each
+    const { system, spec } = each
     if (system.runtime === 'sim') continue
     if (isFromOutside(each) && !checked.has(system.name)) {
       checked.add(system.name)
-      await checkWithoutServer(system, plan.settings, each.scenario.functions)
+      await checkWithoutServer(system, spec.settings, each.scenario.functions)
     }
     const attempts: Tries[] = []
     for (let i = 1; i <= repeat; i++) {
-      const label = `${formName(plan)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
+      const label = `${formName(spec)}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
       const tries = await executeAttempt({ ...each, system }, label, out, observer)
       attempts.push(tries)
       if (stopOnViolation === true && tries.at(-1)?.record.verdict === 'invalid') break
     }
-    const form = formOf(plan, attempts)
+    const form = formOf(spec, attempts)
     yield { attempts: form, json: attempts.map((tries) => tries.map(({ record }) => record)) }
     strikeOff(waiting, form, options)
   }
@@ -65,29 +65,29 @@ export async function* runForms(
 
 /** Removes from `waiting` the form that has ended, and those that its result cancels. */
 function strikeOff(waiting: Set<PreparedAttempt>, ended: FormAttempts, options: FormsOptions): void {
-  for (const each of waiting) if (each.plan === ended.plan) waiting.delete(each)
+  for (const each of waiting) if (each.spec === ended.plan) waiting.delete(each)
   for (const each of waiting) {
     const reason = whyNotAfter(ended, each, options)
     if (reason === undefined) continue
     waiting.delete(each)
-    options.onLeftOut?.({ system: each.plan.system, name: formName(each.plan), reason })
+    options.onLeftOut?.({ system: each.spec.system, name: formName(each.spec), reason })
   }
 }
 
 /** Returns the results of this configuration of a scenario, if it ran, with its description for the guarantees report. */
 export function reportedForm(
-  { plan, scenario }: PreparedAttempt,
+  { spec, scenario }: PreparedAttempt,
   all: readonly FormAttempts[],
 ): readonly ReportedForm[] {
-  const summary = scenario.forms.find(({ name }) => name === plan.form)?.summary ?? scenario.summary
-  return all.filter((form) => form.plan === plan).map((form) => ({ ...form, summary, guarantee: scenario.guarantee }))
+  const summary = scenario.forms.find(({ name }) => name === spec.form)?.summary ?? scenario.summary
+  return all.filter((form) => form.plan === spec).map((form) => ({ ...form, summary, guarantee: scenario.guarantee }))
 }
 
 function whyNotAfter(ended: FormAttempts, next: PreparedAttempt, options: FormsOptions): string | undefined {
   if (options.stopOnViolation === true && foundIn([ended]).verdict === 'invalid')
     return `did not run, because testing stopped at the violation in ${formName(ended.plan)}`
   const hasNoLeader = ended.shown?.record.isHopeless === true && countsOf(ended.results).reached === 0
-  return hasNoLeader && isFromOutside(next) && next.plan.system === ended.plan.system
+  return hasNoLeader && isFromOutside(next) && next.spec.system === ended.plan.system
     ? `needs a leader, and ${formName(ended.plan)} found none`
     : undefined
 }
@@ -104,9 +104,9 @@ function withoutRepeatedMessages(observer: Observer): Observer {
 
 /** Repeats a stored scenario run. The simulator replays it exactly once, whereas a real cluster gets the usual retries. */
 export async function repeatTry(prepared: PreparedAttempt, out: string, observer: Observer): Promise<Tries> {
-  const { system, plan } = prepared
+  const { system, spec } = prepared
   if (system.runtime === 'sim') return [simulateAndKeep(prepared, out, observer)]
-  return executeAttempt({ ...prepared, system }, `${plan.scenario}:${plan.form}`, out, observer)
+  return executeAttempt({ ...prepared, system }, `${spec.scenario}:${spec.form}`, out, observer)
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Runs one attempt of a directed scenario on a simulated system. The attempt depends only on its plan, so worker
+ * Runs one attempt of a directed scenario on a simulated system. The attempt depends only on its spec, so worker
  * threads can judge thousands and return just the outcomes. An attempt whose files are wanted is simply run again.
  */
 
@@ -30,19 +30,19 @@ import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attemp
 type JudgedTry = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings'>
 
 /**
- * A task for a worker thread: `count` attempts of the plan, with seeds that count up from the plan's seed plus `first`.
+ * A task for a worker thread: `count` attempts of the spec, with seeds that count up from the spec's seed plus `first`.
  */
-export type SimulationTask = { readonly plan: AttemptSpec; readonly first: number; readonly count: number }
+export type SimulationTask = { readonly spec: AttemptSpec; readonly first: number; readonly count: number }
 
-export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
-  // A new worker thread has none of the plan's plugins yet.
-  const prepared = resolveAttempt(plan, systemsOf(await loadPlugins(plan.plugins ?? [])))
-  return Array.from({ length: count }, (_, i) => simulate({ ...prepared, plan: nthAttempt(plan, first + i) }))
+export async function serveSimulations({ spec, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
+  // A new worker thread has none of the spec's plugins yet.
+  const prepared = resolveAttempt(spec, systemsOf(await loadPlugins(spec.plugins ?? [])))
+  return Array.from({ length: count }, (_, i) => simulate({ ...prepared, spec: nthAttempt(spec, first + i) }))
 }
 
-/** Returns the plan of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
-export function nthAttempt(plan: AttemptSpec, i: number): AttemptSpec {
-  return { ...plan, seed: ((plan.seed ?? 0) + i) % (SEED_MAX + 1) }
+/** Returns the spec of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
+export function nthAttempt(spec: AttemptSpec, i: number): AttemptSpec {
+  return { ...spec, seed: ((spec.seed ?? 0) + i) % (SEED_MAX + 1) }
 }
 
 /**
@@ -55,7 +55,7 @@ export function simulate(
 ): AttemptResult {
   const reasons: string[] = []
   for (let attempt = 1; ; attempt++) {
-    const judged = judgeTry({ ...prepared, plan: { ...prepared.plan, attempt } })
+    const judged = judgeTry({ ...prepared, spec: { ...prepared.spec, attempt } })
     const { outcome, verdict, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
@@ -80,13 +80,13 @@ export function simulateAndKeep(
   observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
-  const { scenario, plan, copies } = prepared
+  const { scenario, spec, copies } = prepared
   const finished = simulateTry(prepared, startedAt, ownVersions())
-  const name = `${scenario.name}-${plan.form}`
-  const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
+  const name = `${scenario.name}-${spec.form}`
+  const store = RunStore.createNamed(out, name, `${spec.seed}-try${spec.attempt}`, startedAt)
   try {
     storeAttempt(finished, store)
-    keepSigned(store, { plugins: copies ?? codeOf(plan.plugins ?? []) })
+    keepSigned(store, { plugins: copies ?? codeOf(spec.plugins ?? []) })
   } finally {
     store.close()
   }
@@ -100,20 +100,20 @@ export function simulateTry(
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
 ): FinishedAttempt {
-  const { scenario, system, plan } = prepared
+  const { scenario, system, spec } = prepared
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
   const monitored =
-    plan.monitors && raft && startMonitored(raft, plan.settings, (observe) => startCluster(system, plan, observe))
+    spec.monitors && raft && startMonitored(raft, spec.settings, (observe) => startCluster(system, spec, observe))
   const finished = runSimulatedAttempt({
     scenario,
     system,
-    plan,
-    cluster: monitored?.cluster ?? startCluster(system, plan),
+    spec,
+    cluster: monitored?.cluster ?? startCluster(system, spec),
     logged: (request) => raft?.logged(request),
     startedAt,
     versions,
-    replay: replayOf(plan),
+    replay: replayOf(spec),
   })
   if (monitored === undefined || (monitored.findings().length > 0 && isConvictedByRetry(prepared, finished)))
     return finished
@@ -125,8 +125,8 @@ export function simulateTry(
  * normally stops retries, but this one must still run: its failure is what the scenario tests, and `--expect` may name it.
  */
 function isConvictedByRetry(prepared: PreparedAttempt, finished: FinishedAttempt): boolean {
-  const { monitors: _, ...plan } = prepared.plan
-  return isRetried(judgeAttempt(finished), plan.attempt) && simulate({ ...prepared, plan }).verdict === 'invalid'
+  const { monitors: _, ...spec } = prepared.spec
+  return isRetried(judgeAttempt(finished), spec.attempt) && simulate({ ...prepared, spec }).verdict === 'invalid'
 }
 
 function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: AttemptSpec, observe?: SimObserver) {

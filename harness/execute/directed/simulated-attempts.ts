@@ -33,7 +33,7 @@ export type SimulatedOptions = {
 }
 
 /**
- * Yields the attempts of each form (variant of a scenario), whose seeds count up from the plan's seed. It keeps the
+ * Yields the attempts of each form (variant of a scenario), whose seeds count up from the spec's seed. It keeps the
  * files of the first attempt, and of those that needed a retry or did not hold. Throws an attempt's error, or the
  * signal's reason.
  */
@@ -50,17 +50,17 @@ export async function* simulatedForms(
       // The first repetition of a scenario always writes its files. Later ones write none, and are re-run if they are worth storing.
       const first = keepAttempt(each, out, observer)
       const [results, kept] = [[first.result], [first.tries]]
-      observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
+      observer.onProgress?.(() => `${each.spec.scenario}:${each.spec.form} ${results.length}/${repeat}`)
       while (results.length < repeat) {
         const { done, value: result } = await later.next()
         if (done === true) return
         if ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX)
-          kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, out, observer).tries)
+          kept.push(keepAttempt({ ...each, spec: nthAttempt(each.spec, results.length) }, out, observer).tries)
         results.push(result)
-        observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
+        observer.onProgress?.(() => `${each.spec.scenario}:${each.spec.form} ${results.length}/${repeat}`)
       }
       const last = kept.flatMap((tries) => tries.at(-1) ?? [])
-      yield { plan: each.plan, results, kept, shown: last.find(({ record }) => record.verdict !== 'valid') ?? last[0] }
+      yield { plan: each.spec, results, kept, shown: last.find(({ record }) => record.verdict !== 'valid') ?? last[0] }
     }
   } finally {
     await later.return()
@@ -95,8 +95,8 @@ async function* attemptsOf(forms: readonly PreparedAttempt[], repeat: number, si
 }
 
 function* tasksOf(forms: readonly PreparedAttempt[], repeat: number, parcel: number): Generator<SimulationTask> {
-  for (const { plan } of forms)
-    for (let first = 1; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
+  for (const { spec } of forms)
+    for (let first = 1; first < repeat; first += parcel) yield { spec, first, count: Math.min(parcel, repeat - first) }
 }
 
 async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal | undefined) {

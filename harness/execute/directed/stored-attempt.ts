@@ -17,13 +17,13 @@ import { resolveAttempt } from './prepare-attempts.ts'
  * returns the stored record. Throws UsageError for an incomplete attempt, and for an unknown scenario or system.
  */
 export function judgeStored(directory: string): JudgedScript {
-  const { plan } = readAttempt(directory)
-  if (lacksPlugins(plan)) return storedScript(directory)
-  const parts = resolveAttempt(plan)
+  const { spec } = readAttempt(directory)
+  if (lacksPlugins(spec)) return storedScript(directory)
+  const parts = resolveAttempt(spec)
   return judgeStoredAttempt(directory, parts, raftLogOf(parts.system).raftLog)
 }
 
-/** Returns true if the plan's scenario or system comes from a plugin that is not loaded. */
+/** Returns true if the spec's scenario or system comes from a plugin that is not loaded. */
 export function lacksPlugins({ plugins, scenario, system, attached }: AttemptSpec): boolean {
   const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
   const hasSystem = attached?.client !== undefined || SYSTEMS.some(isNamed(system))

@@ -17,15 +17,15 @@ import { chosenCheckers, factsOfRun } from '../judge/run-facts.ts'
 export const ATTEMPT_DEADLINE_MS = 180_000
 const LOAD_DEADLINE_MS = 2_000
 
-/** The parameters (`plan`) of one run of a scripted scenario, with the definitions of that scenario and of the system under test. */
-export type Attempted = { readonly scenario: DirectedScenario; readonly system: System; readonly plan: AttemptSpec }
+/** The parameters of one run of a scripted scenario, with the definitions of that scenario and of the system under test. */
+export type Attempted = { readonly scenario: DirectedScenario; readonly system: System; readonly spec: AttemptSpec }
 
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }
 
 /** Returns the checkers for one run of a directed scenario. `facts.schema` also limits the operations that its script may send. */
-export function checksOf({ scenario, system, plan }: Attempted): AttemptChecks {
+export function checksOf({ scenario, system, spec }: Attempted): AttemptChecks {
   const { schema, model, checkers } = directedObject(scenario, system)
-  const background = backgroundOf(plan, system, 0)
+  const background = backgroundOf(spec, system, 0)
   if (background === undefined)
     return { checkers, facts: { schema, model, requestedFaults: [], expectsFinalPhase: true } }
   const { workload } = background
@@ -41,8 +41,8 @@ export function checksOf({ scenario, system, plan }: Attempted): AttemptChecks {
 }
 
 /** Returns what is needed to run the scenario's background workload, or undefined if it has none. */
-export function loadOf({ system, plan }: Attempted, seed: number): Load | undefined {
-  const background = backgroundOf(plan, system, seed)
+export function loadOf({ system, spec }: Attempted, seed: number): Load | undefined {
+  const background = backgroundOf(spec, system, seed)
   if (background === undefined) return undefined
   const { scenario: run } = background
   const nodes = nodesWithClients(nodesOfScenario(run), run.roles)
@@ -54,8 +54,8 @@ export function readsRaftLogs({ facts, object, workload }: DirectedScenario, loa
   return facts !== undefined && object === undefined && workload === undefined && (load ?? 'register') === 'register'
 }
 
-export function isFromOutside({ scenario, plan }: Omit<Attempted, 'system'>): boolean {
-  return scenario.forms.find(({ name }) => name === plan.form)?.by === 'outside'
+export function isFromOutside({ scenario, spec }: Omit<Attempted, 'system'>): boolean {
+  return scenario.forms.find(({ name }) => name === spec.form)?.by === 'outside'
 }
 
 /** Describes a directed scenario's background workload as if it were an ordinary run without faults. */

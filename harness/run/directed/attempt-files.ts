@@ -1,5 +1,5 @@
 /**
- * Writes and reads two files in the folder of an attempt. script.json holds the plan, and play.json holds the
+ * Writes and reads two files in the folder of an attempt. script.json holds the spec, and play.json holds the
  * circumstances of the attempt and the script's notes.
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -44,8 +44,8 @@ export type AttemptFacts = Retrying & {
   readonly monitors?: readonly CheckResult[]
 }
 
-export function writeSpec(store: RunStore, plan: AttemptSpec): void {
-  store.writeJson(SCRIPT_FILE, plan as unknown as Json)
+export function writeSpec(store: RunStore, spec: AttemptSpec): void {
+  store.writeJson(SCRIPT_FILE, spec as unknown as Json)
 }
 
 export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: ScriptNotes): void {
@@ -53,7 +53,7 @@ export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: Script
 }
 
 export type StoredAttempt = {
-  readonly plan: AttemptSpec
+  readonly spec: AttemptSpec
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
 }
 
@@ -61,17 +61,17 @@ export type StoredAttempt = {
 export function readAttemptSpec(directory: string): AttemptSpec {
   if (storedKind(directory) !== 'attempt')
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, { facts: { directory } })
-  const plan = readJson(directory, SCRIPT_FILE) as AttemptSpec | null
-  if (plan?.format !== SCRIPT_RECORD_FORMAT)
+  const spec = readJson(directory, SCRIPT_FILE) as AttemptSpec | null
+  if (spec?.format !== SCRIPT_RECORD_FORMAT)
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
       facts: { directory },
     })
-  return plan
+  return spec
 }
 
 /** Reads a stored attempt with its outcome. Throws UsageError SCRIPT_CUT_OFF if it did not end. */
 export function readAttempt(directory: string): StoredAttempt {
-  const plan = readAttemptSpec(directory)
+  const spec = readAttemptSpec(directory)
   if (!existsSync(join(directory, ATTEMPT_FILE)))
     throw new UsageError(
       'SCRIPT_CUT_OFF',
@@ -81,7 +81,7 @@ export function readAttempt(directory: string): StoredAttempt {
         facts: { directory },
       },
     )
-  return { plan, details: readJson(directory, ATTEMPT_FILE) as StoredAttempt['details'] }
+  return { spec, details: readJson(directory, ATTEMPT_FILE) as StoredAttempt['details'] }
 }
 
 function readJson(directory: string, name: string): unknown {

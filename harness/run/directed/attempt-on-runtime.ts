@@ -90,11 +90,11 @@ export type AttemptTrace = {
 }
 
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
-  const { scenario, plan, seed, runtime, record, onStep } = parts
+  const { scenario, spec, seed, runtime, record, onStep } = parts
   const { object } = scenario
   const nodes = nodesOfScript(parts, runtime.cluster.nodes)
   const { schema } = checksOf(parts).facts
-  const families = [...familiesOf(scenario, plan.form)]
+  const families = [...familiesOf(scenario, spec.form)]
   const conductor = new ScriptConductor({
     runtime,
     schema,
@@ -108,7 +108,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   })
   const { verbs, load } = conductor
   const { notes, tell } = newNotes(onStep)
-  const context = contextOf({ nodes, form: plan.form, tell, cluster: abilitiesOf(parts) }, conductor, families)
+  const context = contextOf({ nodes, form: spec.form, tell, cluster: abilitiesOf(parts) }, conductor, families)
   const stops: NotReached[] = []
   conductor.phase('main')
   onStep?.('the script')
@@ -128,8 +128,8 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
 }
 
 /** A scenario about one system expects each node to be a server, but a compose project may have other services too. */
-function nodesOfScript({ scenario, plan }: Attempted, nodes: readonly string[]): readonly string[] {
-  return plan.attached && scenario.systems ? nodesWithClients(nodes, plan.roles) : nodes
+function nodesOfScript({ scenario, spec }: Attempted, nodes: readonly string[]): readonly string[] {
+  return spec.attached && scenario.systems ? nodesWithClients(nodes, spec.roles) : nodes
 }
 
 function abilitiesOf({ system, runtime: { cluster }, canDelay = true }: AttemptParts): ClusterAbilities {
@@ -146,7 +146,7 @@ function* healAndRead(
   tell: NoteRecorder,
   stops: NotReached[],
 ): Steps<void> {
-  const { scenario, plan, runtime, onStep } = parts
+  const { scenario, spec, runtime, onStep } = parts
   const { verbs, load } = conductor
   conductor.phase('recovery')
   onStep?.('healing')
@@ -171,7 +171,7 @@ function* healAndRead(
     if (load !== undefined) yield* load.finalReads()
     const closing = closingOf(parts, canRead ? conductor.keys : [], {
       nodes: nodesOfScript(parts, verbs.commands.members),
-      form: plan.form,
+      form: spec.form,
       tell,
       deadlineMs: parts.areLogsContradictory?.() === true ? CLOSING_AFTER_VIOLATION_MS : CLOSING_MS,
     })
@@ -300,7 +300,7 @@ function* closingOf(attempted: Attempted, keys: readonly string[], closing: Clos
   const {
     scenario,
     system,
-    plan: { load },
+    spec: { load },
   } = attempted
   if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
   const isFlushed = readsRaftLogs(scenario, load?.workload)

@@ -39,7 +39,7 @@ export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 're
  * to its end. They describe what must follow from all of its steps, and a correct system may do otherwise after only some of them.
  */
 export function judgeAttempt(judged: FinishedAttempt): Judgement {
-  const { scenario, plan, details, evidence } = judged
+  const { scenario, spec, details, evidence } = judged
   const { stopped, stoppedAfterScript, triesMax, monitors = [] } = details
   const checks = checksOf(judged)
   const results = [
@@ -48,7 +48,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
     ...contradictionsInLogs(evidence.raft),
     ...monitors.filter(({ verdict }) => verdict === 'invalid'),
   ]
-  const form = scenario.forms.find(({ name }) => name === plan.form)
+  const form = scenario.forms.find(({ name }) => name === spec.form)
   const isStopped = stopped !== undefined
   const stated =
     !isStopped || stoppedAfterScript === true
@@ -64,9 +64,9 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   return { outcome, verdict, facts, results: [...results, ...silent], ...(triesMax && { triesMax }) }
 }
 
-function statedFacts({ scenario, plan, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
+function statedFacts({ scenario, spec, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
   try {
-    return scenario.facts?.(details.story, evidence, plan.form)
+    return scenario.facts?.(details.story, evidence, spec.form)
   } catch (error) {
     if (details.stopped === undefined) throw error
     // A scenario may assume that its final reads ran, so an exception after an early stop is not a bug in the scenario.
@@ -87,14 +87,14 @@ function withoutRecovery(stated: Fact): Fact {
 }
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
-  const { scenario, plan, details, evidence } = judged
+  const { scenario, spec, details, evidence } = judged
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
   const { outcome, verdict, facts, results, triesMax } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   // Under load, AppendEntries would crowd elections out of the report, so they are shown only if the scenario tracks a specific entry.
-  const numbers = plan.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
+  const numbers = spec.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
   const { messages, leftOut: messagesLeftOut } = messageExcerpt({ ...notes, numbers }, evidence.raft.trace, facts)
-  const log = scenario.forms.find(({ name }) => name === plan.form)?.log
+  const log = scenario.forms.find(({ name }) => name === spec.form)?.log
   // Log copies are cached, because each is needed once for each node, and reading it parses the files of all nodes.
   const copies = new Map<string, RaftEvidence | undefined>()
   const copyAt = (name: string) => {
@@ -105,10 +105,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const warnings = [...(details.warnings ?? []), ...(problem === undefined ? [] : [problem])]
   return {
     format: SCRIPT_RECORD_FORMAT,
-    plan,
+    plan: spec,
     declared: declaredBy(
-      { system: judged.system, workload: plan.load && workloadNamed(plan.load.workload) },
-      { ...plan, readBack: details.readBack },
+      { system: judged.system, workload: spec.load && workloadNamed(spec.load.workload) },
+      { ...spec, readBack: details.readBack },
     ),
     summary: scenario.summary,
     ...(scenario.upstream === undefined ? {} : { upstream: scenario.upstream }),
@@ -144,12 +144,12 @@ function gradeOf({ moments }: ScriptNotes, facts: readonly Fact[]): NonNullable<
 
 /** Builds the step-by-step account of a script that finished. It only explains the verdict, so an error in it must not lose the verdict. */
 function statedSequence(
-  { scenario, plan, details }: FinishedAttempt,
+  { scenario, spec, details }: FinishedAttempt,
   parts: SequenceParts,
 ): { sequence?: Sequence | undefined; problem?: string } {
   if (details.stopped !== undefined && !details.stoppedAfterScript) return {}
   try {
-    const steps = scenario.sequence?.(parts.notes, parts.evidence, plan.form)
+    const steps = scenario.sequence?.(parts.notes, parts.evidence, spec.form)
     return { sequence: steps === undefined ? sequenceOfScenes(parts) : sequenceOf(steps, parts) }
   } catch (error) {
     return { problem: `The report has no steps, because the scenario's \`sequence\` failed: ${messageOf(error)}.` }

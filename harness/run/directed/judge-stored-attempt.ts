@@ -24,16 +24,16 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
 /** Judges the attempt in a folder. Throws the errors of readAttempt and readHistoryFile. */
 export function judgeStoredAttempt(
   directory: string,
-  { scenario, system }: Omit<Attempted, 'plan'>,
+  { scenario, system }: Omit<Attempted, 'spec'>,
   reader: EvidenceReader | undefined,
 ): JudgedScript {
-  const { plan, details } = readAttempt(directory)
+  const { spec, details } = readAttempt(directory)
   const { history } = readHistoryFile(join(directory, HISTORY_FILE))
-  const nodes = nodesWithLogs(plan)
+  const nodes = nodesWithLogs(spec)
   const atEnd = (log: string | undefined) => (reader && readEvidence(directory, nodes, reader, log)) ?? NOTHING
   const logOf = (log: string, copy?: string) =>
     reader === undefined || copy === undefined ? atEnd(log) : readCopy(directory, nodes, reader, copy, log)
-  const raft = atEnd(scenario.forms.find(({ name }) => name === plan.form)?.log)
+  const raft = atEnd(scenario.forms.find(({ name }) => name === spec.form)?.log)
   const evidence: ScriptEvidence = { history, raft, logOf, logged: (request) => reader?.logged(request) }
-  return { record: recordOf({ scenario, system, plan, details, evidence }), history }
+  return { record: recordOf({ scenario, system, spec, details, evidence }), history }
 }

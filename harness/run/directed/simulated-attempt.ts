@@ -1,6 +1,6 @@
 /**
  * Runs one attempt of a directed scenario on a simulated cluster, in memory. The result can be judged at once
- * (judge-attempt.ts), or stored as the same files that an attempt in containers leaves. The plan and its seed determine
+ * (judge-attempt.ts), or stored as the same files that an attempt in containers leaves. The spec and its seed determine
  * every byte except `startedAt`.
  */
 
@@ -38,8 +38,8 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
  * PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation stalls.
  */
 export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
-  const { scenario, system, plan, cluster, logged } = parts
-  const seed = Random.stream(plan.seed ?? 0, `script ${plan.attempt}`).integer(0, 2 ** 31 - 1)
+  const { scenario, system, spec, cluster, logged } = parts
+  const seed = Random.stream(spec.seed ?? 0, `script ${spec.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
@@ -47,7 +47,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
     runAttemptOnRuntime({
       scenario,
       system,
-      plan,
+      spec,
       seed,
       runtime,
       record: (op) => builder.add(op),
@@ -61,7 +61,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   return {
     scenario,
     system,
-    plan,
+    spec,
     details: {
       startedAt: parts.startedAt.toISOString(),
       versions: { ...parts.versions, ...cluster.versions },
@@ -81,9 +81,9 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
 }
 
 /** Writes an attempt to its files: script.json, history.jsonl, play.json and evidence/. */
-export function storeAttempt({ plan, details, evidence }: FinishedAttempt, store: RunStore): void {
+export function storeAttempt({ spec, details, evidence }: FinishedAttempt, store: RunStore): void {
   const { story: notes, ...facts } = details
-  writeSpec(store, plan)
+  writeSpec(store, spec)
   for (const op of evidence.history.ops()) store.append(op)
   store.flush()
   storeEvidence(evidence.raft, store)

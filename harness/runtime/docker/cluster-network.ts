@@ -18,7 +18,7 @@ export type NetworkOptions = Pick<ClusterLayout, 'run' | 'settings'> & {
 }
 
 export type ClusterNetwork = {
-  readonly plan: ClusterLayout
+  readonly layout: ClusterLayout
   readonly way: Way
   readonly proxy: PeerProxy | undefined
 }
@@ -42,7 +42,7 @@ export async function makeNetwork(
   const way = await openWay(engine, { image, labels, network, gateway, addresses, hasProxy, onProgress })
   try {
     const proxy = hasProxy ? await startProxy(system, nodes, way) : undefined
-    return { plan: { run, version, nodes, settings, ...(proxy && { peerAddresses: proxy.addresses }) }, way, proxy }
+    return { layout: { run, version, nodes, settings, ...(proxy && { peerAddresses: proxy.addresses }) }, way, proxy }
   } catch (error) {
     await way.close()
     throw error

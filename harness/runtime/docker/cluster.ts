@@ -137,17 +137,17 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const taken = own.take()
     // Avoid an unhandled rejection. `taken` is awaited only after `network` is set, so that its failure also closes the network.
     taken.catch(() => {})
-    const planned = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
-    network = planned
+    const made = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
+    network = made
     await taken
-    const watched = await watchLimits(options, engine, planned.plan)
+    const watched = await watchLimits(options, engine, made.layout)
     limits = watched
     const followClock = options.ports?.some(isClock) ? async (node: string) => wallClocks?.follow([node]) : undefined
-    const members = await startNodes(system, options, engine, { labels, disks, followClock }, planned.plan)
+    const members = await startNodes(system, options, engine, { labels, disks, followClock }, made.layout)
     wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
-    const program = await startClientProgram(engine.docker, options.clientImage, labels, planned.way)
-    await planned.way.confirm(system.clientPort)
-    return { ...planned, ...members, program, wallClocks, disks, lease: own, limits: watched, stopped: stopping.signal }
+    const program = await startClientProgram(engine.docker, options.clientImage, labels, made.way)
+    await made.way.confirm(system.clientPort)
+    return { ...made, ...members, program, wallClocks, disks, lease: own, limits: watched, stopped: stopping.signal }
   }
   try {
     const created = await make().finally(started.resolve)
@@ -174,13 +174,13 @@ type Started = ClusterNetwork &
 async function whenReady(
   system: ContainerSystem,
   options: ClusterOptions,
-  { plan, nodes, limits, way, disks }: Started,
+  { layout, nodes, limits, way, disks }: Started,
   cluster: AsyncCluster,
 ): Promise<AsyncCluster> {
   const signal = AbortSignal.any([limits.signal, way.lost, disks?.lost ?? [], options.signal ?? []].flat())
-  await awaitStart(withSetup(system, plan), nodes, cluster, { ...options, signal })
-  await system.examine?.(plan, EXAMINE_DEADLINE_MS)
-  const versions = { ...cluster.versions, ...(await featuresOf(system, plan)) }
+  await awaitStart(withSetup(system, layout), nodes, cluster, { ...options, signal })
+  await system.examine?.(layout, EXAMINE_DEADLINE_MS)
+  const versions = { ...cluster.versions, ...(await featuresOf(system, layout)) }
   await disks?.sync()
   return { ...cluster, versions }
 }
@@ -202,27 +202,29 @@ async function startNodes(
   options: ClusterOptions,
   { docker }: Engine,
   { labels, disks, followClock }: Pick<NodeSetting, 'labels' | 'disks' | 'followClock'>,
-  plan: ClusterLayout,
-): Promise<Omit<AdministeredNodes, 'plan'>> {
+  layout: ClusterLayout,
+): Promise<Omit<AdministeredNodes, 'layout'>> {
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
-  const setting = { docker, prefix, labels, network: prefix, nodes: plan.nodes, limits, disks, followClock }
+  const setting = { docker, prefix, labels, network: prefix, nodes: layout.nodes, limits, disks, followClock }
   const helper = imageTag(LINKS_IMAGE)
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
-    isIsolated: isIsolated(system, plan.settings),
+    isIsolated: isIsolated(system, layout.settings),
     images: { server: serverImage(options, node), helper },
   })
-  if (disks !== undefined) requireDataPaths(system, plan)
-  options.onProgress?.(`starting ${plan.nodes.length} ${plan.nodes.length === 1 ? 'node' : 'nodes'} of ${system.name}`)
+  if (disks !== undefined) requireDataPaths(system, layout)
+  options.onProgress?.(
+    `starting ${layout.nodes.length} ${layout.nodes.length === 1 ? 'node' : 'nodes'} of ${system.name}`,
+  )
   // Wait for all starts before reporting a failure, since a node that is still starting would escape the cleanup.
   const nodes = await allDone(
-    plan.nodes.map((node) => {
+    layout.nodes.map((node) => {
       options.signal?.throwIfAborted()
       return whileAnswering(
         docker,
         `start ${node.name}`,
-        startNode(settingOf(node), node, system.container(plan, node)),
+        startNode(settingOf(node), node, system.container(layout, node)),
       )
     }),
   )
@@ -252,7 +254,7 @@ async function assembleCluster(
   system: ContainerSystem,
   options: ClusterOptions,
   engine: Engine,
-  { plan, nodes, way, proxy, wallClocks, disks, lease, limits, stopped, program }: Started,
+  { layout, nodes, way, proxy, wallClocks, disks, lease, limits, stopped, program }: Started,
   image: string,
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
@@ -267,7 +269,7 @@ async function assembleCluster(
   const clients = { source: way.source, port: system.clientPort }
   const ports = await clusterPorts(nodes, clients, processes, proxy, wallClocks, disk)
   return {
-    nodes: plan.nodes.map(({ name }) => name),
+    nodes: layout.nodes.map(({ name }) => name),
     ports,
     traffic: ports.traffic,
     versions: {
@@ -284,11 +286,11 @@ async function assembleCluster(
     lost: AbortSignal.any([lease.lost, limits.signal, way.lost, program?.lost ?? [], disks?.lost ?? []].flat()),
     ...(wallClocks && { clockDoubts: () => wallClocks.doubts() }),
     limitsReached: () => limits.reached(),
-    open: (name) => system.open(nodeNamed(plan.nodes, name), options.settings, live, plan.nodes),
-    answers: (name) => askOnce(nodeNamed(plan.nodes, name), serverQuestions(system, nodes, 'may be dead').answers),
+    open: (name) => system.open(nodeNamed(layout.nodes, name), options.settings, live, layout.nodes),
+    answers: (name) => askOnce(nodeNamed(layout.nodes, name), serverQuestions(system, nodes, 'may be dead').answers),
     ready: (deadlineMs, limitMs) =>
-      awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
-    ...systemQuestions(system, () => plan.nodes, options.settings, live),
+      awaitReady(layout.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
+    ...systemQuestions(system, () => layout.nodes, options.settings, live),
     watch: disk?.watching(watch) ?? watch,
     ...(proxy && { messages: proxy }),
     ...(raftLog && {

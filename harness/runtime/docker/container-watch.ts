@@ -11,7 +11,7 @@ import type { WatchCluster, Watched, WatchedEvent } from '../../contracts/watch.
 import { messageOf } from '../../core/errors.ts'
 import { matchesLine } from '../host/log-lines.ts'
 import type { EngineTraits } from './engine/engine-traits.ts'
-import { LogFollower } from './logs/log-follower.ts'
+import { LogTail } from './logs/log-tail.ts'
 import type { DockerNode } from './node.ts'
 
 type Server = Pick<DockerNode, 'name' | 'server'>
@@ -54,23 +54,22 @@ export function containerWatch(containers: WatchedContainers): WatchCluster {
 class ContainerWatch {
   readonly #containers: WatchedContainers
   readonly #watchers: Watcher[] = []
-  /** The log followers, by container id. The follower of a replaced container ends by itself. */
-  readonly #followers = new Map<string, LogFollower>()
+  /** The log tails, by container id. The tail of a replaced container ends by itself. */
+  readonly #tails = new Map<string, LogTail>()
   /** The time of the latest event, by container id and action. */
   readonly #latest = new Map<string, number>()
 
   constructor(containers: WatchedContainers) {
     this.#containers = containers
     containers.stopped.addEventListener('abort', () => {
-      for (const follower of this.#followers.values()) follower.stop()
+      for (const tail of this.#tails.values()) tail.stop()
     })
   }
 
   add(watcher: Watcher): void {
     this.#watchers.push(watcher)
     if (this.#watchers.length === 1) void this.#listen(watcher.sinceMs)
-    for (const { name, server } of this.#containers.nodes)
-      if (!this.#followers.has(server.id)) this.#follow(name, server)
+    for (const { name, server } of this.#containers.nodes) if (!this.#tails.has(server.id)) this.#follow(name, server)
   }
 
   /** The event and log streams are requested from a start time, so nothing is lost while they are being opened. */
@@ -108,7 +107,7 @@ class ContainerWatch {
     if (node === undefined || atMs <= (this.#latest.get(key) ?? 0)) return
     this.#latest.set(key, atMs)
     if (Action === 'start') this.#follow(node.name, docker.getContainer(Actor.ID))
-    else this.#followers.get(Actor.ID)?.noteExit(atMs)
+    else this.#tails.get(Actor.ID)?.noteExit(atMs)
     this.#report({ node: node.name }, atMs, ({ on }) => on === (Action === 'start' ? 'start' : 'exit'))
   }
 
@@ -116,15 +115,15 @@ class ContainerWatch {
     const { stopped, onProgress } = this.#containers
     const first = this.#watchers.find(({ watched }) => watched.on === 'log')
     if (first === undefined || stopped.aborted) return
-    const follower =
-      this.#followers.get(container.id) ??
-      new LogFollower(container, first.sinceMs, {
+    const tail =
+      this.#tails.get(container.id) ??
+      new LogTail(container, first.sinceMs, {
         line: (text, atMs) =>
           this.#report({ node, text }, atMs, (watched) => watched.on === 'log' && matchesLine(watched.pattern, text)),
         refused: (error) => onProgress?.(`no trigger can see the log of ${node}: ${messageOf(error)}`),
       })
-    this.#followers.set(container.id, follower)
-    follower.follow()
+    this.#tails.set(container.id, tail)
+    tail.follow()
   }
 
   #report(event: WatchedEvent, engineMs: number | undefined, isWanted: (watched: Watched) => boolean): void {

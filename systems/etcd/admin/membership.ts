@@ -21,19 +21,19 @@ import {
 /** A node that is paused or still starting delays the search for the leader by this much. */
 const STATUS_MS = 1_000
 
-export function membership(plan: ClusterLayout): Membership {
+export function membership(layout: ClusterLayout): Membership {
   async function leading(): Promise<NodeAddress> {
-    const found = await leader(plan.nodes, STATUS_MS)
-    const node = plan.nodes.find(({ name }) => name === found)
+    const found = await leader(layout.nodes, STATUS_MS)
+    const node = layout.nodes.find(({ name }) => name === found)
     if (node === undefined) throw refused('no node leads')
     return node
   }
 
   /** Matches members to nodes by peer URL, because a member has no name until its server has started. */
   function membersIn({ members }: MemberList): readonly Member[] {
-    return plan.nodes.flatMap((node) =>
+    return layout.nodes.flatMap((node) =>
       members
-        .filter(({ peerURLs }) => peerURLs.includes(peerUrl(plan, node)))
+        .filter(({ peerURLs }) => peerURLs.includes(peerUrl(layout, node)))
         .map(({ ID, isLearner }) => ({ id: ID, node: node.name, isLearner })),
     )
   }
@@ -45,7 +45,7 @@ export function membership(plan: ClusterLayout): Membership {
     remove: async ({ id }) => membersIn(await call(await leading(), MEMBER_REMOVE, { ID: id })),
     promote: async ({ id }) => membersIn(await call(await leading(), MEMBER_PROMOTE, { ID: id })),
     async addLearner(name) {
-      const peerURLs = plan.nodes.filter((node) => node.name === name).map((node) => peerUrl(plan, node))
+      const peerURLs = layout.nodes.filter((node) => node.name === name).map((node) => peerUrl(layout, node))
       return membersIn(await call(await leading(), MEMBER_ADD, { peerURLs, isLearner: true }))
     },
     async transferLeadership(name) {

@@ -29,7 +29,7 @@ function threeTimes(name, systemArgs, isMet) {
 }
 
 function simulatedTries(prepared, attempt = 1) {
-  const record = recordOf(simulateTry({ ...prepared, plan: { ...prepared.plan, attempt } }))
+  const record = recordOf(simulateTry({ ...prepared, spec: { ...prepared.spec, attempt } }))
   return [summaryOf(record), ...(isRetried(record, attempt) ? simulatedTries(prepared, attempt + 1) : [])]
 }
 

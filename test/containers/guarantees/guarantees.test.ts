@@ -32,7 +32,7 @@ let root: string
 async function runAttempt(scenario: DirectedScenario, form: string, system: ContainerSystem = etcd) {
   const nodes = scenario.forms.find(({ name }) => name === form)?.nodes ?? 3
   const settings = { ...resolveSettings(etcd.options, { peers: 'proxied' }) }
-  const plan: AttemptSpec = {
+  const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: scenario.name,
     form,
@@ -43,7 +43,7 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
     attempt: 1,
   }
   const store = RunStore.createNamed(root, scenario.name, 'try1', new Date())
-  writeSpec(store, plan)
+  writeSpec(store, spec)
   const cluster = await startCluster(system, {
     run: `guarantee-${process.pid}-${++attempts}`,
     nodes,
@@ -54,7 +54,7 @@ async function runAttempt(scenario: DirectedScenario, form: string, system: Cont
   const parts = {
     scenario,
     system,
-    plan,
+    spec,
     store,
     startedAt: new Date(),
     startMs: 0,

@@ -19,8 +19,8 @@ const hasPlugin = (seed) => seed % 12 < 3
 
 /** A scenario that names its systems refuses the plugin. */
 function drawForm(random, seed) {
-  const { plan, scenario } = random.pick(FORMS)
-  return hasPlugin(seed) && scenario.systems !== undefined ? drawForm(random, seed) : `${plan.scenario}:${plan.form}`
+  const { spec, scenario } = random.pick(FORMS)
+  return hasPlugin(seed) && scenario.systems !== undefined ? drawForm(random, seed) : `${spec.scenario}:${spec.form}`
 }
 
 const COMMANDS = [

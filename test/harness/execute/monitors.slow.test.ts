@@ -134,8 +134,8 @@ describe('an attempt whose facts hold despite a defect', () => {
   })
 
   it('stays valid if an earlier release planned it', () => {
-    const { monitors, ...plan } = prepare().plan
-    expect(simulate({ ...prepare(), plan }).verdict).toBe('valid')
+    const { monitors, ...spec } = prepare().spec
+    expect(simulate({ ...prepare(), spec }).verdict).toBe('valid')
   })
 
   it.each([

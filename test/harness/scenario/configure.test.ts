@@ -176,10 +176,10 @@ describe('the user’s settings', () => {
   })
 
   it('lose only the tuning that a directed scenario needs, also when its attempt is repeated', () => {
-    const { plan } = prepareAttempts([], PRODUCTION.etcd, 1).find((each) => each.plan.settings.elections === 'slow')
-    expect(started(plan).environment).toMatchObject({ ETCD_SNAPSHOT_COUNT: '5000' })
-    expect(started(plan).environment).not.toHaveProperty('ETCD_ELECTION_TIMEOUT')
-    expect(prepareAgain(plan, []).plan).toEqual(plan)
+    const { spec } = prepareAttempts([], PRODUCTION.etcd, 1).find((each) => each.spec.settings.elections === 'slow')
+    expect(started(spec).environment).toMatchObject({ ETCD_SNAPSHOT_COUNT: '5000' })
+    expect(started(spec).environment).not.toHaveProperty('ETCD_ELECTION_TIMEOUT')
+    expect(prepareAgain(spec, []).spec).toEqual(spec)
   })
 
   it.each([

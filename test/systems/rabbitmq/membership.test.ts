@@ -103,7 +103,7 @@ describe('the faults `members` and `transfer`', () => {
 
   it('do not make a cluster with streams wait for members', async () => {
     const cluster = { nodes: [], ports: {} }
-    const started = { plan: { nodes: [], settings: { 'queue-type': 'stream' } }, nodes: [] }
+    const started = { layout: { nodes: [], settings: { 'queue-type': 'stream' } }, nodes: [] }
     expect(await new Administrator().administer(cluster, rabbitmq, started, undefined)).toBe(cluster)
   })
 })

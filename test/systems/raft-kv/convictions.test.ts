@@ -8,12 +8,12 @@ const PAIRS = Object.entries(CONVICTIONS).flatMap(([form, bugs]) => bugs.map((bu
 
 describe('the table of the defects that each form convicts', () => {
   it('has a defect for every form that `ordeal guarantees` runs on raft-kv', () => {
-    const forms = prepareAttempts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+    const forms = prepareAttempts([], SYSTEM, 1).map(({ spec }) => `${spec.scenario}:${spec.form}`)
     expect([...new Set(PAIRS.map(([form]) => form))]).toEqual(forms)
   })
 
   it.each(PAIRS)('rightly says that %s reaches its situation and is violated with %s', (form, bug) => {
     const plans = prepareAttempts([form], { ...SYSTEM, set: [`bug=${bug}`] }, 1)
-    expect(plans.map((plan) => simulate(plan))).toMatchObject([{ outcome: 'violated', verdict: 'invalid', tries: 1 }])
+    expect(plans.map((spec) => simulate(spec))).toMatchObject([{ outcome: 'violated', verdict: 'invalid', tries: 1 }])
   })
 })

@@ -27,7 +27,7 @@ const DISTURBED_PATIENCE_MS = 6_000
 export type Upgrade = { readonly version: string; readonly image: string }
 
 export type AdministeredNodes = {
-  readonly plan: ClusterLayout
+  readonly layout: ClusterLayout
   readonly nodes: readonly DockerNode[]
   readonly settingOf: (node: DockerNode) => NodeSetting
 }
@@ -42,18 +42,18 @@ export class Administrator {
     started: AdministeredNodes,
     upgrade: Upgrade | undefined,
   ): Promise<AsyncCluster> {
-    const { plan, nodes } = started
+    const { layout, nodes } = started
     const exec: Exec = (node, command) => execIn(nodeNamed(nodes, node).server, command)
     const membership =
-      system.hasMembership?.(plan.settings) === false ? undefined : await system.membership?.(plan, exec)
-    const versioning = upgrade && (await system.versioning?.(plan, exec))
+      system.hasMembership?.(layout.settings) === false ? undefined : await system.membership?.(layout, exec)
+    const versioning = upgrade && (await system.versioning?.(layout, exec))
     if (membership === undefined && versioning === undefined) return cluster
     const { signal } = this.#over
     const servers = new ServerContainers(nodes, serverOf(system, started, upgrade), signal)
     this.#servers = servers
     const patienceMs = () => (servers.isDisturbed ? DISTURBED_PATIENCE_MS : PATIENCE_MS)
     const timing: Timing = { patienceMs, retryMs: RETRY_MS, signal }
-    const direction = { from: plan.version ?? '', to: upgrade?.version ?? '' }
+    const direction = { from: layout.version ?? '', to: upgrade?.version ?? '' }
     const members = membership && new MembersPort(cluster.nodes, membership, servers, timing)
     const versions = versioning && new VersionPort(cluster.nodes, direction, versioning, servers, timing)
     return {
@@ -61,8 +61,8 @@ export class Administrator {
       // Only current members are queried, because a removed etcd 3.7.4 panics at a status request (etcd-io/etcd#21966).
       ...systemQuestions(
         system,
-        () => plan.nodes.filter(({ name }) => members?.isRemoved(name) !== true),
-        plan.settings,
+        () => layout.nodes.filter(({ name }) => members?.isRemoved(name) !== true),
+        layout.settings,
         { stopped: signal, watch: cluster.watch },
       ),
       ...(members && this.#withMembers(cluster, members)),
@@ -105,7 +105,7 @@ export class Administrator {
 
 function serverOf(
   system: ContainerSystem,
-  { plan, settingOf }: AdministeredNodes,
+  { layout, settingOf }: AdministeredNodes,
   upgrade: Upgrade | undefined,
 ): ServerOf {
   return (node, { version, joins }) => {
@@ -113,7 +113,7 @@ function serverOf(
     const server = upgrade !== undefined && version === upgrade.version ? upgrade.image : setting.images.server
     return {
       setting: { ...setting, images: { ...setting.images, server } },
-      spec: system.container({ ...plan, ...(version !== undefined && { version }), ...(joins && { joins }) }, node),
+      spec: system.container({ ...layout, ...(version !== undefined && { version }), ...(joins && { joins }) }, node),
     }
   }
 }

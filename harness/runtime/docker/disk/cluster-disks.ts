@@ -32,8 +32,8 @@ export async function disksFor(
 }
 
 /** Throws UsageError NO_DATA_PATHS if no node has a data folder. A power loss would then be a mere kill, and prove nothing. */
-export function requireDataPaths(system: ContainerSystem, plan: ClusterLayout): void {
-  if (plan.nodes.some((node) => system.container(plan, node).dataPaths.length > 0)) return
+export function requireDataPaths(system: ContainerSystem, layout: ClusterLayout): void {
+  if (layout.nodes.some((node) => system.container(layout, node).dataPaths.length > 0)) return
   throw new UsageError(
     'NO_DATA_PATHS',
     `no node of ${system.name} has a data folder, so no disk fault can reach its files`,
@@ -78,12 +78,12 @@ export class ClusterDisks {
   }
 
   /** Starts the disk of a node. A node without data paths gets none. */
-  async add(plan: Omit<DiskSetup, 'images' | 'isStrict'>, server: string): Promise<void> {
-    if (plan.volumes.length === 0) return
-    const disk = await NodeDisk.start({ ...plan, images: { server, disk: this.#image }, isStrict: this.#isStrict })
-    this.#disks.set(plan.node, disk)
-    for (const { path } of plan.volumes) this.#folders.add(path)
-    const lose = (why: unknown) => this.#lose(plan.node, why)
+  async add(setup: Omit<DiskSetup, 'images' | 'isStrict'>, server: string): Promise<void> {
+    if (setup.volumes.length === 0) return
+    const disk = await NodeDisk.start({ ...setup, images: { server, disk: this.#image }, isStrict: this.#isStrict })
+    this.#disks.set(setup.node, disk)
+    for (const { path } of setup.volumes) this.#folders.add(path)
+    const lose = (why: unknown) => this.#lose(setup.node, why)
     disk.helper.wait().then(
       () => lose('its helper has ended'),
       () => {}, // A broken connection to the engine does not mean that the helper died. `#watch` keeps polling it.

@@ -12,8 +12,8 @@ export const [SURVIVES, ROLLED_BACK, LATER] = [
 
 export function finished(name, { disguise = () => ({}), scenario = {}, seed = 1, ...options } = {}) {
   const [prepared] = prepareAttempts([name], { system: 'raft-kv', ...options }, seed)
-  const { system, plan } = prepared
-  const real = startSimCluster(system, { nodes: plan.nodes, settings: plan.settings, seed })
+  const { system, spec } = prepared
+  const real = startSimCluster(system, { nodes: spec.nodes, settings: spec.settings, seed })
   const changed = disguise(real)
   const cluster = new Proxy(real, {
     get: (_, key) => (key in changed ? changed[key] : (real[key]?.bind?.(real) ?? real[key])),

@@ -17,7 +17,7 @@ const mine = (fields = {}) => ({
 function planned(options, names = []) {
   const leftOut = []
   const plans = prepareAttempts(names, options, 1, (_, { name, reason }) => leftOut.push([name, reason]))
-  return Object.fromEntries([...plans.map(({ plan }) => [`${plan.scenario}:${plan.form}`, plan.nodes]), ...leftOut])
+  return Object.fromEntries([...plans.map(({ spec }) => [`${spec.scenario}:${spec.form}`, spec.nodes]), ...leftOut])
 }
 
 describe('the forms from outside', () => {
@@ -64,9 +64,9 @@ describe('the forms from outside', () => {
   })
 
   it('keep a chosen size when they are repeated', () => {
-    const [{ plan }] = prepareAttempts([FIRST], { nodes: '5' }, 1)
-    expect(replayOf(plan)).toContain('--nodes 5')
-    expect(prepareAgain(plan, []).plan).toEqual(plan)
+    const [{ spec }] = prepareAttempts([FIRST], { nodes: '5' }, 1)
+    expect(replayOf(spec)).toContain('--nodes 5')
+    expect(prepareAgain(spec, []).spec).toEqual(spec)
   })
 
   it('cut the power in containers only on request', () => {

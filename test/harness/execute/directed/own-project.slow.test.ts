@@ -32,29 +32,29 @@ describe('the guarantees of a compose file', needs(COMPOSE), () => {
   afterEach(() => void vi.unstubAllEnvs())
 
   it('are the forms for its three members, also in a suite', async () => {
-    const forms = (await planned()).map(({ plan }) => plan.form)
+    const forms = (await planned()).map(({ spec }) => spec.form)
     expect(forms).toContain('holders-crash')
     expect(forms.filter((form) => ['with-follower', 'power-loss'].includes(form))).toEqual([])
     expect(await cellRunner({ scenario: 'all', compose, ...OPTIONS })).toMatchObject({ forms: forms.length })
   })
 
   it('include the power loss on request', async () => {
-    expect((await planned({ powerLoss: true })).map(({ plan }) => plan.form)).toContain('power-loss')
+    expect((await planned({ powerLoss: true })).map(({ spec }) => spec.form)).toContain('power-loss')
   })
 
   it('are stored without secrets, which repeating needs and judging does not', async () => {
-    const [{ plan, system }] = await planned()
-    expect(JSON.stringify(plan)).not.toContain('correct-horse')
-    expect(replayOf(plan)).toContain(
+    const [{ spec, system }] = await planned()
+    expect(JSON.stringify(spec)).not.toContain('correct-horse')
+    expect(replayOf(spec)).toContain(
       `${compose} --others dashboard --port 80 --client 'client --token {secret:KV_TOKEN}'`,
     )
-    expect(prepareAgain(parseAttemptSpec(plan), []).plan).toEqual(plan)
-    expect(() => prepareAgain({ ...plan, attached: { ...plan.attached, compose: undefined } }, [])).toThrow(
+    expect(prepareAgain(parseAttemptSpec(spec), []).spec).toEqual(spec)
+    expect(() => prepareAgain({ ...spec, attached: { ...spec.attached, compose: undefined } }, [])).toThrow(
       'fresh cluster',
     )
     vi.stubEnv('KV_TOKEN', undefined)
-    expect(() => prepareAgain(plan, [])).toThrow(expect.objectContaining({ code: 'SECRET_MISSING' }))
-    for (const each of [system, resolveAttempt(plan).system]) {
+    expect(() => prepareAgain(spec, [])).toThrow(expect.objectContaining({ code: 'SECRET_MISSING' }))
+    for (const each of [system, resolveAttempt(spec).system]) {
       expect(each.roles).toMatchObject([...Array(3).fill({ role: 'kv' }), { role: 'dashboard', clients: false }])
       expect(acceptsAnyFunction(each)).toBe(true)
     }
@@ -62,8 +62,8 @@ describe('the guarantees of a compose file', needs(COMPOSE), () => {
 
   it('are tested from outside with a built-in client too, and claim no version', async () => {
     const plans = await planned({ system: 'etcd', port: undefined, client: undefined })
-    expect(plans.map(({ plan }) => plan.form)).toEqual((await planned()).map(({ plan }) => plan.form))
-    expect(plans[0].plan).not.toHaveProperty('version')
+    expect(plans.map(({ spec }) => spec.form)).toEqual((await planned()).map(({ spec }) => spec.form))
+    expect(plans[0].spec).not.toHaveProperty('version')
   })
 
   it.each([

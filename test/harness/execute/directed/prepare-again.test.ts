@@ -3,7 +3,7 @@ import { parseAttemptSpec } from '../../../../harness/core/results/attempt-schem
 import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import { prepareAgain, prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 
-const again = (plan) => prepareAgain(parseAttemptSpec(JSON.parse(JSON.stringify(plan)))).plan
+const again = (spec) => prepareAgain(parseAttemptSpec(JSON.parse(JSON.stringify(spec)))).spec
 
 describe('a stored attempt that is planned again', () => {
   it.each([
@@ -13,22 +13,22 @@ describe('a stored attempt that is planned again', () => {
     { system: 'rabbitmq' },
     { system: 'kafka' },
   ])('keeps every choice of each guarantee on $system', (options) => {
-    const plans = prepareAttempts([], options, 7).map(({ plan }) => ({ ...plan, attempt: 2 }))
+    const plans = prepareAttempts([], options, 7).map(({ spec }) => ({ ...spec, attempt: 2 }))
     expect(plans.map(again)).toEqual(plans)
   })
 
   it('keeps every choice of the scenarios that are about one system', () => {
     const plans = SCENARIOS.flatMap(({ name, systems }) =>
       systems ? prepareAttempts([name], { system: systems[0] }, 7) : [],
-    ).map(({ plan }) => plan)
+    ).map(({ spec }) => spec)
     expect(plans).not.toEqual([])
     expect(plans.map(again)).toEqual(plans)
   })
 
   it('is refused if an edit has made a field or a setting invalid', () => {
-    const [{ plan }] = prepareAttempts([], { system: 'raft-kv' }, 7)
-    expect(() => again({ ...plan, attempt: 0 })).toThrow(expect.objectContaining({ code: 'SCENARIO_FORMAT' }))
-    expect(() => again({ ...plan, settings: { reads: 'fast' } })).toThrow(
+    const [{ spec }] = prepareAttempts([], { system: 'raft-kv' }, 7)
+    expect(() => again({ ...spec, attempt: 0 })).toThrow(expect.objectContaining({ code: 'SCENARIO_FORMAT' }))
+    expect(() => again({ ...spec, settings: { reads: 'fast' } })).toThrow(
       expect.objectContaining({ code: 'SETTING_VALUE' }),
     )
   })

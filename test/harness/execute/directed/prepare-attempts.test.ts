@@ -11,7 +11,7 @@ import { versions } from '../../../../systems/etcd/images.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const shown = (names: readonly string[], options: ScriptOptions = {}) =>
-  prepareAttempts(names, options, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+  prepareAttempts(names, options, 1).map(({ spec }) => `${spec.scenario}:${spec.form}`)
 
 describe('the attempts that `ordeal guarantees` plans', () => {
   it('cover every form of every guarantee if no name is given, but none from outside or about an upstream issue', () => {
@@ -33,7 +33,7 @@ describe('the attempts that `ordeal guarantees` plans', () => {
   it('leave out the forms that need another setting if no name is given, and say so', () => {
     const notes: string[] = []
     const plans = prepareAttempts([], { system: 'kafka', set: ['idempotent=on'] }, 1, (note) => notes.push(note))
-    const planned = plans.map(({ plan }) => `${plan.scenario}:${plan.form}`)
+    const planned = plans.map(({ spec }) => `${spec.scenario}:${spec.form}`)
     const leftOut = shown([], { system: 'kafka' }).filter((form) => !planned.includes(form))
     expect(planned).toContain('acknowledged-record-survives:packets')
     expect(leftOut).toContain('uncommitted-record-overwritten:partition')
@@ -48,19 +48,19 @@ describe('the attempts that `ordeal guarantees` plans', () => {
 
   it('use the proxy if their form controls messages, and get the settings that their form needs', () => {
     const [full] = prepareAttempts(['leader-crash-after-commit:full'], {}, 1)
-    expect(full?.plan).toMatchObject({ nodes: 5, attempt: 1, settings: { peers: 'proxied' } })
+    expect(full?.spec).toMatchObject({ nodes: 5, attempt: 1, settings: { peers: 'proxied' } })
     const [packets] = prepareAttempts(['leader-crash-after-commit:packets'], {}, 1)
-    expect(packets?.plan).toMatchObject({ nodes: 3, settings: { peers: 'direct', elections: 'slow' } })
+    expect(packets?.spec).toMatchObject({ nodes: 3, settings: { peers: 'direct', elections: 'slow' } })
   })
 
   it('use the newest version by default, or the given version, or an image without a version', () => {
     const [newest] = prepareAttempts(['leader-crash-after-commit:full'], {}, 1)
-    expect(newest?.plan.version).toBe(versions[0])
+    expect(newest?.spec.version).toBe(versions[0])
     const [older] = prepareAttempts(['leader-crash-after-commit:full'], { version: '3.5.16' }, 1)
-    expect(older?.plan.version).toBe('3.5.16')
+    expect(older?.spec.version).toBe('3.5.16')
     const [own] = prepareAttempts(['leader-crash-after-commit:full'], { image: 'mine:1' }, 1)
-    expect(own?.plan).toMatchObject({ image: 'mine:1' })
-    expect(own?.plan).not.toHaveProperty('version')
+    expect(own?.spec).toMatchObject({ image: 'mine:1' })
+    expect(own?.spec).not.toHaveProperty('version')
   })
 })
 
@@ -79,21 +79,21 @@ describe('the attempts planned for a simulated system', () => {
 
   it('have the given seed or a random one, and neither a version nor a proxy', () => {
     const [given] = prepareAttempts(['leader-crash-after-commit:full'], { ...SIMULATED, seed: '7' }, 1)
-    expect(given?.plan).toMatchObject({ system: 'raft-kv', nodes: 5, seed: 7 })
-    expect(given?.plan).not.toHaveProperty('version')
-    expect(given?.plan.settings).not.toHaveProperty('peers')
-    expect(prepareAttempts(['leader-crash-after-commit:full'], SIMULATED, 99)[0]?.plan.seed).toBe(99)
+    expect(given?.spec).toMatchObject({ system: 'raft-kv', nodes: 5, seed: 7 })
+    expect(given?.spec).not.toHaveProperty('version')
+    expect(given?.spec.settings).not.toHaveProperty('peers')
+    expect(prepareAttempts(['leader-crash-after-commit:full'], SIMULATED, 99)[0]?.spec.seed).toBe(99)
   })
 
-  it('have a replay command that reproduces the whole plan', () => {
+  it('have a replay command that reproduces the whole spec', () => {
     const [prepared] = prepareAttempts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7' }, 1)
     if (prepared === undefined) throw new Error('nothing was planned')
-    const args = replayOf(prepared.plan).split(' ').slice(2)
+    const args = replayOf(prepared.spec).split(' ').slice(2)
     expect(args).toContain('--seed')
     const set = args.flatMap((arg, i) => (arg === '--set' ? (args[i + 1] ?? []) : []))
     const again = prepareAttempts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7', set }, 1)
-    expect(again[0]?.plan).toEqual(prepared.plan)
-    expect(resolveAttempt(prepared.plan).scenario).toBe(prepared.scenario)
+    expect(again[0]?.spec).toEqual(prepared.spec)
+    expect(resolveAttempt(prepared.spec).scenario).toBe(prepared.scenario)
   })
 })
 

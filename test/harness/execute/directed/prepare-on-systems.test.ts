@@ -5,7 +5,7 @@ import { prepareOnSystems } from '../../../../harness/execute/directed/prepare-o
 import { ordeal, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const plansOf = (names, systems, options = {}, notes = []) =>
-  prepareOnSystems(names, systems, options, 1, (note) => notes.push(note)).map(({ plan }) => plan)
+  prepareOnSystems(names, systems, options, 1, (note) => notes.push(note)).map(({ spec }) => spec)
 
 describe('directed scenarios on a list of systems', () => {
   it('gives each system its own scenarios, in the order of the list', () => {

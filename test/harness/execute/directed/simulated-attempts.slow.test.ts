@@ -17,7 +17,7 @@ async function forms(names: readonly string[], repeat: number, out = temporaryFo
 }
 
 describe('every form of every guarantee on raft-kv', () => {
-  const names = prepareAttempts([], SYSTEM, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
+  const names = prepareAttempts([], SYSTEM, 1).map(({ spec }) => `${spec.scenario}:${spec.form}`)
 
   it.each(names)('%s reaches its situation at the first try and holds, for each of ten seeds', async (name) => {
     const [form] = await forms([name], 10)
@@ -56,7 +56,7 @@ describe('simulated attempts', () => {
     const [prepared] = prepareAttempts([SMALL], { ...SYSTEM, seed: '7' }, 1)
     if (prepared === undefined) throw new Error('nothing was planned')
     expect(simulate(prepared)).toEqual(simulate(prepared))
-    const other = { ...prepared, plan: { ...prepared.plan, seed: 8 } }
+    const other = { ...prepared, spec: { ...prepared.spec, seed: 8 } }
     expect(simulate(other).seconds).not.toBe(simulate(prepared).seconds)
   })
 

@@ -57,7 +57,7 @@ function scenario(
 }
 
 function execute(directed: DirectedScenario) {
-  const plan: AttemptSpec = {
+  const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
     form: 'only',
@@ -67,7 +67,7 @@ function execute(directed: DirectedScenario) {
     attempt: 1,
   }
   const system = { ...etcd, raftLog: NOTATION_READER }
-  return executeAttempt({ scenario: directed, system, plan }, 'sample', root, {})
+  return executeAttempt({ scenario: directed, system, spec }, 'sample', root, {})
 }
 
 /** Returns the first try, which runs on the given cluster. */

@@ -72,7 +72,7 @@ function attempt(script: DirectedScenario['script'], cluster = scriptSimCluster(
   return runSimulatedAttempt({
     scenario: scenario(script),
     system: raftKv,
-    plan: PLAN,
+    spec: PLAN,
     cluster,
     logged,
     startedAt: new Date(0),

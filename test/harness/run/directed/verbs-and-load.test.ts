@@ -21,7 +21,7 @@ type Options = Partial<DirectedScenario> & { readonly bug?: string }
 function attempt(script: (context: ScriptContext) => Script, { bug = 'none', ...fields }: Options = {}) {
   const scenario = { name: 'sample', summary: 'a sample', forms: [FORM], functions: [], script, ...fields }
   const settings = resolveSettings(system.options, { bug })
-  const plan = {
+  const spec = {
     format: 1,
     scenario: 'sample',
     form: 'only',
@@ -34,7 +34,7 @@ function attempt(script: (context: ScriptContext) => Script, { bug = 'none', ...
   const finished = runSimulatedAttempt({
     scenario,
     system,
-    plan: { ...plan, ...(fields.load && { load: LOAD }) },
+    spec: { ...spec, ...(fields.load && { load: LOAD }) },
     cluster: startSimCluster(system, { nodes: 3, settings, seed: 1 }),
     logged: () => undefined,
     startedAt: new Date(0),

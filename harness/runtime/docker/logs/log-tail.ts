@@ -45,7 +45,7 @@ class Channel {
   }
 }
 
-export class LogFollower {
+export class LogTail {
   readonly #container: Docker.Container
   readonly #sinceMs: number
   readonly #listener: LogListener
