@@ -37,6 +37,8 @@ type Kind<Value = unknown, Input = string> = {
 /** Free text can name code or a target, so a row that takes it must state its `trust`. */
 type FreeText = { readonly isFreeText: true }
 
+type Choice<Name> = Omit<Kind<Name>, 'choices'> & { readonly choices: readonly Name[] }
+
 type Details<Field> = {
   /** The places that take the option, if they differ from those of its group. */
   readonly in?: readonly Place[]
@@ -48,6 +50,7 @@ type Details<Field> = {
   readonly trust?: Trust | 'none' | 'indirect'
   /** The name in suites and programs, if it differs from the flag. */
   readonly key?: string
+  /** The help for places where the option has another meaning or default. */
   readonly helpIn?: { readonly [place in Place]?: string }
   /** If set, the short help of `ordeal run` lists the option. */
   readonly common?: true
@@ -74,8 +77,6 @@ export function text(placeholder: string, form: Kind['form'] = 'text'): Kind<str
   return { form, placeholder, isFreeText: true, schema: v.string(), read: String, write: String }
 }
 
-export const FILE = text('file', 'file')
-
 export function list(placeholder: string, pattern = /^/, expected = ''): Kind<string[], readonly string[]> & FreeText {
   const read = (typed: readonly string[], flag: string) => {
     const wrong = typed.find((each) => !pattern.test(each))
@@ -93,7 +94,7 @@ export const MAPPING: Kind<{ [name: string]: string }, readonly string[]> & Free
   write: assignmentsOf,
 }
 
-export function choice<Name extends string>(choices: readonly Name[], placeholder = 'name'): Kind<Name> {
+export function choice<const Name extends string>(choices: readonly Name[], placeholder = 'name'): Choice<Name> {
   const read = (typed: string, flag: string) => {
     if (!choices.includes(typed as Name)) throw unknownName('BAD_OPTION', flag, typed, choices)
     return typed as Name

@@ -11,7 +11,6 @@ import {
   count,
   DURATION,
   EXPECTATION,
-  FILE,
   list,
   MAPPING,
   option,
@@ -89,7 +88,7 @@ const SYSTEM = group('System:', EVERYWHERE, {
 
 /** These files need no trust, because a stored run has their settings and does not read them again. */
 const configFile = (part: string, help: string) =>
-  option(FILE, help, { storedAt: `configuration.files.${part}`, trust: 'none' })
+  option(text('file', 'file'), help, { storedAt: `configuration.files.${part}`, trust: 'none' })
 
 const CONFIGURATION = group('Your configuration (singly: --set server.KEY=VALUE, and so on):', [...RUNS, ...DIRECTED], {
   serverConfig: configFile('server', "server.properties, rabbitmq.conf, or etcd's YAML or variables"),
@@ -97,6 +96,10 @@ const CONFIGURATION = group('Your configuration (singly: --set server.KEY=VALUE,
   queueConfig: configFile('queue', 'arguments or policy of a RabbitMQ queue, or definitions.json'),
   clientConfig: configFile('client', 'settings of the clients, such as producer.properties'),
 })
+
+/** Stored signatures cover these commands in the order of their rows. */
+const command = (name: string, help: string) =>
+  option(text('command'), help, { storedAt: `attached.${name}`, trust: 'command' })
 
 export const USERS_CLUSTER = group('Compose file, or cluster that is already running:', NOT_BISECT, {
   attach: option(text('containers'), 'containers to test, such as kv-1,kv-2,kv-3', {
@@ -124,25 +127,10 @@ export const USERS_CLUSTER = group('Compose file, or cluster that is already run
     storedAt: 'attached.servers',
     trust: 'server',
   }),
-  client: option(text('command'), 'client in any language, which talks on stdin and stdout', {
-    storedAt: 'attached.client',
-    trust: 'command',
-    common: true,
-  }),
-  before: option(text('command'), 'command to run first, for example to empty the store', {
-    storedAt: 'attached.before',
-    trust: 'command',
-  }),
-  kill: option(text('command'), 'command that kills the server $ORDEAL_NODE of --servers', {
-    in: ['run'],
-    storedAt: 'attached.kill',
-    trust: 'command',
-  }),
-  start: option(text('command'), 'command that starts it again', {
-    in: ['run'],
-    storedAt: 'attached.start',
-    trust: 'command',
-  }),
+  client: { ...command('client', 'client in any language, which talks on stdin and stdout'), common: true },
+  before: command('before', 'command to run first, for example to empty the store'),
+  kill: { ...command('kill', 'command that kills the server $ORDEAL_NODE of --servers'), in: ['run'] },
+  start: { ...command('start', 'command that starts it again'), in: ['run'] },
 })
 
 const FAULTS = group('Faults:', RUNS, {

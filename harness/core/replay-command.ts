@@ -117,11 +117,6 @@ function clusterOptions({ compose, containers = [], port, services }: AttachedCl
   }
 }
 
-/** Returns the flags that set these node limits. */
-export function limitArgs(limits: Scenario['limits']): readonly string[] {
-  return [flagsText(storedOptions({ limits }))]
-}
-
 function nemesisText({ nemeses, plans = [] }: Scenario): string {
   const args = nemeses.map(({ family, target, role = target, from = family }) =>
     role === undefined ? from : `${from}:${role}`,

@@ -6,7 +6,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { invariant } from '../core/errors.ts'
-import { limitArgs } from '../core/replay-command.ts'
+import { flagsText, storedOptions } from '../core/replay-command.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { clientFileOf } from '../plugins/vendor-config.ts'
 import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
@@ -71,8 +71,9 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     ...(await tryWhatIsNeeded(system, families)),
     ...(await tryDisksIfNeeded(system, spec, needed, observer)),
   }
-  if (spec.attached !== undefined && spec.limits !== undefined)
-    sayOnce(observer, `warning: ${limitArgs(spec.limits).join(' ')} is ignored: your own servers keep their limits`)
+  const limits = flagsText(storedOptions({ limits: spec.limits }))
+  if (spec.attached !== undefined && limits !== '')
+    sayOnce(observer, `warning: ${limits} is ignored: your own servers keep their limits`)
 
   async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
     invariant(system.runtime === 'containers', 'only a real system has servers to start')

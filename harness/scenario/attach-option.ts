@@ -6,7 +6,6 @@
 import type { UsersCluster } from '../contracts/users-cluster.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
-import type { USERS_CLUSTER } from '../core/options.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { AttachedCluster, Scenario, ServicePort } from '../core/scenario.ts'
 import { serverAt } from '../core/server-address.ts'
@@ -16,8 +15,6 @@ import { systemAmong } from '../plugins/plugins-of-options.ts'
 import type { ProjectPreview } from '../runtime/docker/compose/describe-project.ts'
 import type { RunningCluster, ScenarioOptions } from './scenario-options.ts'
 
-export type AttachOptions = Pick<ScenarioOptions, keyof typeof USERS_CLUSTER>
-
 /** The default hint of this file's usage errors. It is a complete set of options that the user can copy. */
 const EXAMPLE = "Example: --attach kv-1,kv-2,kv-3 --port 7100 --client 'python3 client.py'"
 
@@ -25,13 +22,11 @@ const FILE_EXAMPLE = "Example: --compose ./compose.yaml --port orders:8080,billi
 
 const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --client 'python3 client.py'"
 
-type ClusterChoices = AttachOptions & Pick<ScenarioOptions, 'system' | 'ownSystems' | 'nodes'>
-
 /**
  * Returns the cluster that `--attach`, `--compose` or `--servers` names, or undefined if none of them
  * is given. It asks the engine for a compose service's containers. Throws UsageError.
  */
-export async function attachedBy(options: ClusterChoices): Promise<RunningCluster | undefined> {
+export async function attachedBy(options: ScenarioOptions): Promise<RunningCluster | undefined> {
   const { attach, compose, env, others, servers, port, client, kill, start, before, system } = options
   const given = Object.entries({ attach, compose, servers }).filter(([, value]) => value !== undefined)
   if (given.length > 1) throw refused(`give only one of ${given.map(([name]) => `--${name}`).join(' and ')}`)
@@ -114,7 +109,7 @@ function servicesIn(typed: string): ServicePort[] {
 }
 
 function attachedServers(
-  options: ClusterChoices,
+  options: ScenarioOptions,
   typed: string,
   commands: Pick<AttachedCluster, 'client' | 'before'>,
 ): AttachedCluster {
@@ -155,7 +150,7 @@ type Containers = Pick<AttachedCluster, 'compose' | 'variables' | 'standIn'> & {
  * `--port`. With either option, each container is also given a role name, by which faults can target it.
  */
 async function containersOf(
-  { attach = '', compose, others, port }: AttachOptions,
+  { attach = '', compose, others, port }: ScenarioOptions,
   services?: readonly ServicePort[],
 ): Promise<Containers> {
   const isPlain = others === undefined && services === undefined
@@ -198,7 +193,7 @@ async function containersOf(
  */
 async function projectOf(
   file: string,
-  { env = [], others, port }: AttachOptions,
+  { env = [], others, port }: ScenarioOptions,
   services: readonly ServicePort[] = [],
   adapts?: UsersCluster,
 ): Promise<Containers> {

@@ -8,7 +8,7 @@ import type { UserCode } from '../plugins/import-plugin.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
 import { loadNamed } from '../plugins/plugins-of-options.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
-import { type AttachOptions, attachedBy } from './attach-option.ts'
+import { attachedBy } from './attach-option.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
@@ -54,10 +54,7 @@ export type RunPreparer = {
 }
 
 /** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
-export async function loadRunPreparer(
-  typed: ScenarioOptions & AttachOptions,
-  trustPlugins = false,
-): Promise<RunPreparer> {
+export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = false): Promise<RunPreparer> {
   const { options: named, plugins } = await loadNamed(typed)
   const running = await attachedBy(named)
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)

@@ -158,12 +158,10 @@ function newMask(): Mask {
   })
 }
 
-function optionWords({ settings, env, ...others }: CellOptions): readonly string[] {
-  return [
-    ...Object.entries(others).map(([name, value]) => `${name}=${byName(value)}`),
-    ...assignmentsOf(settings),
-    ...assignmentsOf(env),
-  ]
+function optionWords(options: CellOptions): readonly string[] {
+  return Object.entries(options).flatMap(([key, value]) =>
+    valueForm(key) === 'mapping' ? assignmentsOf(value as CellOptions['settings']) : `${key}=${byName(value)}`,
+  )
 }
 
 /**

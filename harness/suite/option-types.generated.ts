@@ -101,8 +101,8 @@ export type CellDefinition = Omit<RunDefinition, 'seed' | 'out'> & {
 }
 
 export type GuaranteeDefinition = Omit<CellDefinition, 'system' | 'upgradeTo' | 'nodes' | 'settings' | 'compose' | 'nemesis' | 'intensity'
-  | 'beyondPromises' | 'faultTime' | 'quietTime' | 'pace' | 'tolerance' | 'workload' | 'time' | 'rate' | 'concurrency' | 'deadline' | 'expect'
-  | 'maxOutage' | 'stopOnViolation' | 'name' | 'seeds' | 'known' | 'campaign' | 'standard'> & {
+  | 'beyondPromises' | 'faultTime' | 'quietTime' | 'pace' | 'tolerance' | 'scenario' | 'workload' | 'time' | 'rate' | 'concurrency' | 'deadline'
+  | 'expect' | 'maxOutage' | 'stopOnViolation' | 'name' | 'seeds' | 'known' | 'campaign' | 'standard'> & {
   /** `--system`: name or ./file.ts (default: etcd) */
   readonly system?: SystemName
   /** `--nodes`: number of nodes (default: as each form needs) */
@@ -111,6 +111,8 @@ export type GuaranteeDefinition = Omit<CellDefinition, 'system' | 'upgradeTo' | 
   readonly settings?: { readonly [name: string]: string }
   /** `--compose`: compose file, which each try starts anew */
   readonly compose?: string
+  /** directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
+  readonly scenario: ScenarioName
   /** `--repeat`: attempts of each form (default: 1) */
   readonly repeat?: number
   /** `--seed`: seed of the first simulated attempt; the next ones count up (default: 1) */

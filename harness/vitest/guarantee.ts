@@ -19,7 +19,7 @@ import { declareAtCaller } from './declare.ts'
 import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** The options of `ordeal guarantees` by their long names. The defaults are the same, except that the seed is 1. */
-export type GuaranteeTest = GuaranteeDefinition & Required<Pick<GuaranteeDefinition, 'scenario'>>
+export type GuaranteeTest = GuaranteeDefinition
 
 /**
  * Declares the test, which is skipped without a container engine as in `scenario`. Throws UsageError UNKNOWN_OPTION. A

@@ -80,7 +80,8 @@ function members(place: Place, ...others: readonly Place[]): ReadonlyMap<string,
     const { choices, form } = row.kind
     const usual = WIDER_TYPES[row.name] ?? (choices ? openUnion(choices) : TYPE_OF_FORM[form])
     const type = place === 'guarantee()' && row.name === 'system' ? 'SystemName' : usual
-    return `  /** ${keyHelp(row, place).replace(/(?=.{150})(.{1,140}) /g, '$1\n   * ')} */\n  readonly ${row.key}?: ${type}\n`
+    const optional = place === 'guarantee()' && row.name === 'scenario' ? '' : '?'
+    return `  /** ${keyHelp(row, place).replace(/(?=.{150})(.{1,140}) /g, '$1\n   * ')} */\n  readonly ${row.key}${optional}: ${type}\n`
   }
   return new Map(rowsIn(place, ...others).map((row) => [row.key, member(row)]))
 }

@@ -3,7 +3,7 @@
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
-import { integer } from '../../core/option-values.ts'
+import { dashed, readOption } from '../../core/option-rows.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
@@ -12,7 +12,6 @@ import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
 import { storedKind } from '../../run/store/store.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
-import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { loadRunPreparer, type PreparedRun } from '../../scenario/prepare-run.ts'
@@ -25,42 +24,21 @@ import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
 import { refuseMisplacedName, withSystemArguments } from './bare-names.ts'
 import { printDryRun } from './dry-run.ts'
 
-export type RunCommandOptions = ScenarioOptions &
-  AttachOptions & {
-    readonly out: string
-    readonly json?: boolean
-    readonly verbose?: boolean
-    readonly confirm?: string
-    readonly dryRun?: boolean
-    /** This flag executes the plugins in a run's folder, even if another machine made the run. */
-    readonly trustPlugins?: boolean
-  }
+export type RunCommandOptions = ScenarioOptions & { readonly out: string }
 
 type Output = { readonly json: boolean; readonly verbose: boolean }
-
-const CONFIRM_MAX = 1000
 
 /** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
   const [paths, options] = withSystemArguments(args, typed, (arg) => storedKind(arg) !== undefined)
   paths.forEach(refuseMisplacedName)
-  const {
-    out,
-    json = false,
-    verbose = false,
-    confirm = '0',
-    trustPlugins = false,
-    dryRun = false,
-    ...scenarioOptions
-  } = options
-  const reruns = integer('confirm', confirm, 0, CONFIRM_MAX)
-  if (paths.length > 0) refuseTogether(scenarioOptions)
+  const { out, json = false, verbose = false, confirm: _, trustPlugins = false, dryRun = false, ...choices } = options
+  const reruns = readOption(options, 'confirm') ?? 0
+  if (paths.length > 0) refuseTogether(choices)
   const fromOptions =
-    paths.length === 0
-      ? [withPaceOfReplay(await prepareFromOptions(scenarioOptions, trustPlugins, dryRun), scenarioOptions)]
-      : []
+    paths.length === 0 ? [withPaceOfReplay(await prepareFromOptions(choices, trustPlugins, dryRun), choices)] : []
   for (const { scenario, system, refusals } of fromOptions) {
-    notePlainWorkload(scenarioOptions.workload, scenario.workload)
+    notePlainWorkload(choices.workload, scenario.workload)
     for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
   }
   const tasks = fromOptions.map((prepared): Repetition => ({ kind: 'run', prepared }))
@@ -107,7 +85,7 @@ function notePlainWorkload(asked: string | undefined, chosen: string): void {
 }
 
 async function prepareFromOptions(
-  options: ScenarioOptions & AttachOptions,
+  options: ScenarioOptions,
   trustPlugins: boolean,
   isDry: boolean,
 ): Promise<PreparedRun> {
@@ -145,9 +123,7 @@ function withPaceOfReplay(prepared: PreparedRun, options: ScenarioOptions): Prep
 }
 
 function refuseTogether(options: ScenarioOptions): void {
-  const given = Object.keys(options).map(
-    (name) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`,
-  )
+  const given = Object.keys(options).map((name) => `--${dashed(name)}`)
   if (given.length === 0) return
   throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
     hint:

@@ -3,15 +3,15 @@ import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
+import type { TypedOptions } from '../../core/option-rows.ts'
+import { OPTIONS } from '../../core/options.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { type Chosen, type Misfit, misfitOf, type Tested, whyNot } from './form-needs.ts'
 
-export type FormOptions = { readonly by?: string; readonly powerLoss?: boolean }
-
 /** Stands for all default scenarios. Suite files and vitest tests need this name, because they cannot leave the scenario out. */
 const ALL = 'all'
-const WAYS: readonly ScenarioForm['by'][] = ['messages', 'packets', 'clients', 'outside']
+const WAYS = OPTIONS.by.kind.choices
 const ON_REQUEST: Misfit = {
   code: 'NO_SCENARIO',
   reason: 'runs only with --power-loss or by its full name',
@@ -25,7 +25,7 @@ const ON_REQUEST: Misfit = {
 export function chooseForms(
   typed: readonly string[],
   tested: Tested,
-  { by, powerLoss = false }: FormOptions,
+  { by, powerLoss = false }: TypedOptions,
 ): { readonly chosen: readonly Chosen[]; readonly leftOut: readonly (Chosen & Misfit)[] } {
   const { name: system, runtime } = tested.system
   const way = wayNamed(by)

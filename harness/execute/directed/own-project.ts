@@ -3,11 +3,11 @@ import type { System } from '../../contracts/system.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { attachedSystem, withoutSecrets } from '../../plugins/attached-system.ts'
-import { type AttachOptions, attachedBy, isComposeFile } from '../../scenario/attach-option.ts'
-import type { RunningCluster } from '../../scenario/scenario-options.ts'
+import { attachedBy, isComposeFile } from '../../scenario/attach-option.ts'
+import type { RunningCluster, ScenarioOptions } from '../../scenario/scenario-options.ts'
 
 /** Reads the compose file that the options name, if any, and adds its nodes to them as `project`. Rejects with UsageError. */
-export async function withProject<Options extends AttachOptions>(
+export async function withProject<Options extends ScenarioOptions>(
   options: Options,
 ): Promise<Options & { readonly project?: RunningCluster }> {
   const { attach, compose, servers, kill, start, port, client, others, before } = options
