@@ -1,5 +1,5 @@
 /**
- * `npm run docs` writes the pages of docs/generated/ and removes obsolete ones, and it writes the JSON Schema and the types of plans.
+ * `npm run docs` writes the pages of docs/generated/ and removes obsolete ones. It also writes the generated types and JSON Schemas.
  * Like harness/cli/ordeal.js, it loads the sources directly, so it needs no build.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'

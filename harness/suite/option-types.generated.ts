@@ -3,41 +3,21 @@ import type { System } from '../contracts/system.ts'
 import type { NemesisName, ScenarioName, SystemName, WorkloadName } from '../core/shipped-names.generated.ts'
 import type { PlanValue } from './definition.ts'
 
-export type RunDefinition = {
+export type RunDefinition = OfRunAndCell & OfRunAndCellAndGuarantee & OfRun
+export type CellDefinition = OfRunAndCell & OfRunAndCellAndGuarantee & OfCell & OfCellAndGuarantee
+export type GuaranteeDefinition = OfGuarantee & OfRunAndCellAndGuarantee & OfCellAndGuarantee
+
+type OfRunAndCell = {
   /** `--system`: name, ./file.ts or the result of defineSystem() (default: raft-kv) */
   readonly system?: SystemName | System
-  /** `--version`: version to test, also one that only the vendor has (default: see `ordeal list systems`) */
-  readonly version?: string
   /** `--upgrade-to`: second version, newer or older, for --nemesis upgrade */
   readonly upgradeTo?: string
-  /** `--image`: container image to test instead */
-  readonly image?: string
   /** `--nodes`: number of nodes (default: 3) */
   readonly nodes?: number
   /** `--set`: setting from `ordeal list systems NAME` */
   readonly settings?: { readonly [name: string]: string }
-  /** `--plugin`: file with systems, workloads, checkers or scenarios of your own */
-  readonly plugin?: readonly string[]
-  /** `--server-config`: server.properties, rabbitmq.conf, or etcd's YAML or variables */
-  readonly serverConfig?: string
-  /** `--topic-config`: properties of a Kafka topic */
-  readonly topicConfig?: string
-  /** `--queue-config`: arguments or policy of a RabbitMQ queue, or definitions.json */
-  readonly queueConfig?: string
-  /** `--client-config`: settings of the clients, such as producer.properties */
-  readonly clientConfig?: string
   /** `--compose`: compose file to start, or running [PROJECT:]SERVICE */
   readonly compose?: string
-  /** `--env`: variable for the compose file, over those of the environment */
-  readonly env?: { readonly [name: string]: string }
-  /** `--others`: containers or services that faults hit but no client calls */
-  readonly others?: string
-  /** `--port`: PORT or SERVICE:PORT,...; A:PORT+B:PORT spreads clients */
-  readonly port?: number | string
-  /** `--client`: client in any language, which talks on stdin and stdout */
-  readonly client?: string
-  /** `--before`: command to run first, for example to empty the store */
-  readonly before?: string
   /** `--nemesis`: kill:leader,pause or ./plan.yaml, all or none; see `ordeal list nemeses` (default: kill,partition, and kill:all for real nodes
    * that keep their data) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
@@ -63,16 +43,39 @@ export type RunDefinition = {
   readonly concurrency?: number | `${number}n`
   /** `--deadline`: after it an operation's outcome is unknown (default: 2s) */
   readonly deadline?: string
-  /** `--seed`: repeats all random choices (default: 1 in a test; else random, and stored in record.scenario.seed) */
-  readonly seed?: number
   /** `--expect`: pass only with this: valid, unknown, invalid[:ANOMALY] */
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string
   /** `--stop-on-violation`: stop a run once linearizability or a Raft monitor fails */
   readonly stopOnViolation?: boolean
-  /** `--out`: where runs are kept */
-  readonly out?: string
+}
+
+type OfRunAndCellAndGuarantee = {
+  /** `--version`: version to test, also one that only the vendor has (default: see `ordeal list systems`) */
+  readonly version?: string
+  /** `--image`: container image to test instead */
+  readonly image?: string
+  /** `--plugin`: file with systems, workloads, checkers or scenarios of your own */
+  readonly plugin?: readonly string[]
+  /** `--server-config`: server.properties, rabbitmq.conf, or etcd's YAML or variables */
+  readonly serverConfig?: string
+  /** `--topic-config`: properties of a Kafka topic */
+  readonly topicConfig?: string
+  /** `--queue-config`: arguments or policy of a RabbitMQ queue, or definitions.json */
+  readonly queueConfig?: string
+  /** `--client-config`: settings of the clients, such as producer.properties */
+  readonly clientConfig?: string
+  /** `--env`: variable for the compose file, over those of the environment */
+  readonly env?: { readonly [name: string]: string }
+  /** `--others`: containers or services that faults hit but no client calls */
+  readonly others?: string
+  /** `--port`: PORT or SERVICE:PORT,...; A:PORT+B:PORT spreads clients */
+  readonly port?: number | string
+  /** `--client`: client in any language, which talks on stdin and stdout */
+  readonly client?: string
+  /** `--before`: command to run first, for example to empty the store */
+  readonly before?: string
   /** `--node-memory`: memory: 512m, 2g (default: as the system states, else no limit) */
   readonly nodeMemory?: string
   /** `--node-processes`: number of processes and threads (default: 4096) */
@@ -81,13 +84,16 @@ export type RunDefinition = {
   readonly nodeLog?: string
 }
 
-export type CellDefinition = Omit<RunDefinition, 'seed' | 'out'> & {
+type OfRun = {
+  /** `--seed`: repeats all random choices (default: 1 in a test; else random, and stored in record.scenario.seed) */
+  readonly seed?: number
+  /** `--out`: where runs are kept */
+  readonly out?: string
+}
+
+type OfCell = {
   /** directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
   readonly scenario?: ScenarioName
-  /** `--by`: only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside */
-  readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
-  /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
-  readonly powerLoss?: boolean
   /** `--name`: name of the suite or cell in reports (default: made of the file name or the options) */
   readonly name?: string
   /** seeds to run, such as [1, 2] or '1..200' (default: drawn) */
@@ -100,9 +106,14 @@ export type CellDefinition = Omit<RunDefinition, 'seed' | 'out'> & {
   readonly standard?: boolean
 }
 
-export type GuaranteeDefinition = Omit<CellDefinition, 'system' | 'upgradeTo' | 'nodes' | 'settings' | 'compose' | 'nemesis' | 'intensity'
-  | 'beyondPromises' | 'faultTime' | 'quietTime' | 'pace' | 'tolerance' | 'scenario' | 'workload' | 'time' | 'rate' | 'concurrency' | 'deadline'
-  | 'expect' | 'maxOutage' | 'stopOnViolation' | 'name' | 'seeds' | 'known' | 'campaign' | 'standard'> & {
+type OfCellAndGuarantee = {
+  /** `--by`: only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside */
+  readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
+  /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
+  readonly powerLoss?: boolean
+}
+
+type OfGuarantee = {
   /** `--system`: name or ./file.ts (default: etcd) */
   readonly system?: SystemName
   /** `--nodes`: number of nodes (default: as each form needs) */

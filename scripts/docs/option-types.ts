@@ -75,7 +75,7 @@ export function keyHelp({ name, help, helpIn, in: places }: NamedRow, place: Pla
 }
 
 /** Returns the declaration of each key that the places take. */
-function members(place: Place, ...others: readonly Place[]): ReadonlyMap<string, string> {
+function members(place: Place, ...others: readonly Place[]): readonly string[] {
   const member = (row: NamedRow) => {
     const { choices, form } = row.kind
     const usual = WIDER_TYPES[row.name] ?? (choices ? openUnion(choices) : TYPE_OF_FORM[form])
@@ -83,26 +83,24 @@ function members(place: Place, ...others: readonly Place[]): ReadonlyMap<string,
     const optional = place === 'guarantee()' && row.name === 'scenario' ? '' : '?'
     return `  /** ${keyHelp(row, place).replace(/(?=.{150})(.{1,140}) /g, '$1\n   * ')} */\n  readonly ${row.key}${optional}: ${type}\n`
   }
-  return new Map(rowsIn(place, ...others).map((row) => [row.key, member(row)]))
+  return rowsIn(place, ...others).map(member)
 }
 
+/** Each type is an intersection of the parts that it shares with others, because `Omit` and `Pick` can lose the comments. */
 export function optionTypesText(): string {
-  const [run, cell, guarantee] = [members('run()'), members('run cell', ...CELLS), members('guarantee()')]
-  const derived = (name: string, own: typeof run, baseName: string, base: typeof run) => {
-    const differing = (of: typeof run) => [...of].filter(([key]) => own.get(key) !== base.get(key))
-    const omitted = differing(base).map(([key]) => `'${key}'`)
-    const added = differing(own).map(([, member]) => member)
-    return `${wrapped(`export type ${name} = Omit<${baseName}, ${omitted.join(' | ')}> & {`)}\n${added.join('')}}`
-  }
+  const types = Object.entries({
+    Run: members('run()'),
+    Cell: members('run cell', ...CELLS),
+    Guarantee: members('guarantee()'),
+  })
+  const partOf = (member: string) =>
+    `Of${types.flatMap(([name, own]) => (own.includes(member) ? name : [])).join('And')}`
+  const parts = Map.groupBy(new Set(types.flatMap(([, own]) => own)), partOf)
   return `${NOTE}
 import type { System } from '../contracts/system.ts'
 import type { NemesisName, ScenarioName, SystemName, WorkloadName } from '../core/shipped-names.generated.ts'
 import type { PlanValue } from './definition.ts'
 
-export type RunDefinition = {\n${[...run.values()].join('')}}
-
-${derived('CellDefinition', cell, 'RunDefinition', run)}
-
-${derived('GuaranteeDefinition', guarantee, 'CellDefinition', cell)}
-`
+${types.map(([name, own]) => `export type ${name}Definition = ${[...new Set(own.map(partOf))].join(' & ')}\n`).join('')}
+${[...parts].map(([name, own]) => `type ${name} = {\n${own.join('')}}\n`).join('\n')}`
 }
