@@ -3,7 +3,7 @@
  * schemas do not use, it prints valibot's own description.
  */
 import type { GenericSchema } from 'valibot'
-import type { Json } from '../json.ts'
+import type { Json } from '../../harness/core/json.ts'
 
 /** The fields of a valibot schema object that are needed to print it. Each kind of schema has only some of them. */
 type Parts = {
@@ -12,7 +12,7 @@ type Parts = {
   readonly literal?: Json
   readonly item?: Parts
   readonly items?: readonly Parts[]
-  readonly options?: readonly (Parts | string)[]
+  readonly options?: readonly (Parts | string | number)[]
   readonly entries?: Readonly<Record<string, Parts>>
   readonly wrapped?: Parts
   readonly pipe?: readonly (Parts & { readonly requirement?: unknown })[]
@@ -42,7 +42,7 @@ function shape(parts: Parts): string {
     case 'variant':
     case 'picklist':
       return (parts.options ?? [])
-        .map((one) => (typeof one === 'string' ? JSON.stringify(one) : shape(one)))
+        .map((one) => (typeof one === 'object' ? shape(one) : JSON.stringify(one)))
         .join(' or ')
     case 'nullable':
       return parts.wrapped === undefined ? 'null' : `${shape(parts.wrapped)} or null`
