@@ -1,4 +1,5 @@
 import type { AsyncClient } from './client.ts'
+import { within } from './within.ts'
 
 const CLOSE_DEADLINE_MS = 2_000
 
@@ -9,12 +10,9 @@ const CLOSE_DEADLINE_MS = 2_000
  * await closeClient(cluster.open('n1'))
  */
 export async function closeClient(client: AsyncClient, deadlineMs: number = CLOSE_DEADLINE_MS): Promise<void> {
-  const late = Promise.withResolvers<void>()
-  const timer = setTimeout(late.resolve, deadlineMs)
   try {
-    await Promise.race([client.close(), late.promise])
+    await within(deadlineMs, client.close(), undefined)
   } catch {
     // The client is not used again, so its error changes no outcome.
   }
-  clearTimeout(timer)
 }

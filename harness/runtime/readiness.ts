@@ -2,6 +2,7 @@
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
+import { within } from '../contracts/within.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
@@ -92,7 +93,7 @@ export async function awaitReady(
       const grownMs = Math.max(QUESTION_MS.first, patience.waitedMs / 10)
       const questionMs = Math.ceil(Math.min(grownMs, QUESTION_MS.longest, leftMs))
       try {
-        await within(questionMs, questions.answers(node, questionMs))
+        await awaitAnswer(questionMs, questions.answers(node, questionMs))
         answers.delete(node.name)
         return
       } catch (error) {
@@ -119,7 +120,7 @@ export async function awaitReady(
 
 /** Probes one node once, and rejects unless it answers. */
 export function askOnce(node: NodeAddress, answers: ReadinessQuestions['answers']): Promise<void> {
-  return within(QUESTION_MS.first, answers(node, QUESTION_MS.first))
+  return awaitAnswer(QUESTION_MS.first, answers(node, QUESTION_MS.first))
 }
 
 /** `answers` has the last error of each node that is not ready. */
@@ -170,16 +171,8 @@ async function notReady(
 }
 
 /** Waits for the answer, but rejects after `timeMs`. A late answer is ignored. */
-async function within(timeMs: number, answer: Promise<void>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`no answer in ${Math.round(timeMs)} ms`)), timeMs)
-  })
-  try {
-    await Promise.race([answer, late])
-  } finally {
-    clearTimeout(timer)
-  }
+async function awaitAnswer(timeMs: number, answer: Promise<void>): Promise<void> {
+  if ((await within(timeMs, answer, 'late')) === 'late') throw new Error(`no answer in ${Math.round(timeMs)} ms`)
 }
 
 function pause(timeMs: number): Promise<void> {

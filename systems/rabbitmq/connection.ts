@@ -5,8 +5,8 @@
 
 import type { Socket } from 'node:net'
 import { type Channel, type ChannelModel, type ConfirmChannel, connect, credentials } from 'amqplib'
+import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
-import { within } from '../timer.ts'
 import { ACCESS, GUEST } from './access.ts'
 
 /** The heartbeat interval in seconds. Either side closes the connection after two intervals of silence. */

@@ -7,8 +7,8 @@
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import { within } from '../../harness/contracts/within.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { within } from '../timer.ts'
 import type { Connection } from './connection.ts'
 import { consume } from './consume.ts'
 import { deadLetterQueue, hasDeadLetters } from './dead-letter.ts'

@@ -6,9 +6,9 @@
 import type { ConfirmChannel } from 'amqplib'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
+import { within } from '../../harness/contracts/within.ts'
 import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { within } from '../timer.ts'
 import { ended } from './answers.ts'
 import type { Connection, Opened } from './connection.ts'
 

@@ -12,9 +12,9 @@
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { StuckNode } from '../../harness/core/results/liveness.ts'
-import { within } from '../timer.ts'
 import { openClient } from './client.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'

@@ -4,9 +4,9 @@
  */
 import type { ConfirmChannel } from 'amqplib'
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
+import { within } from '../../harness/contracts/within.ts'
 import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { within } from '../timer.ts'
 import { Connection } from './connection.ts'
 import { read } from './stream-reader.ts'
 

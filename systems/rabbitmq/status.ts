@@ -5,10 +5,10 @@
 
 import type { Agent } from 'node:http'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import { within } from '../../harness/contracts/within.ts'
 import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
-import { within } from '../timer.ts'
 import { isOfRun } from './access.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'

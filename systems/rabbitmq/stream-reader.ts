@@ -6,9 +6,9 @@
  * takes more records than its initial credit.
  */
 import type { Channel, ConsumeMessage } from 'amqplib'
+import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { within } from '../timer.ts'
 import type { Connection } from './connection.ts'
 import { messageIn } from './receiver.ts'
 

@@ -29,7 +29,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
-      'harness/contracts/close-client.ts',
+      'harness/contracts/within.ts',
       'harness/run/drive/async-host.ts',
       'harness/run/drive/clients.ts',
       'harness/run/drive/drive-async.ts',

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import { within } from '../../contracts/within.ts'
 import { messageOf } from '../../core/errors.ts'
 import { statusOf } from './engine/engine-errors.ts'
 import { type LogFrame, logFrames } from './logs/log-frames.ts'
@@ -65,8 +66,8 @@ export class KeptExec {
   /** Refuses further requests, gives those under way a moment to finish, and ends the program. It awaits the exit for up to `exitMs`. */
   async close(exitMs = 0): Promise<void> {
     this.#isClosed = true
-    await atMost(CLOSE_MS, Promise.allSettled(this.#asked))
-    if (exitMs > 0) await atMost(exitMs, this.#latest?.endInput())
+    await within(CLOSE_MS, Promise.allSettled(this.#asked), undefined)
+    if (exitMs > 0) await within(exitMs, this.#latest?.endInput(), undefined)
     this.#session?.then((session) => session.stop()).catch(() => {}) // A start that failed has left nothing to stop.
   }
 
@@ -122,12 +123,6 @@ export class KeptExec {
   #requireOpen(): void {
     if (this.#isClosed) throw new Error('the cluster has stopped')
   }
-}
-
-async function atMost(ms: number, done: Promise<unknown> | undefined): Promise<void> {
-  const timer = new AbortController()
-  await Promise.race([done, later(ms, undefined, timer)])
-  timer.abort()
 }
 
 /** One exec of the long-running program in the container, with the requests that await its replies. */

@@ -6,6 +6,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout as later } from 'node:timers/promises'
+import { within } from '../../../contracts/within.ts'
 import { LOOPBACK, type ServerAddress } from '../../../core/server-address.ts'
 import type { Relay } from './relay.ts'
 
@@ -85,10 +86,7 @@ export class Entrance {
 
   /** Probes the node, and waits a short time for the result. */
   async #catchUp(withinMs = WAIT_MS): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, withinMs)
-    await Promise.race([this.#probe(), promise])
-    clearTimeout(timer)
+    await within(withinMs, this.#probe(), undefined)
   }
 
   async #probe(): Promise<void> {
