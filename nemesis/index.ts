@@ -6,10 +6,10 @@ import { unknownName } from '../harness/core/nearest.ts'
 import type { NemesisRequest } from '../harness/core/scenario.ts'
 import { bitFlip } from './families/bit-flip.ts'
 import type { BuiltInFamily, PlanFamily } from './families/built-in-family.ts'
-import { clientCut, clientReset, clientStall } from './families/client-links.ts'
+import { clientCut, clientLag, clientReset, clientStall, lostReply } from './families/client-links.ts'
 import { clock, clockJump } from './families/clock.ts'
 import { cpu } from './families/cpu.ts'
-import { cut, cutPort, lag, lagPort } from './families/cut.ts'
+import { cut, cutPort, lag, lagPort, resetConnections } from './families/cut.ts'
 import { backup, restore, wipe } from './families/data-mishaps.ts'
 import { disk, fullDisk, lyingDisk } from './families/disk.ts'
 import { gracefulStop } from './families/graceful-stop.ts'
@@ -63,13 +63,15 @@ export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   upgrade,
   gracefulStop,
   fullDisk,
+  lostReply,
+  clientLag,
 ]
 
 /** The faults that imitate operators' mistakes. They are never drawn at random, and run only where a plan names them. */
 export const MISHAPS: readonly PlanFamily[] = [wipe, backup, restore, killProcess, exec]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */
-export const PLAN_FAMILIES: readonly PlanFamily[] = [cut, cutPort, lag, lagPort, ...MISHAPS]
+export const PLAN_FAMILIES: readonly PlanFamily[] = [cut, cutPort, lag, lagPort, resetConnections, ...MISHAPS]
 
 /** These families were added in a later release, so a user's family may already have the same name, and then replaces them. */
 export const REPLACEABLE_FAMILIES: readonly FaultFamily[] = BUILT_IN_FAMILIES.slice(

@@ -5,7 +5,7 @@ import type { FaultOptions, Given, Nodes, Sides, StepOptions, Time } from './pla
 export type FamilyWithParameters =
   'kill' | 'power' | 'restart-storm' | 'rolling-restart' | 'partition' | 'halves' | 'bridge' | 'majorities-ring' | 'minority-third' | 'one-way' | 'cpu'
   | 'packet' | 'netem' | 'rate' | 'clock' | 'clock-jump' | 'wall-jump' | 'wall-drift' | 'wall-strobe' | 'disk' | 'lying-disk' | 'bit-flip' | 'upgrade' |
-  'wipe' | 'restore' | 'kill-process' | 'exec'
+  'client-lag' | 'wipe' | 'restore' | 'kill-process' | 'exec'
 
 export type DeclaredVerbs = {
   /** Cuts the nodes off from all others, both ways. */
@@ -14,8 +14,10 @@ export type DeclaredVerbs = {
   skew(nodes: Nodes, by: Time, options?: FaultOptions): Verb
   /** Cuts the links between two choices of nodes: [A, B] in both directions, or { from: A, to: B } in one. */
   cut(sides: Sides, options?: FaultOptions & Given<{ port?: number }>): Verb
-  /** Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`. */
+  /** Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`. One side may be `clients`. */
   lag(sides: Sides, by: Time, options?: FaultOptions & Given<{ port?: number }>): Verb
+  /** Resets the TCP connections between two choices of nodes, [A, B], once. They may reconnect immediately. */
+  resetConnections(sides: Sides, options?: StepOptions & Given<{ port?: number }>): Verb
   /** Heals all faults of this plan, or those of a name, of a family or on some nodes. */
   heal(nodes: Nodes, options?: StepOptions): Verb
   /** Waits for this long. */
@@ -93,6 +95,10 @@ export type DeclaredVerbs = {
   gracefulStop(nodes: Nodes, options?: FaultOptions): Verb
   /** Fails writes that need more space with ENOSPC; not in the simulator. */
   fullDisk(nodes: Nodes, options?: FaultOptions): Verb
+  /** Lets clients' requests take effect, drops the replies, and resets the connections when it ends. */
+  lostReply(nodes: Nodes, options?: FaultOptions): Verb
+  /** Delays the packets between clients and nodes by 20 to 200 ms each way. */
+  clientLag(nodes: Nodes, options?: FaultOptions & Given<{ direction?: 'both' | 'inbound' | 'outbound'; delayUs?: number }>): Verb
   /** Kills servers, and restarts them on an empty disk. */
   wipe(nodes: Nodes, options?: FaultOptions & Given<{ folder?: string }>): Verb
   /** Copies the data of servers, which are frozen meanwhile. */

@@ -5,13 +5,19 @@
  */
 
 import { invariant, UsageError } from '../core/errors.ts'
-import type { ClientLinksCheck, ClientLinksStep } from '../core/faults/client-links.ts'
+import type {
+  ClientDelayCheck,
+  ClientDelayStep,
+  ClientLinksCheck,
+  ClientLinksStep,
+} from '../core/faults/client-links.ts'
 import type { CpuCheck, CpuStep } from '../core/faults/cpu-squeeze.ts'
 import type { DiskCheck, DiskStep, PowerStep } from '../core/faults/disk-faults.ts'
 import type { Grudge } from '../core/faults/fault.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/faults/link-quality.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { DataStep, InsideStep, MishapCheck, MishapStep, Obstacle } from '../core/faults/mishaps.ts'
+import type { ResetCheck, ResetStep } from '../core/faults/resets.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
 import { abilityOf } from '../core/plain-words.ts'
@@ -85,6 +91,8 @@ export const PORTS = {
   exec: { containers: 'always', simulator: 'never', attached: true, usesServer: true },
   data: { containers: 'always', simulator: 'always', usesServer: true },
   inside: { containers: 'always', simulator: 'never', takesNodesOut: true, usesServer: true },
+  'client-delay': { containers: 'direct', simulator: 'never', attached: true, affectsClients: true },
+  resets: { containers: 'direct', simulator: 'never', attached: true },
 } as const satisfies { readonly [port in PortName]: PortFacts }
 
 export const PORT_NAMES = Object.keys(PORTS) as readonly PortName[]
@@ -114,7 +122,7 @@ export function portFacts(port: PortName): PortFacts {
 /**
  * Returns the names of the fault-injection mechanisms whose rows in `PORTS` pass the test, in the order of that table.
  * @example
- * portsWhere(({ containers }) => containers === 'direct') // ['quality', 'rate']
+ * portsWhere(({ containers }) => containers === 'proxied') // ['messages']
  */
 export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortName[] {
   return PORT_NAMES.filter((port) => test(PORTS[port]))
@@ -138,7 +146,7 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  *   `reset`. `jump` moves them forward, once per fault and node. After `end-jump` the offset stays, because monotonic clocks
  *   never go back.
  * - wall-clock, clients, connections, cpu and disk: see wall-skew.ts, client-links.ts, cpu-squeeze.ts and disk-faults.ts in
- *   core/faults/. For data and inside, see mishaps.ts there.
+ *   core/faults/. For data and inside, see mishaps.ts there, for client-delay client-links.ts, and for resets resets.ts.
  * - admin: `transfer` asks the current leader once to hand over to this node. `members` asks the leader repeatedly to
  *   make these nodes the members, until it succeeds or the fault sends `end`. These requests bypass the network that
  *   faults cut.
@@ -188,6 +196,8 @@ export type PortStep =
   | { readonly port: 'clock'; readonly do: 'end-jump'; readonly fault: number }
   | WallClockStep
   | ClientLinksStep
+  | ClientDelayStep
+  | ResetStep
   | CpuStep
   | DiskStep
   | DataStep
@@ -231,6 +241,8 @@ export type PortCheck =
   | { readonly port: 'clock'; readonly nodes: readonly string[]; readonly jumpedBy: number }
   | WallClockCheck
   | ClientLinksCheck
+  | ClientDelayCheck
+  | ResetCheck
   | CpuCheck
   | DiskCheck
   | MishapCheck

@@ -12,7 +12,15 @@ export function takesOut({ needs }: Pick<FaultFamily, 'needs'>): boolean {
   return needs.some((port) => portFacts(port).takesNodesOut === true)
 }
 
-const NETWORK_PORTS: readonly PortName[] = ['links', 'quality', 'rate', 'clients', 'connections']
+const NETWORK_PORTS: readonly PortName[] = [
+  'links',
+  'quality',
+  'rate',
+  'clients',
+  'connections',
+  'client-delay',
+  'resets',
+]
 
 export const WHY_SPARED = 'It keeps its events in memory, so it would lose what AWS keeps. Cut its links instead.'
 

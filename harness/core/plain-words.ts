@@ -14,6 +14,8 @@ const ABILITIES: { readonly [port: string]: string } = {
   'wall-clock': 'skewing wall clocks',
   clients: 'cutting off clients',
   connections: "stalling or resetting clients' connections",
+  'client-delay': "delaying clients' packets",
+  resets: 'resetting the connections between nodes',
   cpu: 'CPU limits',
   disk: 'disk faults',
   admin: 'changes of members or of the leader',

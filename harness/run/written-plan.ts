@@ -81,6 +81,7 @@ function actionOf({ planned, applied }: Ops): Action & { readonly do: 'fault' | 
       from: choiceOf(from),
       to: choiceOf(to),
       isOneWay: oneWay,
+      ...(planned.f === 'reset-connections' && { resets: true }),
       ...(delayUs && { delayUs }),
       ...(port && { port }),
     }

@@ -63,8 +63,8 @@ export function wasRunning(attached: Scenario['attached']): boolean {
   return attached !== undefined && attached.compose === undefined
 }
 
-function isBadLinks(port: PortName): port is 'quality' | 'rate' {
-  return port === 'quality' || port === 'rate'
+function isBadLinks(port: PortName): boolean {
+  return port === 'quality' || port === 'rate' || port === 'client-delay'
 }
 
 /**
@@ -187,7 +187,7 @@ function storedLacks(
     if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
     if (system.runtime !== 'containers') return []
     if (port === 'cpu') return refusals.cpu ?? []
-    return (isBadLinks(port) && refusals[port]) || []
+    return (isBadLinks(port) && refusals[port === 'rate' ? 'rate' : 'quality']) || []
   })
 }
 

@@ -1,6 +1,7 @@
 /**
  * The fault `cut` drops the packets between two groups of nodes, and leaves their links to all others alone. Only a plan can name two
- * groups. `lag` delays these packets instead, and `cut-port` and `lag-port` do the same to one TCP port.
+ * groups. `lag` delays these packets instead, and `cut-port` and `lag-port` do the same to one TCP port. `reset-connections` ends
+ * the TCP connections between the groups.
  */
 
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
@@ -63,11 +64,29 @@ export const cutPort: PlanFamily = {
   effects: [],
 }
 
+export const resetConnections: PlanFamily = {
+  ...cut,
+  type: 'reset-connections',
+  summary: 'resets the TCP connections between two groups of nodes; new connections work',
+  sentence: 'Connections between {nodes} were reset',
+  needs: ['resets'],
+  isInstant: true,
+  endsAtOnce: true,
+  apply: (applied) => [
+    { port: 'resets', do: 'reset', fault: applied.id, links: grudgeOf(applied), ...tcpPortOf(applied.fault) },
+  ],
+  verify: ({ id }) => [{ port: 'resets', fault: id }],
+  heal: () => [],
+}
+
+function tcpPortOf(fault: Fault): { readonly tcpPort?: number } {
+  return 'port' in fault.parameters ? { tcpPort: readParameter(fault, TCP_PORT, 'port') } : {}
+}
+
 function badLinksOf(applied: AppliedFault): QualityCheck {
   const { fault } = applied
   const harm = 'delayUs' in fault.parameters ? { delayUs: readParameter(fault, QUALITY, 'delayUs') } : { lossPpm: 1e6 }
-  const only = 'port' in fault.parameters && { tcpPort: readParameter(fault, TCP_PORT, 'port') }
-  return { port: 'quality', links: grudgeOf(applied), quality: { ...GOOD, ...harm }, ...only }
+  return { port: 'quality', links: grudgeOf(applied), quality: { ...GOOD, ...harm }, ...tcpPortOf(fault) }
 }
 
 /** The groups may overlap, as in `cut: [leader, all]`. A node never loses its link to itself. */

@@ -30,7 +30,7 @@ import type { WriteWatch } from './write-watch.ts'
 
 const FLAP_MIN_NS = 1_000_000
 /** The families that were added after plans could already heal a service by its name. */
-const LATER_FAMILIES = ['lag', ...FAMILY_VERBS.slice(FAMILY_VERBS.indexOf('full-disk') + 1)]
+const LATER_FAMILIES = ['lag', 'reset-connections', ...FAMILY_VERBS.slice(FAMILY_VERBS.indexOf('full-disk') + 1)]
 
 export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
 
@@ -94,7 +94,7 @@ export function* choose(
 ): Task<Chosen> {
   const { host, bell, isOver } = stage
   const { withinNs = WITHIN_NS } = step
-  const hasSides = step.action.do === 'cut' || 'hasSides' in step.action
+  const hasSides = (step.action.do === 'cut' && choices.length > 1) || 'hasSides' in step.action
   let firstNs: number | undefined
   for (;;) {
     if (!isOver()) yield { ask: 'turn' }
@@ -132,7 +132,8 @@ export function* inject(
   chosen?: Chosen,
 ): Task<ActiveFault | undefined> {
   const { host, faults } = stage
-  const type = action.do === 'cut' && action.port !== undefined ? `${verbOf(action)}-port` : verbOf(action)
+  const type =
+    action.do === 'cut' && action.port !== undefined && !action.resets ? `${verbOf(action)}-port` : verbOf(action)
   if (faults.active.length >= ACTIVE_MAX)
     throw new Mistake(`${ACTIVE_MAX} faults are in force at once`, 'Add `for` or `heal`.')
   if ((action.flapNs ?? FLAP_MIN_NS) < FLAP_MIN_NS) throw new Mistake('a flap needs at least 1 ms')
@@ -171,7 +172,7 @@ export function* inject(
     origin,
     text: text ?? (action.do === 'cut' ? cutText(action, sides) : actionText(action)),
     family,
-    writtenAs: verbOf(due.step.action.do === 'fault' ? due.step.action : action),
+    writtenAs: verbOf(due.step.action.do === 'fault' || due.step.action.do === 'cut' ? due.step.action : action),
     label,
     applied,
     plannedNs: due.dueNs,
@@ -182,6 +183,7 @@ export function* inject(
 
 function verbOf(action: FaultAction): string {
   if (action.do === 'fault') return action.family
+  if (action.resets) return 'reset-connections'
   return action.delayUs === undefined ? 'cut' : 'lag'
 }
 

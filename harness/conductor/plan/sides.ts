@@ -4,11 +4,14 @@ import { listed } from '../../core/listed.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
 import { type Chosen, choose, type Due, type FaultAction, inject, isUnknowable, type Stage } from './actions.ts'
+import { clientFaultOf } from './client-side.ts'
 import type { ActiveFault } from './faults.ts'
 import { Mistake } from './mistake.ts'
 
 /** Injects a plan step's faults and returns them. Only a partition into three or more sides yields more than one fault. */
 export function* injectAll(stage: Stage, action: FaultAction, due: Due): Task<readonly ActiveFault[]> {
+  const ofClients = clientFaultOf(stage, action, due)
+  if (ofClients !== undefined) return listOf(yield* inject(stage, ofClients, due, actionText(action)))
   if (action.do !== 'fault' || action.family !== 'partition' || !Array.isArray(action.nodes))
     return listOf(yield* inject(stage, action, due))
   const { nodes } = stage.host

@@ -57,9 +57,14 @@ export const VERBS: { readonly [verb: string]: VerbDeclaration } = {
     parameters: TCP_PORT,
   },
   lag: {
-    help: 'Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`.',
+    help: 'Delays the packets between two choices of nodes, which are given as for `cut`, by the time in `by`. One side may be `clients`.',
     takes: 'sides',
     keys: ['by', 'for', 'flap'],
+    parameters: TCP_PORT,
+  },
+  'reset-connections': {
+    help: 'Resets the TCP connections between two choices of nodes, [A, B], once. They may reconnect immediately.',
+    takes: 'sides',
     parameters: TCP_PORT,
   },
   heal: { help: 'Heals all faults of this plan, or those of a name, of a family or on some nodes.' },
@@ -82,8 +87,8 @@ export function methodName(verb: string): string {
   return verb.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
 }
 
-/** The fault families that implement the plan actions `cut` and `lag`, which act between two groups of nodes. */
-export const BETWEEN_GROUPS: readonly string[] = ['cut', 'cut-port', 'lag', 'lag-port']
+/** The fault families that implement the plan actions which act between two groups of nodes. */
+export const BETWEEN_GROUPS: readonly string[] = ['cut', 'cut-port', 'lag', 'lag-port', 'reset-connections']
 
 /** The keys that every step may have. */
 export const TIMING_KEYS = {

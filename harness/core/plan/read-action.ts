@@ -85,7 +85,7 @@ export function readAction(step: Written, verb: string, vocabulary: Vocabulary):
   if (isFamily || verb === 'fault' || VERBS[verb]?.family !== undefined)
     return readFault(step, verb, vocabulary, isFamily)
   refuseOtherKeys(step, verb)
-  if (verb === 'cut' || verb === 'lag') return readCut(step, verb)
+  if (VERBS[verb]?.takes === 'sides') return readCut(step, verb)
   if (verb === 'wait') return { do: 'wait', ns: step.at(verb).time() }
   const nodes = readNodes(step.at(verb))
   if (verb === 'heal') return { do: 'heal', what: withFamilies(nodes) }
@@ -107,7 +107,7 @@ function withFamilies(what: NodeChoice): NodeChoice {
   return 'role' in what ? what : what.map(withFamilies)
 }
 
-function readCut(step: Written, verb: 'cut' | 'lag'): Action {
+function readCut(step: Written, verb: string): Action {
   const ends = step.at(verb)
   ends.allowOnly(['from', 'to'])
   const [from, to, third] = ends.isMapping ? [ends.at('from'), ends.at('to')] : ends.items()
@@ -120,7 +120,7 @@ function readCut(step: Written, verb: 'cut' | 'lag'): Action {
     do: 'cut',
     from: readNodes(from),
     to: readNodes(to),
-    isOneWay: ends.isMapping,
+    ...(verb === 'reset-connections' ? { isOneWay: false, resets: true } : { isOneWay: ends.isMapping }),
     ...(verb === 'lag' && { delayUs: Math.ceil(step.at('by').positiveTime() / 1e3) }),
     ...readVerbParameters(step, verb),
     ...readLasting(step),

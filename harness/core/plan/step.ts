@@ -92,6 +92,8 @@ export type Action =
       readonly isOneWay: boolean
       /** If set, packets are delayed by this many microseconds instead of dropped. A plan file writes this as `lag`. */
       readonly delayUs?: number
+      /** If set, connections are reset once, and no packet is dropped. A plan file writes this as `reset-connections`. */
+      readonly resets?: true
       /** If set, only the packets to and from this TCP port are affected. */
       readonly port?: number
       /** If set, TCP handshakes pass through the partition. Only `--nemesis crash-points` sets this, and plan files cannot. */

@@ -35,8 +35,9 @@ export function actionText(action: Action): string {
   }
 }
 
-function cutText({ from, to, isOneWay, delayUs, port }: Action & { readonly do: 'cut' }): string {
+function cutText({ from, to, isOneWay, delayUs, port, resets }: Action & { readonly do: 'cut' }): string {
   const links = `${nodesText(from)} ${isOneWay ? '->' : '<->'} ${nodesText(to)}${port === undefined ? '' : ` on port ${port}`}`
+  if (resets) return `reset-connections ${links}`
   return delayUs === undefined ? `cut ${links}` : `lag ${links} by ${durationText(delayUs * 1e3)}`
 }
 

@@ -90,6 +90,7 @@ function actionFields(action: Action): Fields {
   if (action.do === 'cut') {
     const { from, to, delayUs, port } = action
     const ends = action.isOneWay ? { from, to } : [from, to]
+    if (action.resets) return { 'reset-connections': ends, port }
     return { ...(delayUs === undefined ? { cut: ends } : { lag: ends, by: time(delayUs * 1e3) }), port, ...lasting }
   }
   const { family, nodes, parameters, was } = action

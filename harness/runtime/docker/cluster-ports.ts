@@ -29,6 +29,7 @@ import { InsidePort } from './ports/inside-port.ts'
 import { type LinkNode, LinksPort } from './ports/links-port.ts'
 import type { ProcessPort } from './ports/process-port.ts'
 import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
+import { ResetsPort } from './ports/resets-port.ts'
 import { ShutdownPort } from './ports/shutdown-port.ts'
 import { TrafficCounter } from './ports/traffic.ts'
 import { BadLinks } from './quality/bad-links.ts'
@@ -72,7 +73,7 @@ export type ClusterPorts = AsyncPorts & {
 /**
  * Builds the fault mechanisms (ports) of a cluster. Links are cut by packet rules in the nodes, or at the peer proxy if
  * there is one. Behind a proxy all peer packets come from the proxy's address, so links cannot be degraded or throttled
- * by sender, and the ports `quality` and `rate` are absent.
+ * by sender, and the ports that `PORTS` calls `direct` are absent.
  *
  * Several steps may call `perform` and `measure` at once. The changes of one port apply to each node in the order of the
  * calls. A measurement begins after the port's earlier changes, and later changes do not wait for it.
@@ -91,7 +92,7 @@ export async function clusterPorts(
     proxy === undefined ? new LinksPort(nodes, channelOf) : new ProxiedLinksPort(nodes, proxy, channelOf)
   await links.install?.()
   const clients = new ClientLinksPort(nodes, clientWay, links.grudges, channelOf)
-  const badLinks = proxy === undefined ? new BadLinks(nodes, channelOf) : undefined
+  const badLinks = proxy === undefined ? new BadLinks(nodes, clientWay, channelOf) : undefined
   const traffic = new TrafficCounter(nodes, channelOf)
   const data = new DataPort(nodes)
   const inside = new InsidePort(nodes, { ...processes, perform: async (step) => handlers.process?.perform(step) })
@@ -105,6 +106,8 @@ export async function clusterPorts(
     'wall-clock': wallClocks,
     clients,
     connections: clients,
+    'client-delay': badLinks?.clientDelay,
+    resets: proxy === undefined ? new ResetsPort(nodes, channelOf) : undefined,
     cpu: new CpuPort(nodes),
     disk,
     shutdown: new ShutdownPort(nodes),

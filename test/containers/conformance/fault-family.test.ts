@@ -59,6 +59,7 @@ describeWithEngine('fault families on containers', () => {
           await ports.perform({ port: 'rate', do: 'reset', fault })
           await ports.perform({ port: 'clients', do: 'restore', fault })
           await ports.perform({ port: 'connections', do: 'restore', fault })
+          await ports.perform({ port: 'client-delay', do: 'reset', fault })
           await ports.perform({ port: 'cpu', do: 'restore', fault })
         }
         await ports.perform({ port: 'process', do: 'resume', nodes })

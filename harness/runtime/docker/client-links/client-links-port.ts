@@ -12,6 +12,7 @@ import { allDone, InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
+import { CANNOT_DESTROY, canDestroySockets, destroySockets } from '../ports/sockets.ts'
 import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
@@ -24,7 +25,7 @@ const SILENCE_MS = 300
 const ANSWER_MS = 1_000
 const POLL_MS = 20
 
-const RULES: readonly ClientRule[] = ['cut', 'stall', 'reset']
+const RULES: readonly ClientRule[] = ['cut', 'stall', 'reset', 'mute']
 
 /**
  * This probe fails only on a timeout (exit code 124). A refused connection counts as getting through, since the node's
@@ -44,6 +45,7 @@ export class ClientLinksPort {
    */
   readonly #ruled = new Map<string, Witness | undefined>()
   readonly #turns = new InTurn()
+  #canDestroySockets = false
 
   /** `grudges` knows which links between nodes are cut. */
   constructor(nodes: readonly LinkNode[], way: ClientWay, grudges: Grudges, channelOf: ChannelOf) {
@@ -55,7 +57,7 @@ export class ClientLinksPort {
 
   perform(step: ClientLinksStep): Promise<void> {
     return this.#turns.take(async () => {
-      const rules: readonly ClientRule[] = step.port === 'clients' ? ['cut', 'stall'] : ['reset']
+      const rules: readonly ClientRule[] = step.port === 'clients' ? ['cut', 'stall'] : ['reset', 'mute']
       if (step.do === 'restore') this.#forget(step.fault, rules)
       else if (!this.#faults.some(({ fault, rule }) => fault === step.fault && rule === step.do))
         this.#faults.push({ fault: step.fault, rule: step.do, nodes: step.nodes })
@@ -65,10 +67,10 @@ export class ClientLinksPort {
 
   measure(check: ClientLinksCheck): Promise<Measurement> {
     return this.#turns.observe(async () => {
-      const rule = check.port === 'clients' ? check.mishap : 'reset'
+      const rule = check.mishap ?? 'reset'
       const nodes = check.nodes.map((name) => nodeNamed(this.#nodes, name))
       const found = await Promise.all(nodes.map(async (node) => [node.name, await this.#look(rule, node)] as const))
-      const wrong = objections(rule, found)
+      const wrong = [...objections(rule, found), ...(rule === 'mute' ? await this.#whyRepliesSurvive(nodes) : [])]
       return { holds: wrong.length === 0, detail: { ...Object.fromEntries(found), wrong } }
     })
   }
@@ -87,6 +89,11 @@ export class ClientLinksPort {
     })
   }
 
+  async #whyRepliesSurvive(nodes: readonly LinkNode[]): Promise<readonly string[]> {
+    for (const node of nodes) this.#canDestroySockets ||= await canDestroySockets(this.#channelOf(node))
+    return this.#canDestroySockets ? [] : [CANNOT_DESTROY]
+  }
+
   #forget(ended: number, rules: readonly ClientRule[]): void {
     const left = this.#faults.filter(({ fault, rule }) => fault !== ended || !rules.includes(rule))
     this.#faults.splice(0, this.#faults.length, ...left)
@@ -97,11 +104,15 @@ export class ClientLinksPort {
     const key = `${rule} ${node.name}`
     const wanted = this.#faults.some((each) => each.rule === rule && each.nodes.includes(node.name))
     if (wanted === this.#ruled.has(key)) return
+    const { source, port } = this.#wayTo(node)
     if (wanted) {
-      const to = { address: node.address, port: this.#wayTo(node).port }
-      this.#ruled.set(key, rule === 'cut' ? undefined : await Witness.open(to, ANSWER_MS))
+      const hitsOnlyOld = rule === 'stall' || rule === 'reset'
+      this.#ruled.set(key, hitsOnlyOld ? await Witness.open({ address: node.address, port }, ANSWER_MS) : undefined)
       await this.#setRules(node, addedRule(rule, this.#wayTo(node)))
     } else {
+      // The connections must end before the rule does, or TCP would send the dropped replies again.
+      if (rule === 'mute')
+        await destroySockets(this.#channelOf(node), 'connected', `dst ${source} and sport = :${port}`)
       await this.#setRules(node, endedRule(rule))
       this.#ruled.get(key)?.close()
       this.#ruled.delete(key)
@@ -113,7 +124,7 @@ export class ClientLinksPort {
     // once, and that may have happened already.
     const before = rule === 'reset' ? 0 : await this.#packetsMet(rule, node)
     const to = { address: node.address, port: this.#wayTo(node).port }
-    const witness = this.#ruled.get(`${rule} ${node.name}`)
+    const witness = rule === 'mute' ? await Witness.open(to, ANSWER_MS) : this.#ruled.get(`${rule} ${node.name}`)
     const isOver = async () =>
       rule === 'reset' ? witness?.isReset === true : (await this.#packetsMet(rule, node)) > before
     witness?.sendByte()
@@ -122,6 +133,7 @@ export class ClientLinksPort {
       this.#unheardAmong(node),
       witness === undefined ? undefined : until(isOver, ANSWER_MS),
     ])
+    if (rule === 'mute') witness?.close()
     return {
       newConnection: fresh,
       oldConnection: witness === undefined ? 'none' : witness.isReset ? 'reset' : 'open',

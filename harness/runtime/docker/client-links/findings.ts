@@ -1,4 +1,4 @@
-/** Judges from probe results whether the links between clients and nodes are cut, stalled or reset as requested. */
+/** Judges from probe results whether the links between clients and nodes are cut, stalled, reset or muted as requested. */
 import type { ConnectResult } from './attempts.ts'
 import type { ClientRule } from './rules.ts'
 
@@ -38,6 +38,7 @@ function objectionsAt(
     return wrong
   }
   if (newConnection === 'silent') wrong.push('a new connection from the host gets no answer')
+  if (rule === 'mute') return wrong
   const wanted = rule === 'stall' ? 'open' : 'reset'
   if (oldConnection !== wanted) wrong.push(`the connection that was there is ${oldConnection}, not ${wanted}`)
   return wrong

@@ -7,6 +7,8 @@
  *       cut    -> counted and dropped
  *       stall  -> accepted on a new connection, otherwise counted and dropped (the sender retransmits it)
  *       reset  -> accepted on a new connection, otherwise counted and answered with a reset
+ *     packet from the client port to that source
+ *       mute   -> counted and dropped, unless it opens or resets a connection, or only acknowledges a request
  *
  * New connections are recognised by their SYN, whose source port is kept in a set. Connection tracking would slow down
  * all other packets. A reset from a client passes, so that the server's side of the connection ends too.
@@ -15,7 +17,7 @@
 import type { ClientMishap } from '../../../core/faults/client-links.ts'
 import { listedRules } from '../ports/nft-rules.ts'
 
-export type ClientRule = ClientMishap | 'reset'
+export type ClientRule = ClientMishap | 'reset' | 'mute'
 
 /** The address from which clients connect, and the server port to which they connect. */
 export type ClientWay = { readonly source: string; readonly port: number }
@@ -29,6 +31,7 @@ export function tableOf(rule: ClientRule): string {
  * connections.
  */
 export function addedRule(rule: ClientRule, { source, port }: ClientWay): string {
+  if (rule === 'mute') return muteRule({ source, port })
   const from = `ip saddr ${source} tcp dport ${port}`
   const begun = [
     `  ${from} tcp flags & (syn | ack) == syn add @begun { tcp sport } accept`,
@@ -45,6 +48,30 @@ export function addedRule(rule: ClientRule, { source, port }: ClientWay): string
     ' }',
     '}',
     ...(rule === 'cut' ? [] : [`flush set ip ${tableOf(rule)} begun`]),
+  ].join('\n')
+}
+
+/**
+ * Bare ACKs, which have at most 80 bytes, must pass, or a client's TCP would soon stop sending. They pass only on connections
+ * that have carried a request. A probe's single byte is too short for one, so its ACK is dropped, which confirms the fault
+ * even on an idle server.
+ */
+function muteRule({ source, port }: ClientWay): string {
+  const back = `ip daddr ${source} tcp sport ${port}`
+  return [
+    ...ended('mute'),
+    `table ip ${tableOf('mute')} {`,
+    ' set asking { type inet_service; size 65535; flags dynamic; }',
+    ' chain arrivals { type filter hook input priority raw; policy accept;',
+    `  ip saddr ${source} tcp dport ${port} ip length > 60 add @asking { tcp sport }`,
+    ' }',
+    ' chain replies { type filter hook output priority raw; policy accept;',
+    `  ${back} tcp flags & (syn | rst) != 0 accept`,
+    `  ${back} tcp dport @asking tcp flags & (psh | fin) == 0 ip length <= 80 accept`,
+    `  ${back} counter drop`,
+    ' }',
+    '}',
+    `flush set ip ${tableOf('mute')} asking`,
   ].join('\n')
 }
 

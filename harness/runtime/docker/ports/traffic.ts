@@ -8,6 +8,7 @@ import type { ChannelOf, HelperChannel } from '../helper-channel.ts'
 import { InTurn } from '../in-turn.ts'
 import type { LinkNode } from './links-port.ts'
 import { allAddresses, countersByComment, type Peer } from './nft-rules.ts'
+import { destroySockets, toAnyOf } from './sockets.ts'
 
 type Node = Omit<LinkNode, 'helper'>
 type Channel = Pick<HelperChannel, 'nft' | 'run'>
@@ -77,9 +78,7 @@ export class TrafficCounter {
       const addresses = nodes.filter(({ name }) => killed.includes(name) !== isKilled).flatMap(allAddresses)
       if (addresses.length === 0) return
       // On surviving nodes, reset only established sockets. A socket that got the killed node's FIN may still have data to read.
-      const states = isKilled ? ['state', 'connected'] : ['state', 'established']
-      const filter = addresses.map((address) => `dst ${address}`).join(' or ')
-      await this.#channelOf(node).run(['ss', '--kill', '--tcp', '--numeric', ...states, `( ${filter} )`])
+      await destroySockets(this.#channelOf(node), isKilled ? 'connected' : 'established', toAnyOf(addresses))
     })
     await Promise.all(resets)
   }

@@ -1,10 +1,12 @@
 /**
- * Combines the ports `quality` and `rate`, which degrade links between containers. They share the link daemons, which
+ * Combines the ports `quality`, `rate` and `client-delay`, which degrade links. They share the link daemons, which
  * start only when a fault needs them.
  */
 
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../../../core/faults/link-quality.ts'
+import { ClientDelayPort } from '../client-links/client-delay-port.ts'
+import type { ClientWay } from '../client-links/rules.ts'
 import type { ChannelOf } from '../helper-channel.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { LinkDaemon } from './link-daemon.ts'
@@ -14,22 +16,25 @@ import { RatePort } from './rate-port.ts'
 import { measureTcpPort } from './tcp-port-probes.ts'
 
 export class BadLinks {
+  readonly clientDelay: ClientDelayPort
   readonly #prober: LinkProber
   readonly #quality: QualityPort
   readonly #rate: RatePort
   readonly #channelOf: ChannelOf
 
-  constructor(nodes: readonly LinkNode[], channelOf: ChannelOf) {
+  constructor(nodes: readonly LinkNode[], clientWay: ClientWay, channelOf: ChannelOf) {
     this.#channelOf = channelOf
     this.#prober = new LinkProber(nodes.map(probeNode))
     this.#quality = new QualityPort(this.#prober)
     this.#rate = new RatePort(nodes, this.#prober, channelOf)
+    this.clientDelay = new ClientDelayPort(nodes, clientWay, this.#prober, channelOf)
   }
 
   /** Reapplies the active faults to a node that has a new network namespace, and possibly a new address. */
   async renew(node: string): Promise<void> {
     await this.#quality.renew(node)
     await this.#rate.renew(node)
+    await this.clientDelay.renew(node)
   }
 
   perform(step: QualityStep | RateStep): Promise<void> {

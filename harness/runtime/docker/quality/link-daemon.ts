@@ -8,6 +8,8 @@ import { KeptExec } from '../kept-exec.ts'
 
 export type DaemonNode = { readonly name: string; readonly address: string; readonly helper: Docker.Container }
 
+type Counter = { readonly address: string; readonly tcpPort?: number; readonly seen: number }
+
 export class LinkDaemon {
   readonly #node: string
   readonly #exec: KeptExec
@@ -28,6 +30,11 @@ export class LinkDaemon {
     const answer = JSON.parse(reply) as Answer & { readonly error?: string }
     if (answer.error !== undefined) throw this.#failed([answer.error, this.#exec.stray].filter(Boolean).join(': '))
     return answer
+  }
+
+  /** Returns how many packets the daemon has handled from each sender whose packets it degrades now. */
+  async counters(): Promise<readonly Counter[]> {
+    return (await this.ask<{ peers: Counter[] }>('counters')).peers
   }
 
   close(): Promise<void> {

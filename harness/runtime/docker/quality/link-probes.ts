@@ -82,7 +82,7 @@ export class LinkProber {
    */
   async seen(): Promise<ReadonlyMap<string, number>> {
     const all = this.nodes.map(async ({ name: to, daemon }) => {
-      const { peers } = await daemon.ask<{ peers: { address: string; tcpPort?: number; seen: number }[] }>('counters')
+      const peers = await daemon.counters()
       return peers.map(({ address, tcpPort, seen }): [string, number] => [
         pairName({ from: this.#nameOf(address), to, tcpPort }),
         seen,
