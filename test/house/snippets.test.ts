@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import * as isolation from '../../checkers/isolation-ts/src/index.ts'
 import * as porcupine from '../../checkers/porcupine-ts/src/index.ts'
 import * as ordeal from '../../harness/index.ts'
+import { parsePlanText } from '../../harness/plugins/plan-file.ts'
 import { codeBlocks, type Page, pages } from '../support/markdown.ts'
 import { ordealHere, ordeal as runOrdeal, temporaryFolder } from '../support/ordeal-command.ts'
 import { runSnippet, snippetsOf, typeErrors } from '../support/snippets.ts'
@@ -69,6 +70,15 @@ describe('the history in docs/reference/checking-a-history.md', () => {
     expect(stdout).toContain('stale-read')
     expect(exitCode).toBe(1)
     expect((await ordealHere(['check', file])).exitCode).toBe(1)
+  })
+})
+
+describe('the plans in the reference', () => {
+  it.each(['clocks', 'power-loss', 'shrinking'])('are accepted by the reader of plans: %s', (name) => {
+    const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
+    const plans = codeBlocks(page).filter(({ language }) => language === 'yaml')
+    expect(plans.length).toBeGreaterThan(0)
+    for (const { code } of plans) expect(parsePlanText(code, page.path).read().body).not.toEqual([])
   })
 })
 
