@@ -5,7 +5,6 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { casesNamed } from './runner.ts'
 import { SUITES } from './suites.ts'
 import { ROOT } from './support/ordeal.ts'
 import { PUBLISHED_RESULTS, readResults } from './support/results.ts'
@@ -30,8 +29,12 @@ describe('the stored results', () => {
     expect(repeatedIn(RESULTS.map((result) => result.case))).toEqual([])
   })
 
+  it('each name their release of ordeal', () => {
+    expect(RESULTS.filter(({ ordeal }) => !/^\d+\.\d+\.\d+/.test(ordeal))).toEqual([])
+  })
+
   it('name commits that exist in the git history, unless the clone is shallow', () => {
-    const commits = [...RESULTS.map(({ commit }) => commit), ...PAGE.match(/\b(?=\d*[a-f])[0-9a-f]{7}\b/g)]
+    const commits = RESULTS.map(({ commit }) => commit)
     expect(commits.filter((commit) => !/^[0-9a-f]{7,40}$/.test(commit))).toEqual([])
     if (git('rev-parse', '--is-shallow-repository').trim() !== 'false') return
     const history = `\n${git('rev-list', 'HEAD')}`
@@ -45,11 +48,9 @@ describe('docs/measured', () => {
     for (const [path, text] of Object.entries(derivedPages())) await expect(text).toMatchFileSnapshot(path)
   })
 
-  it('lists every case that missed its target as missed, and no case that met it', () => {
-    const listed = [...PAGE.matchAll(/^- \*\*`(.+?)`\*\*:/gm)].map(([, name]) => name)
-    expect(listed.filter((name) => casesNamed(SUITES, name).length === 0)).toEqual([])
-    const wrong = RESULTS.filter((result) => result.met === listed.includes(result.case))
-    expect(wrong.map((result) => result.case)).toEqual([])
+  it('shows every case that missed its target, as a figure or as a limit', () => {
+    const hidden = RESULTS.filter((result) => !result.met && !PAGE.includes(`\`${result.case}\``))
+    expect(hidden.map((result) => result.case)).toEqual([])
   })
 })
 

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { cpus, tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
+import { ordealVersion } from '../../harness/execute/version.ts'
 import { readSuite, storeResult } from './support/results.ts'
 
 /** Returns the cases that the name selects. It is the name of a suite, the name of a case, or a prefix followed by `*`. */
@@ -36,7 +37,7 @@ async function measure(name, run, commit) {
   else console.error(`${name} missed; its files are in ${out}`)
   const date = new Date().toISOString().slice(0, 10)
   const machine = `${cpus().length} cores, ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`
-  return { case: name, met, ...figures, commit, date, machine }
+  return { case: name, met, ...figures, ordeal: ordealVersion(), commit, date, machine }
 }
 
 /** A case that throws counts as missed, so that the remaining cases still run. */

@@ -12,7 +12,7 @@ export const BROKERS = [
   [
     'rabbitmq/ra#508 on 4.0.5, from the files',
     'rabbitmq-ra-508-files',
-    (results) => `${violated(results)}; the files convict ${total(results, 'convictedByFiles')}`,
+    (results) => `${violated(results)}; the files prove it in ${total(results, 'convictedByFiles')}`,
   ],
   [
     "the reader of Kafka's segments against `DumpLogSegments`",

@@ -9,13 +9,7 @@ export const SIMULATOR = [
     ([speed]) => `${n(speed.runsPerSecond, 1)} runs a second; two processes do ${speed.ratioOfTwo} times as many`,
   ],
   [
-    'the CPU time of campaigns with all monitors, against the release with six',
-    'campaign-speed',
-    ([{ standard, explored }]) =>
-      `${standard.ratio} times as much for the case of \`simulator-speed\`, and ${explored.ratio} times for the cases that the release draws`,
-  ],
-  [
-    'the CPU time of plain runs with the safety monitors, against the release without them',
+    'the cost of the safety monitors: CPU time of plain runs, against 0.3.0, which runs without them',
     'plain-run-speed',
     ([{ runs }]) => `at most ${most(runs, 'ratio', 2)} times as much, over ${runs.length} commands`,
   ],

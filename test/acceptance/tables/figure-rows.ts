@@ -131,7 +131,7 @@ const DIRECTED_SCENARIOS = [
       `${run.forms} forms; each reached and held in ${run.heldLeast < run.repeats ? 'at least ' : ''}${n(run.heldLeast)}; ${n(run.seconds)} s in all`,
   ],
   [
-    'raft-kv, each form with [the defects that it must convict](../generated/bugs.md#which-form-convicts-which-defect)',
+    'raft-kv, each form with [the defects that it must catch](../generated/bugs.md#which-form-convicts-which-defect)',
     'raft-kv-convictions',
     ([run]) =>
       `${run.forms} forms, ${run.bugs} defects, ${run.pairs} pairs; each pair violated in ${run.violatedLeast < run.seeds ? 'at least ' : ''}${run.violatedLeast} of ${run.seeds} seeds`,
@@ -353,8 +353,8 @@ const ISOLATION = [
   [
     '`ordeal check --isolation serializable` of an EDN file with 1 000 000 list-append transactions, the whole command',
     'isolation-large-file',
-    ([{ fileMegabytes, now, share, growth }]) =>
-      `${n(now.cpuSeconds, 1)} s of CPU and ${n(now.megabytes)} MB for a file of ${n(fileMegabytes)} MB; ${n(100 * share)} % of the CPU time at 93b0303; ${growth} times that of a tenth of the file`,
+    ([{ fileMegabytes, now, growth }]) =>
+      `${n(now.cpuSeconds, 1)} s of CPU and ${n(now.megabytes)} MB for a file of ${n(fileMegabytes)} MB; ${growth} times the CPU time for a tenth of the file`,
   ],
   [
     'a counter history of 1 643 operations with stale reads, strict serializable, the whole command',

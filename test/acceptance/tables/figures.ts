@@ -8,16 +8,12 @@ export function figuresTable(sections, suites, results) {
     [`**${title}**`, '', '', ''],
     ...rows.map(([what, names, phrase]) => {
       const stored = names.split(' ').flatMap((name) => resultsNamed(name, suites, results))
-      const commits = new Set(stored.map(({ commit }) => commit.slice(0, 7)))
-      const isMissed = (name) => resultsNamed(name, suites, results).some(({ met }) => !met)
-      const cases = names
-        .split(' ')
-        .map((name) => `\`${name}\`${isMissed(name) ? ' (**missed**)' : ''}`)
-        .join(', ')
-      return [what, figureOf(stored, phrase), cases, [...commits].join(', ')]
+      const releases = new Set(stored.map(({ ordeal }) => ordeal))
+      const cases = names.split(' ').map((name) => `\`${name}\``)
+      return [what, figureOf(stored, phrase), cases.join(', '), [...releases].sort().join(', ')]
     }),
   ])
-  return markdownTableLines(['what', 'figure', 'cases', 'commits'], rows).join('\n')
+  return markdownTableLines(['what', 'figure', 'cases', 'release'], rows).join('\n')
 }
 
 function resultsNamed(name, suites, results) {

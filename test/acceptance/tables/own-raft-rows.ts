@@ -17,12 +17,12 @@ export const OWN_RAFT = [
     'mistakes in a store on hashicorp/raft with frequent snapshots; the forms were written knowing them',
     'mistake-total',
     ([run]) =>
-      `${run.convicted} of ${run.of} convicted, ${run.repeated} of them twice more; ${run.rightCauses} causes right; at most ${n(run.maxSeconds)} s`,
+      `${run.convicted} of ${run.of} caught, ${run.repeated} of them in both repeats too; the right cause named for ${run.rightCauses}; at most ${n(run.maxSeconds)} s`,
   ],
   [
     'the same mistakes under the default random faults, 60 s, one seed',
     'at-random-total',
-    ([run]) => `${run.now} of ${run.of} found, against ${run.earlier} at ${run.earlierCommit}`,
+    ([run]) => `${run.now} of ${run.of} found`,
   ],
   ['that store without a mistake', 'outside-hashicorp-*', held],
   ['etcd', 'outside-etcd-*', held],
