@@ -20,6 +20,9 @@ const WHAT_IT_IS =
   'Ordeal runs a distributed system under faults, records every operation of its clients, and judges that record. ' +
   'This folder holds one such run, complete.'
 const COMMAND = '`ordeal` below is its command; it needs Node and nothing else to check what was recorded.'
+const WHERE =
+  'Type the commands in a project of your own, with the path of this folder for FOLDER. ' +
+  'Never run npx or npm inside a folder that you received: they can execute code from it.'
 
 /** `again` is the command that repeats the run from the unpacked folder. `files` lists the paths in that folder. */
 export function runReadme(record: RunRecord, history: History, again: string, files: readonly string[]): string {
@@ -35,7 +38,7 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
   ]
   const load = `${scenario.rate} operations a second for ${scenario.untilPlansEnd ? 'at least ' : ''}${formatDurationMs(scenario.timeMs)}`
   return page([
-    { title: 'What this is', lines: [WHAT_IT_IS, COMMAND] },
+    { title: 'What this is', lines: [WHAT_IT_IS, COMMAND, WHERE] },
     {
       title: 'What was run',
       lines: [
@@ -53,7 +56,7 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
     {
       title: 'How to check it',
       lines: [
-        'ordeal check .',
+        'ordeal check FOLDER',
         'judges the recorded history again. It needs this folder alone: no cluster, no network.',
         'report.html shows all of it; any browser opens it, and it loads nothing.',
       ],
@@ -73,7 +76,7 @@ export function attemptReadme(record: ScriptRecord, files: readonly string[]): s
   const { plan, facts } = record
   const system = [plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
   return page([
-    { title: 'What this is', lines: [WHAT_IT_IS, 'Here a script forced one situation.', COMMAND] },
+    { title: 'What this is', lines: [WHAT_IT_IS, 'Here a script forced one situation.', COMMAND, WHERE] },
     {
       title: 'What was run',
       lines: [
@@ -86,8 +89,11 @@ export function attemptReadme(record: ScriptRecord, files: readonly string[]): s
       title: `Outcome: ${outcomeWord(record).toUpperCase()}`,
       lines: facts.map(({ name, status, sentence }) => `${name}: ${status}: ${sentence}`),
     },
-    { title: 'How to check it', lines: ['ordeal check .', 'judges the facts again from the files of this folder.'] },
-    { title: 'How to run it again', lines: ['ordeal run .', 'or:', record.replay] },
+    {
+      title: 'How to check it',
+      lines: ['ordeal check FOLDER', 'judges the facts again from the files of this folder.'],
+    },
+    { title: 'How to run it again', lines: ['ordeal run FOLDER', 'or:', record.replay] },
     { title: 'Files', lines: fileLines(files) },
   ])
 }

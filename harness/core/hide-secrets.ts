@@ -2,7 +2,7 @@
  * Hides the secrets that this process has come across. Every message and text log from outside passes through here before it is shortened,
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
-import { holdsSecret, LITERAL } from './recognise-secrets.ts'
+import { holdsSecret, LITERAL, passwordInLogin } from './recognise-secrets.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
 
@@ -32,6 +32,7 @@ export function noteSecrets(variables: Variables, commands: readonly (string | r
   for (const [name, value] of Object.entries(variables)) {
     if (typeof value !== 'string') continue
     noteSecrets({}, [value])
+    noteSecret(UNNAMED, passwordInLogin(name, value) ?? '')
     if (holdsSecret(name, value)) noteSecret(name, value)
   }
 }

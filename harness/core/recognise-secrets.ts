@@ -14,16 +14,22 @@ const SETTING_NAME =
 const SWITCH = /^(true|false|none|null|enabled|disabled|required)$/i
 const PATH = /^[.~]?(\/[a-z\d_.-]+){2,}$/
 
-/** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x and --password x. */
-const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
+/** A JAAS configuration lists each account as user_NAME="PASSWORD". */
+const JAAS = 'LoginModule[^]*\\s(?:user_[\\w.@-]+|password)\\s*=\\s*'
+/** Matches the `name:` of `name:password`, but not the start of a URL, of a local address or of the ids 1000:1000. */
+const ACCOUNT = '(?![\\d.]+:|localhost:)(?:[\\w.@-]+|\\$\\w+|\\$\\{\\w+\\}):(?!//)'
+/** Matches what precedes `name:password` for etcdctl and curl. */
+const LOGIN = '(?:(?:^|\\s)(?:-u\\s*|--(?:proxy-)?user[=\\s]+)|_USER=)'
+/** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x, --password x and --user name:x. */
+const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-)|${JAAS}|${LOGIN}${ACCOUNT})`
 /**
  * Matches secrets that a shell command contains literally, as in `--password hunter2`. It skips text that the shell
  * will expand, such as "$PASSWORD", which reveals nothing.
  */
 export const LITERAL: RegExp = new RegExp(
   [
-    `(?<=${NAMED}')[^']+`,
-    `(?<=${NAMED}")(?![$\`])(?:\\\\.|[^"\\\\])+`,
+    `(?<=${NAMED}'|${LOGIN}'${ACCOUNT})[^']+`,
+    `(?<=${NAMED}"|${LOGIN}"${ACCOUNT})(?![$\`])(?:\\\\.|[^"\\\\])+`,
     `(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
     '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // This matches x in scheme://user:x@host.
     '(?<=Authorization: ?(?:Bearer|Basic) )[\\w.~+/=-]+',
@@ -31,7 +37,13 @@ export const LITERAL: RegExp = new RegExp(
   'gi',
 )
 
+/** Returns the password of a variable or setting such as ETCDCTL_USER=name:password. */
+export function passwordInLogin(name: string, value: string): string | undefined {
+  return /(^|[_.-])user$/i.test(name) ? new RegExp(`^${ACCOUNT}(.+)`).exec(value)?.[1] : undefined
+}
+
 export function holdsSecret(name: string, value: string): boolean {
+  if (passwordInLogin(name, value) !== undefined) return true
   return (
     (SECRET_VARIABLE.test(name) || LIKELY_NAME.test(name)) &&
     !SETTING_NAME.test(name) &&

@@ -4,12 +4,9 @@
  */
 import { UsageError } from './errors.ts'
 import { escaped, hideInOwnText, LENGTH_MIN, noteSecrets, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
-import { LITERAL, PRIVATE_NAME, SECRET_VARIABLE } from './recognise-secrets.ts'
+import { LITERAL, PRIVATE_NAME, passwordInLogin, SECRET_VARIABLE } from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
-
-/** Matches `--user name:password`, as etcdctl and curl take it. */
-const LOGIN = /(\s-u\s*|\s--user[=\s]+|_USER=)['"]?[\w.@-]+:(?!\/\/)['"]?[^\s$`'"]/
 
 /**
  * Replaces in the text the values of environment variables with names such as PGPASSWORD or API_TOKEN by
@@ -46,12 +43,13 @@ export function spellsOutSecret(command: string, environment: Readonly<Environme
   noteSecrets(environment)
   const text = command.replace(PLACEHOLDER, '$$_')
   const hasLiteral = text.match(LITERAL)?.some((value) => value !== '$_') === true
-  return hasLiteral || LOGIN.test(text) || replaceDistinctive(text, () => '') !== text
+  return hasLiteral || replaceDistinctive(text, () => '') !== text
 }
 
 /** Returns true if a variable's name or value suggests that the value spells out a secret. */
 export function isPrivateVariable(name: string, value: string): boolean {
   if (value.replace(PLACEHOLDER, '') === '') return false
+  if (passwordInLogin(name, value) !== undefined) return true
   // Mask $ and backticks before matching: no shell expands this value, so they may be part of a literal secret.
   return PRIVATE_NAME.test(name) || value.replace(/[$`]/g, '_').search(LITERAL) !== -1
 }

@@ -21,5 +21,5 @@ export async function bundleRun(given: string, out?: string): Promise<string> {
 function readmeOf(stored: OpenedRun | OpenedAttempt, files: readonly string[]): string {
   if (stored.kind === 'attempt') return attemptReadme(judgeStored(stored.directory).record, files)
   const { record, history } = recorded(stored)
-  return runReadme(record, history, stored.kind === 'case' ? 'ordeal replay .' : 'ordeal run .', files)
+  return runReadme(record, history, stored.kind === 'case' ? 'ordeal replay FOLDER' : 'ordeal run FOLDER', files)
 }

@@ -40,6 +40,8 @@ export function ordealCommand(env: NodeJS.ProcessEnv = process.env, folder: stri
 }
 
 function isFoundByNpx(folder: string): boolean {
+  // A run's folder may come from anybody, and npx would obey an .npmrc in it before ordeal starts.
+  if (['record.json', 'history.jsonl'].every((name) => existsSync(join(folder, name)))) return false
   if (existsSync(join(folder, 'node_modules/.bin/ordeal')) || join(folder, sep) === join(packageRoot(), sep))
     return true
   return dirname(folder) !== folder && isFoundByNpx(dirname(folder))

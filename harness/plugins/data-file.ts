@@ -67,7 +67,10 @@ export function parseData(text: string, path: string, schema: 'core' | 'failsafe
   return { value: orRefuse(refuse, () => document.toJS()), lineOf: (keys) => lineAt(offsetOf(document, keys)) }
 }
 
-/** The parser's own messages speak of its grammar, so the common mistakes get plain words and a remedy. */
+/**
+ * The parser's own messages speak of its grammar, so the common mistakes get plain words and a remedy. No message quotes
+ * a value, because a password with special characters is a likely cause of the error.
+ */
 function explained(
   { code, message }: YAMLError,
   line: string,
@@ -79,9 +82,13 @@ function explained(
   if (!isJson && /^ *\t/.test(line)) return ['the line is indented with a tab', 'YAML allows only spaces for that.']
   if (code === 'MULTIPLE_DOCS')
     return ['the file has several YAML documents', 'Remove the line ---, or give each document a file.']
+  if (code === 'BAD_DQ_ESCAPE') return ['a text has an invalid escape sequence', 'Write each backslash twice.']
+  if (code === 'TAG_RESOLVE_FAILED' || code === 'BAD_SCALAR_START')
+    return ['a value begins with a character that YAML reserves', 'Put the value in quotes.']
+  const withoutQuotation = message.replace(/(?<=\w): .*/s, '')
   const hint =
     'Check the commas, the brackets and the indentation. Put a text in quotes if it has a colon, a comma or a bracket.'
-  return [code === 'BLOCK_IN_FLOW' ? 'a comma is missing between two keys' : message, hint]
+  return [code === 'BLOCK_IN_FLOW' ? 'a comma is missing between two keys' : withoutQuotation, hint]
 }
 
 function checkNesting(text: string, refuse: Refusal): void {
@@ -103,7 +110,7 @@ function checkNames(document: Document, refuseAt: Refusal): void {
       if (++aliases > ALIASES_MAX) throw refuseAt(`the file has more than ${ALIASES_MAX} aliases`, range?.[0])
       if (!anchors.has(source))
         throw refuseAt(
-          `there is no anchor &${source} before *${source}`,
+          'there is no anchor for the alias on this line',
           range?.[0],
           'Put a text in quotes if it begins with a star.',
         )

@@ -54,8 +54,29 @@ export function fileWithWord(text: string): { readonly from: string; readonly wo
  */
 const imported = new Map<string, UserCode['files']>()
 
+/** Maps the URL of each stored copy of the user's code to the URL of the plugin's original file. */
+const originals = new Map<string | undefined, string>()
+
 let noted: Set<string> | undefined
 let isHooked = false
+
+/** A stored copy takes its packages from the user's project, because the folders around the copy may come from anybody. */
+const resolveImport: nodeModule.ResolveHookSync = (specifier, context, next) => {
+  const { parentURL } = context
+  const original = originals.get(parentURL)
+  if (original === undefined) return next(specifier, context)
+  if (specifier.startsWith('.')) {
+    const found = next(specifier, context)
+    originals.set(found.url, original)
+    return found
+  }
+  try {
+    return next(specifier, { ...context, parentURL: original })
+  } catch {
+    // The command was typed outside the project, in which the run's folder may still lie.
+    return next(specifier, { ...context, parentURL })
+  }
+}
 
 function hook(): void {
   if (isHooked) return
@@ -63,7 +84,7 @@ function hook(): void {
   nodeModule.registerHooks({
     resolve: (specifier, context, next) => {
       if (/^(ordeal|valibot)(\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url })
-      const found = next(specifier, context)
+      const found = resolveImport(specifier, context, next)
       const parent = context.parentURL?.startsWith('file:') === true ? fileURLToPath(context.parentURL) : ''
       if (noted?.has(parent) === true && found.url.startsWith('file:')) {
         const file = fileURLToPath(found.url)
@@ -128,6 +149,7 @@ async function importAlone(
 ): Promise<UserCode & { readonly module: Module }> {
   hook()
   const file = at ?? fileOf(path)
+  if (at !== undefined && at !== resolve(path)) originals.set(pathToFileURL(at).href, pathToFileURL(path).href)
   // The files of a package are not stored, because its name is enough to find it again.
   const files = new Set(isPluginPath(path) ? [file] : [])
   noted = files

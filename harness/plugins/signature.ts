@@ -3,7 +3,17 @@
  * replay would execute, start or touch. It omits other settings, so users may still edit the seed or the rate of their own run.
  */
 import { createHash, createHmac, randomBytes } from 'node:crypto'
-import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import { type RunStore, SCENARIO_FILE, SCRIPT_FILE } from '../run/store/store.ts'
@@ -43,10 +53,9 @@ export function keepSigned(
 export function signedIn(directory: string): Signed {
   try {
     const found = readFileSync(join(directory, SIGNATURE_FILE), 'utf8').trim()
-    // No run writes a node_modules folder, and signed code would import from it, so a folder that has one is not trusted.
-    if (existsSync(join(directory, 'node_modules'))) return NOTHING
     const matches = (signed: Signed) => signatureOf(directory, signed) === found
     const [files, demands] = [codeIn(directory), demandsIn(directory)]
+    if (redirectsImports(directory, files)) return NOTHING
     const list = join(directory, COMMANDS_FILE)
     const commands: unknown[] = existsSync(list) ? JSON.parse(readFileSync(list, 'utf8')) : []
     const whole = { files, demands: [...demands, ...commands.map(toRunInNode)] }
@@ -58,6 +67,12 @@ export function signedIn(directory: string): Signed {
   } catch {
     return NOTHING
   }
+}
+
+/** Packages, a package.json and symbolic links can all make signed code import unsigned files. No run writes any of them. */
+function redirectsImports(directory: string, files: readonly string[]): boolean {
+  const isLinked = (file: string) => realpathSync(file) !== join(realpathSync(directory), relative(directory, file))
+  return ['node_modules', 'package.json'].some((name) => existsSync(join(directory, name))) || files.some(isLinked)
 }
 
 function signatureOf(directory: string, { files, demands }: Signed): string | undefined {

@@ -251,7 +251,11 @@ async function projectOf(
 
 function variableIn(typed: string): readonly [string, string] {
   const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(typed) ?? []
-  if (name === undefined) throw refused(`--env ${typed}: expected NAME=VALUE`, 'Example: --env BUG=dual-write')
+  if (name === undefined)
+    throw refused(
+      `--env ${typed.replace(/(?<=[=:\s]).+/s, '...')}: expected NAME=VALUE`,
+      'Example: --env BUG=dual-write',
+    )
   return [name, value]
 }
 

@@ -8,6 +8,8 @@ import { readBack } from './read-back.ts'
 const DURATION = /^grpc-keepalive-|-(batch|sleep|notify)-interval$|-check-time$|-duration$/
 
 function spell(key: string, value: string): readonly [string, string] {
+  // A server's file of variables often has those of etcdctl too, which are no settings of the server.
+  if (key.startsWith('ETCDCTL_')) return [key, value]
   const name = flagName(key).replace(/^socket-options\./, 'socket-')
   if (DURATION.test(name) && /^\d+$/.test(value)) return [name, `${value}ns`]
   return [name, spelledBoolean(value)]

@@ -2,7 +2,7 @@
 
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs'
 import { join } from 'node:path'
-import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { HistoryParser, type ParsedHistory } from '../../core/history/history-file.ts'
 import { RECORD_FORMAT, type RunRecord, type Schedule } from '../../core/results/record.ts'
 import { parseScenario, type Scenario } from '../../core/scenario.ts'
@@ -97,10 +97,9 @@ function readJson(path: string): unknown {
   try {
     return JSON.parse(text.replace(/^\uFEFF/, '')) // Some editors start a file with a byte order mark.
   } catch (cause) {
-    throw new UsageError('NOT_JSON', `${path}: not JSON: ${cause instanceof Error ? cause.message : cause}`, {
-      facts: { path },
-      cause,
-    })
+    // JSON.parse quotes the text around an unexpected token, which may be a password.
+    const why = messageOf(cause).replace(/.* is not valid JSON$/s, 'it has an unexpected token')
+    throw new UsageError('NOT_JSON', `${path}: not JSON: ${why}`, { facts: { path } })
   }
 }
 

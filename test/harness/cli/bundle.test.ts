@@ -35,8 +35,8 @@ describe('ordeal bundle', () => {
       'schedule.json',
     ])
     expect(readme).toContain('Verdict: VALID')
-    expect(readme).toContain('  ordeal check .\n')
-    expect(readme).toContain('  ordeal run .\n')
+    expect(readme).toContain('  ordeal check FOLDER\n')
+    expect(readme).toContain('  ordeal run FOLDER\n')
   })
 
   it('packs a campaign case into the file that --out names, with its replay command in the README', async () => {
@@ -47,7 +47,7 @@ describe('ordeal bundle', () => {
     expect(await ordealHere(['bundle', join(out, 'latest'), '--out', target])).toMatchObject({ exitCode: 0 })
     const { files, readme } = await bundled(realpathSync(join(out, 'latest')), target)
     expect(files).toContain('case.json')
-    expect(readme).toContain('  ordeal replay .\n')
+    expect(readme).toContain('  ordeal replay FOLDER\n')
   })
 
   it('packs an attempt of a directed scenario', async () => {

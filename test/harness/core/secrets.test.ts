@@ -11,6 +11,10 @@ describe('secrets in a command', () => {
     ['client postgres://me:p@ss@localhost:5432/db', 'client postgres://me:#@localhost:5432/db'],
     ["client 'http://localhost/?token=abc&n=1'", "client 'http://localhost/?token=#&n=1'"],
     ["client -H 'Authorization: Bearer a.b'", "client -H 'Authorization: Bearer #'"],
+    ['etcdctl --user root:a:b get', 'etcdctl --user root:# get'],
+    ["curl -u 'me:a b' x", "curl -u 'me:#' x"],
+    ['client --user="$ME:a b"', 'client --user="$ME:#"'],
+    ["ETCDCTL_USER=root:'a b' client", "ETCDCTL_USER=root:'#' client"],
     ['TOKEN=abc client --token abc', 'TOKEN=# client --token #'],
   ])('are replaced by placeholders in %s, and can be restored', (typed, hidden) => {
     const environment = {}
@@ -23,6 +27,7 @@ describe('secrets in a command', () => {
 
   it.each([
     'client --password "$PW" --token=$(cat file) redis://:$PW@localhost',
+    'docker run --user 1000:1000 client -u http://n1 --user "root:$PW" user_id=7',
     'client --no-password --bypass cache --password-file /etc/pw http://localhost:80/a@b',
   ])('are not falsely detected in %s', (typed) => expect(moveSecrets(typed, { PWD: '/work' })).toBe(typed))
 

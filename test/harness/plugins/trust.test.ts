@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { keepSigned, SIGNATURE_FILE } from '../../../harness/plugins/signature.ts'
@@ -74,6 +74,7 @@ describe('a stored folder', () => {
     ['another file', { 'plugins/more.ts': '' }],
     ['another list', { 'plugins.json': '[{}]' }],
     ['packages of its own', { 'node_modules/yaml/index.js': '' }],
+    ['a package.json', { 'package.json': { name: 'yaml', exports: './added.js' } }],
     ['the command of a client', { 'scenario.json': { ...SCENARIO, attached: { client: 'rm -r x' } } }],
     ['a command that kills', { 'scenario.json': { ...SCENARIO, attached: { kill: 'rm -r x' } } }],
     ['a compose file to start', { 'scenario.json': { ...SCENARIO, attached: { compose: './x.yaml' } } }],
@@ -90,6 +91,13 @@ describe('a stored folder', () => {
   it('is no longer trusted after it gets a link among its code', () => {
     const folder = signed(run())
     symlinkSync(temporaryFolder(), join(folder, 'plugins/node_modules'))
+    expect(untrusted(folder)).toEqual(BOTH)
+  })
+
+  it.each(['plugins', 'plugins/mine.ts'])('is no longer trusted if %s becomes a link to the same content', (name) => {
+    const folder = signed(run())
+    renameSync(join(folder, name), join(folder, 'moved'))
+    symlinkSync(join(folder, 'moved'), join(folder, name))
     expect(untrusted(folder)).toEqual(BOTH)
   })
 

@@ -13,6 +13,14 @@ type Variables = { readonly [name: string]: string }
 /** These variables describe the machine, so a repeated run takes them from its own environment. */
 const OF_THE_MACHINE = ['HOME', 'PWD', 'PATH', 'USER', 'UID', 'GID']
 
+/** These match the values in the errors of compose's parsers for YAML, interpolation and .env files. */
+const QUOTED_VALUES = [
+  /(?<=unknown anchor ').*(?=')/g,
+  /(?<=!!\w+ `).*(?=`)/g,
+  /(?<=with another \$\.\s|Invalid template: |unterminated quoted value |in variable name ).*/gs,
+  /(?<=invalid interpolation format for \S+: ").*(?=")/g,
+]
+
 /**
  * Returns the project with the `x-ordeal` key of each service. The result holds the file's secrets, so it must never be
  * stored. `stored` may have placeholders for secrets. Throws UsageError COMPOSE_FILE or SECRET_MISSING, or
@@ -28,12 +36,17 @@ export async function readComposeFile(file: string, stored: Variables = {}): Pro
   // Read YAML, because compose's JSON output lacks the services' `x-` keys, and has limits that compose cannot read back.
   const { isOk, stdout, output } = await runCompose(['--file', file, 'config'], { variables })
   if (!isOk)
-    throw new UsageError('COMPOSE_FILE', `compose cannot read ${file}: ${hideSecrets(output.trim())}`, {
+    throw new UsageError('COMPOSE_FILE', `compose cannot read ${file}: ${withoutValues(output.trim())}`, {
       hint: `Correct the file until this succeeds: docker compose --file ${file} config`,
     })
   const project: ComposeConfig = { services: {}, ...parse(stdout) }
   noteProject(project, inScope)
   return project
+}
+
+/** The secrets of a file that cannot be parsed are not known yet, so every value that compose's error quotes is left out. */
+function withoutValues(error: string): string {
+  return hideSecrets(QUOTED_VALUES.reduce((text, pattern) => text.replace(pattern, '...'), error))
 }
 
 export function withSecrets(stored: Variables): Variables {
