@@ -1,65 +1,107 @@
 /**
  * Compares a suite's result with an earlier one. Failures are matched by cell and kind, because drawn seeds differ each
- * time.
+ * time. The gate and the list of changes both ask `compareFailure`, so they cannot disagree.
  */
-import * as v from 'valibot'
-import { parseFile } from '../core/file-schema.ts'
+import { LONG_OUTAGE } from '../core/outages/outage.ts'
 import {
   type CellResult,
   type Change,
   isCovered,
-  STATUSES,
-  type Status,
-  SUITE_FORMAT,
+  type JudgedRun,
   type SuiteResult,
 } from '../core/results/suite-result.ts'
+import { type Baseline, matchCells, type OldCell, type Planned } from './baseline-file.ts'
 import type { Journal, JournalEntry } from './journal.ts'
 
-type ComparedCell = {
-  readonly name: string
-  readonly status: Status
-  readonly runs: readonly { readonly failure?: { readonly kind: string }; readonly found?: readonly string[] }[]
+/** An outage is new if it lasts more than this many times as long as the one that was first excused. */
+const OUTAGE_GROWTH = 1.5
+/** On real servers it must also be this much longer, because random election timeouts alone can double a short outage. */
+const OUTAGE_NOISE_MS = 1_000
+
+type PlannedCell = Planned['cells'][number]
+type ComparedRun = Pick<JudgedRun, 'found' | 'figures' | 'fingerprint'> & {
+  readonly failure?: { readonly kind: string }
 }
 
-export type Baseline = { readonly cells: readonly ComparedCell[] }
+/** What the baseline says about one cell. */
+type Past = {
+  readonly old: OldCell | undefined
+  readonly isAmbiguous: boolean
+  readonly kinds: readonly string[]
+  /** The `kinds` that can excuse a failure. */
+  readonly accepted: readonly string[]
+  readonly outageMs: number | undefined
+}
 
-const schema = v.object({
-  format: v.literal(SUITE_FORMAT),
-  cells: v.array(
-    v.object({
-      name: v.string(),
-      status: v.picklist(STATUSES),
-      runs: v.array(
-        v.object({
-          failure: v.exactOptional(v.object({ kind: v.string() })),
-          found: v.exactOptional(v.array(v.string())),
-        }),
-      ),
-    }),
-  ),
-})
+function pastsIn(baseline: Baseline, plan: Planned): (cell: PlannedCell) => Past {
+  const { pairs, unmatched } = matchCells(baseline, plan)
+  const subjects = new Set(unmatched.map(({ identity }) => identity?.subject))
+  return ({ name, identity }) => {
+    const old = pairs.get(name)
+    const isAmbiguous = old === undefined && identity !== undefined && subjects.has(identity.subject)
+    const kinds = kindsIn(old?.runs ?? [])
+    const accepted = kinds.filter((kind) => old !== undefined && isAccepted(kind, old, baseline))
+    const outageMs = old?.firstOutageMs ?? (accepted.includes(LONG_OUTAGE) ? longOutageMs(old?.runs ?? []) : undefined)
+    return { old, isAmbiguous, kinds, accepted, outageMs }
+  }
+}
 
-/** Throws UsageError BAD_BASELINE. */
-export function parseBaseline(json: unknown): Baseline {
-  return parseFile(schema, json, {
-    code: 'BAD_BASELINE',
-    what: 'result of a suite',
-    hint: 'Name the --out folder of an earlier `ordeal suite` or `ordeal merge`.',
-  })
+/** Repeating a red command must not turn it green, so its own result excuses only what an earlier baseline had excused. */
+function isAccepted(kind: string, old: OldCell, { isOwn, replacedBaseline, changes = [] }: Baseline): boolean {
+  if (!isOwn && !replacedBaseline) return true
+  if (kind === LONG_OUTAGE && old.firstOutageMs !== undefined) return true
+  return changes.some((each) => each.change === 'still fails' && each.cell === old.name && each.kind === kind)
+}
+
+function compareFailure(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], past: Past): Change {
+  const reason = whyNotExcused(kind, cell, runs, past)
+  const change = reason === undefined && isCovered(kind, past.accepted) ? 'still fails' : 'new failure'
+  return { cell: cell.name, kind, change, ...(past.old && { baselineCell: past.old.name }), ...(reason && { reason }) }
+}
+
+/** Returns the reason why a failure is new although the baseline may have it too. */
+function whyNotExcused(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], past: Past): string | undefined {
+  if (past.isAmbiguous) return 'several cells test the same, so its cell in the baseline is ambiguous'
+  if (!isCovered(kind, past.kinds)) return undefined
+  if (cell.expect !== undefined) return `the cell expects ${cell.expect}`
+  if (isCovered(kind, Object.keys(past.old?.known ?? {}))) return 'it is no longer listed as known'
+  if (!isCovered(kind, past.accepted)) return 'a result cannot be its own baseline'
+  if (kind !== LONG_OUTAGE || past.outageMs === undefined) return undefined
+  const isSimulated = runs.some(({ fingerprint }) => fingerprint !== undefined)
+  const allowedMs = Math.max(OUTAGE_GROWTH * past.outageMs, isSimulated ? 0 : past.outageMs + OUTAGE_NOISE_MS)
+  const nowMs = longOutageMs(runs) ?? 0
+  const seconds = (ms: number) => `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`
+  return nowMs > allowedMs ? `the outage grew from about ${seconds(past.outageMs)} to ${seconds(nowMs)}` : undefined
+}
+
+function compareFailures(cell: PlannedCell, runs: readonly ComparedRun[], past: Past): readonly Change[] {
+  return kindsIn(runs)
+    .filter((kind) => !isCovered(kind, Object.keys(cell.known ?? {})))
+    .map((kind) => compareFailure(kind, cell, runs, past))
 }
 
 /**
- * Returns a function that marks a failed run as passed if each of its anomalies is listed as known, or occurred in
- * the same cell of the baseline. If one of the run's checks was undecided, it becomes unknown instead.
+ * Returns a function that marks a failed run as passed if each of its anomalies is listed as known, or is excused by
+ * the baseline. If one of the run's checks was undecided, it becomes unknown instead.
  */
-export function excusedBy(baseline: Baseline, { cells }: Journal['plan']): (attempt: JournalEntry) => JournalEntry {
-  const before = new Map(baseline.cells.map((cell) => [cell.name, cell]))
-  const old = cells.map(({ name, known = {} }) => [...kindsIn(before.get(name)), ...Object.keys(known)])
+export function excusedBy(baseline: Baseline, plan: Planned): (attempt: JournalEntry) => JournalEntry {
+  const pasts = plan.cells.map(pastsIn(baseline, plan))
   return (attempt) => {
     if (!('status' in attempt) || attempt.status !== 'failed') return attempt
-    const { failure: _, ...run } = attempt
-    if (!run.found?.every((kind) => isCovered(kind, old[run.cell] ?? []))) return attempt
-    return run.isUndecided ? { ...attempt, status: 'unknown' } : { ...run, status: 'passed' }
+    const { failure, ...run } = attempt
+    const [cell, past] = [plan.cells[run.cell], pasts[run.cell]]
+    if (cell === undefined || past === undefined || failure === undefined || run.found === undefined) return attempt
+    const added = compareFailures(cell, [run], past).filter(({ change }) => change === 'new failure')
+    if (added.length === 0 && past.old !== undefined)
+      return {
+        ...(run.isUndecided ? { ...attempt, status: 'unknown' } : { ...run, status: 'passed' }),
+        excusedBy: past.old.name,
+      }
+    // The reasons join the cause, because JUnit files and annotations show no list of changes.
+    const reasons = [...Map.groupBy(added, ({ reason }) => reason)].flatMap(([reason, same]) =>
+      reason ? `The baseline does not excuse ${same.map(({ kind }) => kind).join(', ')}, because ${reason}.` : [],
+    )
+    return { ...attempt, failure: { ...failure, cause: [...reasons, failure.cause].join(' ') } }
   }
 }
 
@@ -67,33 +109,56 @@ export function withOldFailuresPassed(journal: Journal, baseline: Baseline): Jou
   return { ...journal, attempts: journal.attempts.map(excusedBy(baseline, journal.plan)) }
 }
 
-export function changesSince(baseline: Baseline, { cells, shard, leftOut = [] }: SuiteResult): readonly Change[] {
-  const before = new Map(baseline.cells.map((cell) => [cell.name, cell]))
-  const changes = cells.flatMap((cell) => changesOfCell(before.get(cell.name), cell))
+/** Adds the changes to a result. It also hands on the length of each first outage, so that no outage grows a little with each baseline. */
+export function withComparison(result: SuiteResult, baseline: Baseline, plan: Planned): SuiteResult {
+  const pastOf = pastsIn(baseline, plan)
+  const cells = result.cells.map((cell) => {
+    const { old, outageMs } = pastOf(cell)
+    const isGone = isWhole(cell) && !kindsIn(cell.runs).includes(LONG_OUTAGE)
+    const isListed = LONG_OUTAGE in { ...old?.known, ...cell.known }
+    return outageMs === undefined || isGone || isListed ? cell : { ...cell, firstOutageMs: outageMs }
+  })
+  return { ...result, cells, changes: changesSince(baseline, result, plan) }
+}
+
+export function changesSince(baseline: Baseline, result: SuiteResult, plan: Planned = result): readonly Change[] {
+  const pastOf = pastsIn(baseline, plan)
+  const changes = result.cells.flatMap((cell) => changesOfCell(cell, pastOf(cell)))
   // If the result covers only one shard, do not report that a failure of the baseline is gone, because another shard
   // may still find it.
-  if (shard !== undefined) return changes.filter(({ change }) => change !== 'no longer fails')
-  for (const name of [...cells.map((cell) => cell.name), ...leftOut]) before.delete(name)
-  return [...changes, ...[...before.keys()].map((cell): Change => ({ cell, change: 'removed cell' }))]
+  if (result.shard !== undefined) return changes.filter(({ change }) => change !== 'no longer fails')
+  const { unmatched } = matchCells(baseline, plan)
+  return [...changes, ...unmatched.map(({ name }): Change => ({ cell: name, change: 'removed cell' }))]
 }
 
-function changesOfCell(before: ComparedCell | undefined, now: CellResult): readonly Change[] {
+function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   const cell = now.name
-  const [old, found] = [kindsIn(before), kindsIn(now)]
-  const failing = found
-    .filter((kind) => !isCovered(kind, Object.keys(now.known ?? {})))
-    .map((kind): Change => ({ cell, kind, change: isCovered(kind, old) ? 'still fails' : 'new failure' }))
+  const found = kindsIn(now.runs)
+  const failing = compareFailures(now, now.runs, past)
   // A baseline failure counts as gone only if nothing could hide it: a new failure, or a run that is missing or undecided.
-  const isWhole =
-    now.notRun.length === 0 && now.runs.every(({ status, isUndecided }) => status !== 'unknown' && !isUndecided)
-  const isComparable = isWhole && failing.every(({ change }) => change === 'still fails')
-  const gone = old.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))
+  const isComparable = isWhole(now) && failing.every(({ change }) => change === 'still fails')
+  const gone = past.kinds.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))
   const changes = [...failing, ...gone.map((kind): Change => ({ cell, kind, change: 'no longer fails' }))]
   if (changes.length > 0) return changes
-  if (before === undefined) return [{ cell, change: 'new cell' }]
-  return now.status === 'incomplete' && before.status !== 'incomplete' ? [{ cell, change: 'no longer complete' }] : []
+  if (past.old === undefined) return [{ cell, change: 'new cell' }]
+  return now.status === 'incomplete' && past.old.status !== 'incomplete' ? [{ cell, change: 'no longer complete' }] : []
 }
 
-function kindsIn(cell: ComparedCell | undefined): readonly string[] {
-  return [...new Set(cell?.runs.flatMap(({ found, failure }) => found ?? failure?.kind ?? []))]
+function isWhole({ runs, notRun }: CellResult): boolean {
+  return notRun.length === 0 && runs.every(({ status, isUndecided }) => status !== 'unknown' && !isUndecided)
+}
+
+function kindsIn(runs: readonly ComparedRun[]): readonly string[] {
+  return [...new Set(runs.flatMap(({ found, failure }) => found ?? failure?.kind ?? []))]
+}
+
+/** Returns the length of the longest outage that exceeded its limit. */
+function longOutageMs(runs: readonly ComparedRun[]): number | undefined {
+  const lengths = runs.flatMap(({ found, figures }) => {
+    if (!found?.includes(LONG_OUTAGE)) return []
+    // Release 0.4 stored the upper bound only in a text such as '4.6 to 4.8 s'.
+    const seconds = /([\d.]+) s$/.exec(figures?.outage?.length ?? '')?.[1]
+    return figures?.longOutageMs ?? (seconds === undefined ? [] : Math.round(Number(seconds) * 1000))
+  })
+  return lengths.sort((a, b) => b - a)[0]
 }

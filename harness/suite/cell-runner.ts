@@ -16,7 +16,7 @@ import { expectationOf, integer } from '../core/option-values.ts'
 import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import type { JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
+import type { CellIdentity, JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
 import type { Scenario } from '../core/scenario.ts'
 import {
   partsOf,
@@ -41,6 +41,7 @@ import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
 import { loadRunPreparer, type PreparedRun } from '../scenario/prepare-run.ts'
+import { identityOf, identityOfRun } from './cell-identity.ts'
 import { asTyped, withSystemName } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type Asked, type CellRun, failureOfRun, failureOfScript, isKnown, judgedRun } from './judged-run.ts'
@@ -57,6 +58,7 @@ export type CellContext = Observer & {
 
 export type CellRunner = {
   readonly system: System
+  readonly identity: CellIdentity
   /** The user's source code that the cell needs. */
   readonly code: readonly UserCode[]
   /**
@@ -97,10 +99,12 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
       hint: 'The runs of a suite cannot share a running project. Example: compose: ./compose.yaml',
     })
   const preparer = await loadRunPreparer(asTyped(options))
-  const draft = preparer.draft()
+  const offline = preparer.prepareOffline(0)
+  const draft = offline.scenario
   const { system } = preparer
   return {
     system,
+    identity: identityOfRun(offline),
     code: preparer.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
@@ -140,6 +144,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const { system, spec } = first
   return {
     system,
+    identity: identityOf([first, ...others].map(({ spec: { plugins, configuration, ...tested } }) => tested)),
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
     forms: 1 + others.length,
@@ -230,6 +235,7 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
   ]
   return {
     system,
+    identity: identityOf({ campaign: name, ...draw }),
     code: plugins,
     leastMs: 0,
     imagesKey: '',

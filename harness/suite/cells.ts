@@ -36,7 +36,12 @@ export type Cell = {
   readonly seeds?: readonly number[]
 }
 
-export type Suite = { readonly name?: string; readonly budget?: string; readonly cells: readonly Cell[] }
+export type Suite = {
+  readonly name?: string
+  readonly budget?: string
+  readonly cells: readonly Cell[]
+  readonly warnings: readonly string[]
+}
 
 type Entry = { readonly place: Place; readonly options: CellOptions }
 type Mask = (options: CellOptions) => CellOptions
@@ -77,6 +82,9 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}): S
     ...(name !== undefined && { name: at(['name'], () => textOf(name, 'name')) }),
     ...(budget !== undefined && { budget: at(['budget'], () => textOf(budget, 'budget')) }),
     cells,
+    warnings: Object.keys({ ...common, ...overrides })
+      .filter((option) => !cells.some((cell) => option in cell || option in cell.options))
+      .map((option) => `warning: the option ${option} applies to no cell of this suite`),
   }
 }
 

@@ -194,7 +194,7 @@ function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
 }
 
 function combineCell(
-  { name, line, seeds, known }: SuiteOutline['cells'][number],
+  { name, line, seeds, ...declared }: SuiteOutline['cells'][number],
   required: readonly RequiredRun[],
   made: readonly Made[],
   absences: Absences,
@@ -232,7 +232,7 @@ function combineCell(
     name,
     line,
     drawsSeeds,
-    ...(known && { known }),
+    ...declared,
     status,
     runs: runs.sort((a, b) => a.seed - b.seed),
     notRun,

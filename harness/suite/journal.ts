@@ -8,7 +8,13 @@ import { join } from 'node:path'
 import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
 import { parseFile } from '../core/file-schema.ts'
-import { type KnownAnomalies, type Shard, SUITE_FORMAT, type TimedRun } from '../core/results/suite-result.ts'
+import {
+  type CellIdentity,
+  type KnownAnomalies,
+  type Shard,
+  SUITE_FORMAT,
+  type TimedRun,
+} from '../core/results/suite-result.ts'
 import { storeError } from '../run/store/store-error.ts'
 import { SHARDS_MAX } from './shard.ts'
 
@@ -28,7 +34,9 @@ export type SuiteOutline = {
     readonly name: string
     readonly line: number
     readonly seeds?: readonly number[]
+    readonly identity?: CellIdentity
     readonly known?: KnownAnomalies
+    readonly expect?: string
   }[]
   readonly leftOut?: readonly string[]
 }
@@ -65,6 +73,7 @@ export type Journal = Heading & {
 
 const whole = v.pipe(v.number(), v.integer(), v.minValue(0))
 const shardNumber = v.pipe(whole, v.minValue(1), v.maxValue(SHARDS_MAX))
+export const identitySchema = v.object({ subject: v.string(), exact: v.string() })
 const headingSchema = v.object({
   format: v.literal(SUITE_FORMAT),
   id: v.pipe(v.string(), v.regex(/^[\w-]+$/)),
@@ -80,17 +89,20 @@ const headingSchema = v.object({
         name: v.string(),
         line: whole,
         seeds: v.exactOptional(v.array(whole)),
+        identity: v.exactOptional(identitySchema),
+        expect: v.exactOptional(v.string()),
         known: v.exactOptional(v.record(v.string(), v.string())),
       }),
     ),
   }),
 })
 const spans = v.array(v.tuple([v.number(), v.number()]))
-const figuresSchema = v.object({
+export const figuresSchema = v.object({
   headline: v.exactOptional(v.string()),
   operations: v.exactOptional(whole),
   failovers: v.exactOptional(whole),
   outage: v.exactOptional(v.nullable(v.object({ leastNs: v.number(), length: v.string(), cause: v.string() }))),
+  longOutageMs: v.exactOptional(v.number()),
   warning: v.exactOptional(v.string()),
   chart: v.exactOptional(v.object({ all: v.string(), writes: v.string(), outages: spans, faults: v.array(spans) })),
 })

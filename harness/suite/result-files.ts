@@ -13,7 +13,7 @@ import type { SuiteResult } from '../core/results/suite-result.ts'
 import type { Observer } from '../execute/observer.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
 
-const RESULT_FILE = 'result.json'
+export const RESULT_FILE = 'result.json'
 
 const REPORTS = {
   [RESULT_FILE]: resultJson,

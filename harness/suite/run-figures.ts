@@ -1,7 +1,7 @@
 /** Extracts what a suite's page shows of a run, since the suite keeps the files of only a few runs. */
 import { serviceChartOf } from '../../reports/html/service-chart.ts'
 import { outageFaultsText, outageLine, sharedOutages } from '../../reports/outage-sentences.ts'
-import { boundsText, requestText } from '../core/outages/outage.ts'
+import { boundsText, LONG_OUTAGE, requestText } from '../core/outages/outage.ts'
 import type { OpCounts, RunRecord } from '../core/results/record.ts'
 import type { RunFigures } from '../core/results/suite-result.ts'
 
@@ -17,9 +17,22 @@ export function figuresOfRun(record: RunRecord): RunFigures {
     operations: operationsIn([record.counts.all]),
     ...(failovers !== undefined && { failovers }),
     ...(line && { outage: outage ?? null }),
+    ...longOutageOf(record),
     ...(line?.isWarning && { warning: line.text }),
     ...(chart && { chart }),
   }
+}
+
+function longOutageOf(record: RunRecord): Pick<RunFigures, 'longOutageMs'> {
+  const result = record.results.find(({ anomalies }) => anomalies.some(({ name }) => name === LONG_OUTAGE))
+  if (result === undefined) return {}
+  const limitNs = (record.scenario.maxOutageMs ?? 0) * 1e6
+  const lengthsMs = sharedOutages(record).flatMap(
+    ({ fromNs, toNs, leastNs, mostNs = toNs - fromNs, majorityNs = 0 }) =>
+      majorityNs > limitNs ? (majorityNs + mostNs - leastNs) / 1e6 : [],
+  )
+  // The record keeps only the longest outages, which may all have lacked a majority.
+  return { longOutageMs: Math.ceil(Math.max(Number(result.stats['longestMs'] ?? 0), ...lengthsMs)) }
 }
 
 export function operationsIn(counts: readonly OpCounts[]): number {

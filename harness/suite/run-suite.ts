@@ -136,7 +136,8 @@ function progressText(label: string, attempt: JournalEntry & JudgedRun, { excuse
   const run = (excuse?.(attempt) ?? attempt) as JudgedRun
   const outcome = outcomeOfRun(run)
   const what = outcome === 'known' ? `known ${run.found?.join(', ')}` : (run.failure?.kind ?? run.verdict)
-  const note = run === attempt ? '' : ` (excused by the baseline${run.isUndecided ? ', but a check is undecided' : ''})`
+  const doubt = run.isUndecided ? ', but a check is undecided' : ''
+  const note = run.excusedBy === undefined ? '' : ` (excused by the baseline's cell '${run.excusedBy}'${doubt})`
   return `${STATUS_SYMBOL[outcome]} ${label}: ${what}${note}`
 }
 

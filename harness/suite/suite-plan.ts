@@ -29,6 +29,7 @@ export type ReadySuite = {
   readonly plan: SuiteOutline
   readonly cells: readonly ReadyCell[]
   readonly budgetMs: number | undefined
+  readonly warnings: readonly string[]
 }
 
 export async function planSuite(path: string, { time, seeds, only, budget }: PlanOptions): Promise<ReadySuite> {
@@ -82,11 +83,18 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
     cells: cells.map((cell) => ({
       name: cell.name,
       line: lineOf(cell.place),
+      identity: cell.identity,
+      ...(cell.options.expect && { expect: cell.options.expect }),
       ...(cell.options.known && { known: cell.options.known }),
       ...(cell.seeds && { seeds: cell.seeds }),
     })),
   }
-  return { plan, cells, budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget) }
+  return {
+    plan,
+    cells,
+    warnings: suite.warnings,
+    budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget),
+  }
 }
 
 /** Returns the cell whose name is `only`, or else all cells whose names contain that text. */

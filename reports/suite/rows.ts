@@ -36,6 +36,8 @@ export type FailureRow = Failure & {
   readonly shownSeed: number
   readonly folder: string | undefined
   readonly isNew: boolean
+  /** The anomalies of these runs that are new since the baseline. The worst one, `kind`, need not be among them. */
+  readonly newKinds: readonly string[]
 }
 
 export type NotRunRow = {
@@ -53,9 +55,9 @@ export function failureRows({ cells, changes = [] }: SuiteResult): readonly Fail
       const shown = runs.find(({ folder }) => folder !== undefined) ?? runs[0]
       if (shown?.failure === undefined) return []
       const kinds = new Set<string | undefined>(runs.flatMap(({ found, failure }) => found ?? failure?.kind))
-      const isNew = changes.some(
-        (each) => each.change === 'new failure' && each.cell === cell.name && kinds.has(each.kind),
-      )
+      const newKinds = changes
+        .filter((each) => each.change === 'new failure' && each.cell === cell.name && kinds.has(each.kind))
+        .flatMap(({ kind }) => kind ?? [])
       return {
         ...shown.failure,
         cause: inPlainWords(shown.failure.cause),
@@ -64,7 +66,8 @@ export function failureRows({ cells, changes = [] }: SuiteResult): readonly Fail
         seeds: runs.map(({ seed }) => seed),
         shownSeed: shown.seed,
         folder: shown.folder,
-        isNew,
+        isNew: newKinds.length > 0,
+        newKinds,
       }
     }),
   )
@@ -95,8 +98,9 @@ export function seedLabel(seeds: readonly number[]): string {
     : `${counted(seeds.length, 'seed')}: ${clipped(text, SEEDS_LENGTH / 4).replace(/[^,]*$/, '…')}`
 }
 
-export function failureTitle({ cell, seeds, kind, isNew }: FailureRow): string {
-  return `${cell.name}, ${seedLabel(seeds)}: ${kind}${isNew ? ' (new)' : ''}`
+export function failureTitle({ cell, seeds, kind, isNew, newKinds }: FailureRow): string {
+  const note = newKinds.includes(kind) ? ' (new)' : ` (known), with ${newKinds.join(', ')} (new)`
+  return `${cell.name}, ${seedLabel(seeds)}: ${kind}${isNew ? note : ''}`
 }
 
 export function failureText({ cause, witness, repeat }: Failure): string {
@@ -178,8 +182,10 @@ export function splitAtLinks(title: string, line: string): readonly string[] {
   return title === 'Known' ? line.split(/(https?:\/\/[\w./?=&%#:~+-]*[\w/])/) : [line]
 }
 
-function changeText({ change, cell, kind }: Change): string {
-  return `${change}: ${cell}${kind === undefined ? '' : ` (${kind})`}`
+function changeText({ change, cell, kind, baselineCell, reason }: Change): string {
+  const text = `${change}: ${cell}${kind === undefined ? '' : ` (${kind})`}`
+  if (reason !== undefined) return `${text}, because ${reason}`
+  return change === 'still fails' ? `${text}, as in the baseline's cell '${baselineCell ?? cell}'` : text
 }
 
 export function firstOf(lines: readonly string[], most: number): readonly string[] {

@@ -25,7 +25,7 @@ export function suiteSummary(result: SuiteResult): string {
   const { status, cells } = result
   const failures = failureRows(result)
   const failed = failures.map((row) => [
-    `${STATUS_SYMBOL[row.status]} ${row.status}${row.isNew ? ', **new**' : ''}`,
+    `${STATUS_SYMBOL[row.status]} ${row.status}${row.isNew ? `, **new**: ${plain(row.newKinds.join(', '))}` : ''}`,
     plain(`${row.cell.name}, ${seedLabel(row.seeds)}`),
     plain(row.cause),
   ])

@@ -1,20 +1,21 @@
 /** Writes and prints the result of `ordeal suite` and `ordeal merge`. */
 
-import { appendFileSync, existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { appendFileSync, existsSync, realpathSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { gitHubAnnotations } from '../../../reports/suite/annotations.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
 import { suiteText } from '../../../reports/suite/text.ts'
 import { INDEX_FILE } from '../../../reports/write-index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
-import type { Shard } from '../../core/results/suite-result.ts'
+import type { Shard, SuiteResult } from '../../core/results/suite-result.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { readParsed } from '../../run/store/reader.ts'
-import { type Baseline, changesSince, parseBaseline, withOldFailuresPassed } from '../../suite/baseline.ts'
+import { withComparison, withOldFailuresPassed } from '../../suite/baseline.ts'
+import { type Baseline, parseBaseline } from '../../suite/baseline-file.ts'
 import { combine } from '../../suite/combine.ts'
 import type { Journal } from '../../suite/journal.ts'
-import { baselineFile, resultJson, writeResultFiles } from '../../suite/result-files.ts'
+import { baselineFile, RESULT_FILE, resultJson, writeResultFiles } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
 import { annotate, MESSAGES, print, printMessage } from '../terminal/output.ts'
 
@@ -47,13 +48,19 @@ export function readBaseline({ baseline, failOnNew }: ResultOptions): Baseline |
  */
 export function publish(
   [first, ...others]: readonly [Journal, ...Journal[]],
-  baseline: Baseline | undefined,
-  { out, json, failOnNew }: ResultOptions,
+  given: Baseline | undefined,
+  options: ResultOptions,
   only?: Shard,
 ): number {
+  const { out, json, failOnNew } = options
+  const isOwn = [first, ...others].some(({ startedAt }) => startedAt !== undefined && startedAt === given?.startedAt)
+  const baseline = given && { ...given, isOwn }
   const gated = (journal: Journal) => (baseline && failOnNew ? withOldFailuresPassed(journal, baseline) : journal)
   const found = combine([gated(first), ...others.map(gated)], only)
-  const result = { ...found, ...(baseline && { changes: changesSince(baseline, found) }) }
+  const result: SuiteResult = {
+    ...(baseline ? withComparison(found, baseline, first.plan) : found),
+    ...(failOnNew && replacesBaseline(options) && { replacedBaseline: true }),
+  }
   writeResultFiles(out, result, only ? [out] : [first, ...others].map(({ id }) => join(out, id)), MESSAGES)
   print(json === true ? resultJson(result) : pasteable(suiteText(result, displayPath(join(out, INDEX_FILE)))))
   // A single shard writes no annotations and no step summary, because `ordeal merge` does that once for all shards.
@@ -62,6 +69,13 @@ export function publish(
     addStepSummary(suiteSummary(result))
   }
   return EXIT_CODES[result.status]
+}
+
+function replacesBaseline({ baseline, out }: ResultOptions): boolean {
+  if (baseline === undefined) return false
+  const file = baselineFile(baseline)
+  const folder = dirname(file)
+  return basename(file) === RESULT_FILE && [folder, out].every(existsSync) && realpathSync(folder) === realpathSync(out)
 }
 
 export function addStepSummary(markdown: string): void {

@@ -36,6 +36,8 @@ export type RunFigures = {
   readonly failovers?: number
   /** The longest outage of the cluster, a topic or a queue, or null if none was seen. */
   readonly outage?: { readonly leastNs: number; readonly length: string; readonly cause: string } | null
+  /** The upper bound of the longest outage that exceeded `maxOutage`, without the time in which no majority was reachable. */
+  readonly longOutageMs?: number
   /** A warning about a long outage during which a connected majority was alive. */
   readonly warning?: string
   readonly chart?: ServiceChart
@@ -64,6 +66,8 @@ export type JudgedRun = {
   readonly found?: readonly string[]
   /** If set, a checker or a directed scenario reached no verdict, so the run may have more anomalies than were found. */
   readonly isUndecided?: true
+  /** The name of the baseline's cell that excused the run's anomalies. */
+  readonly excusedBy?: string
   readonly figures?: RunFigures
   /** The path of the overview page that includes this directed scenario. It is relative to the same directory as `folder`. */
   readonly guarantees?: string
@@ -81,12 +85,19 @@ export type TimedRun = JudgedRun & { readonly seconds: number }
  */
 export type NotRun = { readonly why: string; readonly seeds: readonly number[] }
 
+/** Digests of what a cell tests. `subject` covers the cluster, the workload and the faults, and `exact` also the load and the timing. */
+export type CellIdentity = { readonly subject: string; readonly exact: string }
+
 export type CellResult = {
   readonly name: string
   /** The number of the line in the suite file that defines this test configuration. */
   readonly line: number
   readonly drawsSeeds: boolean
+  readonly identity?: CellIdentity
   readonly known?: KnownAnomalies
+  readonly expect?: string
+  /** The length of the cell's long outage in the first of a chain of baselines. */
+  readonly firstOutageMs?: number
   readonly status: Status
   /**
    * The runs of this test configuration, ordered by seed. If a seed was attempted several times, the worst attempt is
@@ -106,6 +117,10 @@ export type Change = {
     | 'new cell'
     | 'removed cell'
   readonly kind?: string
+  /** The name of the baseline's cell with which a failure was compared. */
+  readonly baselineCell?: string
+  /** Why a failure is new although the baseline may have it too. */
+  readonly reason?: string
 }
 
 export type SuiteResult = {
@@ -130,6 +145,8 @@ export type SuiteResult = {
   readonly notes: readonly string[]
   /** The changes since the baseline result, if there is a baseline. */
   readonly changes?: readonly Change[]
+  /** If set, `--fail-on-new` wrote this result in the place of its baseline, so its new failures excuse nothing. */
+  readonly replacedBaseline?: true
 }
 
 /** Returns the worst of the statuses, or 'incomplete' for an empty list. */

@@ -60,7 +60,9 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
   it('is shown as excused while a suite runs, but only with --fail-on-new', async () => {
     await suite({}, '--out ~/main')
     const progress = async (options) => (await suite({}, `--out ~/branch --baseline ${options}`)).stderr
-    expect(await progress('~/main --fail-on-new')).toMatch(/^≈ .*: known lost-write.* \(excused by the baseline\)/m)
+    expect(await progress('~/main --fail-on-new')).toMatch(
+      /^≈ .*: known lost-write.* \(excused by the baseline's cell '.*'\)/m,
+    )
     expect(await progress('~/main')).toMatch(/^✗ .*: lost-write, \d/m)
   })
 

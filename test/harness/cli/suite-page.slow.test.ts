@@ -46,7 +46,7 @@ describe('a suite with a known stale read', { timeout: 300_000 }, () => {
 
   it.each([
     ['--baseline ~/out', 1],
-    ['--baseline ~/out --fail-on-new', 0],
+    ['--baseline ~/out --fail-on-new', 1], // These are the shards from which that result was made.
     ['--baseline ~/missing --fail-on-new', 1],
     ['--fail-on-new', 2],
   ])('is merged with %s to the exit code %i', async (options, exitCode) => {

@@ -88,7 +88,7 @@ describe('the cells of a suite', () => {
     ['a.JSON', `\uFEFF${json}`],
     ['a.mjs', `export default ${json}`],
   ])('know their line numbers in the file %s', async (name, content) => {
-    expect((await planOf(name, content)).plan.cells).toEqual([
+    expect((await planOf(name, content)).plan.cells).toMatchObject([
       { name: 'kill', line: 4 },
       { name: 'pause', line: 5 },
       { name: 'nodes=5', line: 7 },

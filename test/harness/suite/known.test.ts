@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { changesSince, parseBaseline, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
+import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
+import { parseBaseline } from '../../../harness/suite/baseline-file.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { combine } from '../../../harness/suite/combine.ts'
 import { judgedRun } from '../../../harness/suite/judged-run.ts'

@@ -1,0 +1,35 @@
+/** Describes what a cell tests, so that a baseline finds the cell again under another name. */
+import { createHash } from 'node:crypto'
+import { defaultsOfLength } from '../contracts/options.ts'
+import { optionsOfRun } from '../contracts/workload.ts'
+import { only } from '../core/configuration.ts'
+import type { CellIdentity } from '../core/results/suite-result.ts'
+import type { ResolvedScenario } from '../scenario/parts.ts'
+import { hasFields } from './cell-options.ts'
+
+/** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
+export function identityOfRun({ scenario, system, workload }: ResolvedScenario): CellIdentity {
+  const { version, upgradeTo, image, nodes, roles, attached, nemeses, plans } = scenario
+  const { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace } = scenario
+  // Settings with their default are left out, because some defaults depend on the time, and releases add settings.
+  const table = optionsOfRun(system, workload)
+  const ofLength = defaultsOfLength(table, (rate * timeMs) / 1000)
+  const settings = only(scenario.settings, (name, value) => value !== table[name]?.default && value !== ofLength[name])
+  const cluster = { system: system.name, version, upgradeTo, image, nodes, roles, attached, settings }
+  return identityOf(
+    { ...cluster, workload: workload.name, nemeses: nemeses.map(digestOf).sort(), plans },
+    { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace },
+  )
+}
+
+/** Neither argument may hold a secret, since a digest would let anybody test guesses. */
+export function identityOf(subject: object, details: object = {}): CellIdentity {
+  return { subject: digestOf(subject), exact: digestOf([subject, details]) }
+}
+
+function digestOf(value: object): string {
+  const text = JSON.stringify(value, (_, each: unknown) =>
+    hasFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
+  )
+  return createHash('sha256').update(text).digest('hex').slice(0, 16)
+}
