@@ -15,6 +15,16 @@ export type Place =
   | 'guarantee()'
   | `${'run' | 'scenario' | 'campaign'} cell`
 
+/** The kinds of cluster, each with the words that messages use for it. */
+export const CLUSTER_KINDS = {
+  simulator: 'the simulator',
+  containers: "ordeal's own containers",
+  local: 'local processes',
+  compose: 'a compose file',
+  running: 'a cluster that is already running',
+}
+export type ClusterKind = keyof typeof CLUSTER_KINDS
+
 /** A stored run may use these things only if this machine signed it, or with `--trust-plugins`. */
 export type Trust = 'code' | 'command' | 'image' | 'compose file' | 'variable' | 'container' | 'server'
 
@@ -42,6 +52,8 @@ type Choice<Name> = Omit<Kind<Name>, 'choices'> & { readonly choices: readonly N
 type Details<Field> = {
   /** The places that take the option, if they differ from those of its group. */
   readonly in?: readonly Place[]
+  /** The kinds of cluster to which the option applies, if not to all. With any other, it gets a warning unless it is refused. */
+  readonly clusters?: readonly ClusterKind[]
   /** The scenario gets an optional field of this name, in which the value is stored. */
   readonly field?: Field
   /** If other code stores the value, this is its path in the scenario, such as 'attached.client'. */

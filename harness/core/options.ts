@@ -53,20 +53,23 @@ const SYSTEM = group('System:', EVERYWHERE, {
   version: option(
     text('version'),
     'version to test, also one that only the vendor has (default: see `ordeal list systems`)',
-    { in: NOT_BISECT, field: 'version', trust: 'none' },
+    { in: NOT_BISECT, clusters: ['containers', 'local'], field: 'version', trust: 'none' },
   ),
   upgradeTo: option(text('version'), 'second version, newer or older, for --nemesis upgrade', {
     in: ['run', 'run()', 'run cell'],
+    clusters: ['containers'],
     field: 'upgradeTo',
     trust: 'none',
   }),
   image: option(text('reference'), 'container image to test instead', {
     in: NOT_BISECT,
+    clusters: ['containers'],
     field: 'image',
     trust: 'image',
   }),
   sameImage: option(IMAGE_PINS, 'image of an earlier run, used if it can still be had', {
     in: ['run', 'guarantees'],
+    clusters: ['containers'],
     field: 'sameImages',
     trust: 'indirect',
   }),
@@ -114,6 +117,7 @@ export const USERS_CLUSTER = group('Compose file, or cluster that is already run
     helpIn: { guarantees: 'compose file, which each try starts anew' },
   }),
   env: option(MAPPING, 'variable for the compose file, over those of the environment', {
+    clusters: ['compose'],
     storedAt: 'attached.variables',
     trust: 'variable',
   }),
@@ -179,7 +183,9 @@ const FORMS = group('Forms and attempts:', DIRECTED, {
     'only forms that use messages (a proxy between the nodes), packets or clients, or that test from outside',
     {},
   ),
-  powerLoss: option(SWITCH, 'in containers, also run the forms with disk faults, whose helper needs more rights', {}),
+  powerLoss: option(SWITCH, 'in containers, also run the forms with disk faults, whose helper needs more rights', {
+    clusters: ['containers', 'compose'],
+  }),
   repeat: option(count(1, 100_000), 'attempts of each form (default: 1)', { in: ['guarantees', 'guarantee()'] }),
 })
 
@@ -268,15 +274,17 @@ const VERDICT = group('Verdict and files:', RUNS, {
 // The container engine refuses less memory than 6 MiB, and Linux has at most 2 ** 22 process ids.
 export const LIMITS = group('Limits of each node in containers:', [...RUNS, ...DIRECTED], {
   nodeMemory: option(size(6 * 2 ** 20), 'memory: 512m, 2g (default: as the system states, else no limit)', {
+    clusters: ['containers'],
     storedAt: 'limits.memoryBytes',
   }),
   nodeProcesses: option(count(1, 2 ** 22), `number of processes and threads (default: ${DEFAULT_LIMITS.processes})`, {
+    clusters: ['containers'],
     storedAt: 'limits.processes',
   }),
   nodeLog: option(
     size(1024),
     `size of the server log: 512m, 2g; the run ends when it is reached (default: ${formatBytes(DEFAULT_LIMITS.logBytes)})`,
-    { storedAt: 'limits.logBytes' },
+    { clusters: ['containers'], storedAt: 'limits.logBytes' },
   ),
 })
 

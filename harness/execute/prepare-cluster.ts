@@ -6,7 +6,6 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { invariant } from '../core/errors.ts'
-import { flagsText, storedOptions } from '../core/replay-command.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { clientFileOf } from '../plugins/vendor-config.ts'
 import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
@@ -15,6 +14,7 @@ import { tryLeader } from '../runtime/leader/try-leader.ts'
 import { type ClusterSpec, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
 import { checkCombination } from '../scenario/check-scenario.ts'
 import { type Refusals, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
+import { unfitOptionWarnings } from '../scenario/unfit-options.ts'
 import { declareAhead } from './declare-ahead.ts'
 import { type ExposingTest, sayOnce, testedVersion, warnOfKnownBugs } from './known-bugs.ts'
 import { readSettings } from './read-settings.ts'
@@ -58,6 +58,7 @@ export async function prepareCluster<Spec extends ClusterSpec>(
   observer: Partial<RunProgress>,
 ): Promise<PreparedCluster<Spec>> {
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
+  for (const warning of unfitOptionWarnings(system, given)) sayOnce(observer, warning)
   if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
   const images = await getImages(system, given, observer)
@@ -71,9 +72,6 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     ...(await tryWhatIsNeeded(system, families)),
     ...(await tryDisksIfNeeded(system, spec, needed, observer)),
   }
-  const limits = flagsText(storedOptions({ limits: spec.limits }))
-  if (spec.attached !== undefined && limits !== '')
-    sayOnce(observer, `warning: ${limits} is ignored: your own servers keep their limits`)
 
   async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
     invariant(system.runtime === 'containers', 'only a real system has servers to start')

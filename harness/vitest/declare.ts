@@ -1,9 +1,9 @@
 /** Declares tests whose errors point to the user's call. vitest takes its code frame and its GitHub annotation from the stack. */
 import { type TestContext, type TestOptions, test } from 'vitest'
-import { HarnessError, InternalError } from '../core/errors.ts'
+import { HarnessError, InternalError, UsageError } from '../core/errors.ts'
 import { withPagesInHint } from '../execute/package-paths.ts'
 import { pasteable } from '../execute/pasteable.ts'
-import { FAILURE_NAME } from './test-run.ts'
+import { FAILURE_NAME, printLine } from './test-run.ts'
 
 type Declare = (name: string, options: TestOptions, run: (context: TestContext) => Promise<void>) => void
 
@@ -27,4 +27,14 @@ export function declareAtCaller(helper: (...given: never[]) => void, declare: (t
   } catch (error) {
     rethrow(error)
   }
+}
+
+/** Vitest checks no types, so a body that is given as to `test()` would never run, and its assertions would seem to pass. */
+export function refuseBody(helper: string, options: unknown, further: readonly unknown[]): void {
+  if ([options, ...further].some((argument) => typeof argument === 'function'))
+    throw new UsageError('BAD_OPTION', `${helper} takes no test body, so this function would never run`, {
+      hint: "For assertions of your own, write an ordinary test() that awaits run() from 'ordeal', and check its record.",
+    })
+  if (further.some((argument) => argument !== undefined))
+    printLine(`warning: ${helper} takes only a name and options, and ignores further arguments such as a timeout`)
 }

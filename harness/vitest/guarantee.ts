@@ -15,7 +15,7 @@ import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { getImages } from '../runtime/start.ts'
 import { asTyped, callOptions } from '../suite/cell-options.ts'
 import type { GuaranteeDefinition } from '../suite/option-types.generated.ts'
-import { declareAtCaller } from './declare.ts'
+import { declareAtCaller, refuseBody } from './declare.ts'
 import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** The options of `ordeal guarantees` by their long names. The defaults are the same, except that the seed is 1. */
@@ -25,8 +25,9 @@ export type GuaranteeTest = GuaranteeDefinition
  * Declares the test, which is skipped without a container engine as in `scenario`. Throws UsageError UNKNOWN_OPTION. A
  * wrong value makes the test fail with UsageError.
  */
-export function guarantee(name: string, options: GuaranteeTest): void {
+export function guarantee(name: string, options: GuaranteeTest, ...further: never[]): void {
   declareAtCaller(guarantee, (test) => {
+    refuseBody('guarantee()', options, further)
     refuseUnknownKeys('guarantee()', options, 'guarantee()')
     const { scenario, stopOnViolation, repeat = 1, seed, expect, out = 'runs', ...others } = options
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {

@@ -15,7 +15,7 @@ import { getImages } from '../runtime/start.ts'
 import { loadRunPreparer } from '../scenario/prepare-run.ts'
 import { asTyped, callOptions } from '../suite/cell-options.ts'
 import type { RunDefinition } from '../suite/option-types.generated.ts'
-import { declareAtCaller } from './declare.ts'
+import { declareAtCaller, refuseBody } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
 import {
   checkTime,
@@ -37,8 +37,9 @@ export type ScenarioTest = RunDefinition
  * UNKNOWN_OPTION, UNKNOWN_SYSTEM, or BAD_OPTION for an invalid time. Any other wrong value makes the test fail with
  * UsageError.
  */
-export function scenario(name: string, given: ScenarioTest = {}): void {
+export function scenario(name: string, given: ScenarioTest = {}, ...further: never[]): void {
   declareAtCaller(scenario, (test) => {
+    refuseBody('scenario()', given, further)
     refuseUnknownKeys('scenario()', given, 'run()')
     const { seed = SEED, out = 'runs', ...definition } = given
     const options = callOptions(definition)

@@ -8,13 +8,14 @@ import { cellRunner } from '../suite/cell-runner.ts'
 import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
-import { declareAtCaller } from './declare.ts'
+import { declareAtCaller, refuseBody } from './declare.ts'
 import { npxCommand } from './failure-text.ts'
 import {
   checkTime,
   failure,
   NO_TIMEOUT,
   observerOfTest,
+  printLine,
   runInTest,
   SEED,
   skipWithoutEngine,
@@ -31,9 +32,13 @@ export type SuiteTest = SuiteDefinition & { readonly out?: string }
  * Declares each test as `scenario` does. With ORDEAL_SHARD=2/4, the tests of other shards are skipped. The shard
  * variables of CI systems are ignored here, because a job that also uses `vitest --shard` would lose cells.
  */
-export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTest): void {
+export function scenarios(name: string, given: SuiteTest, ...further: never[]): void {
   declareAtCaller(scenarios, (test) => {
-    const { cells } = expandSuite(definition)
+    refuseBody('scenarios()', given, further)
+    const { out = 'runs', ...definition } = given
+    const { cells, budget, warnings } = expandSuite(definition)
+    warnings.forEach(printLine)
+    if (budget !== undefined) printLine('warning: scenarios() ignores budget, because tests are declared in advance')
     const { index, total } = shardOf(undefined, { ORDEAL_SHARD: process.env['ORDEAL_SHARD'] })
     const required = requiredRuns(cells, total)
     for (const [i, cell] of cells.entries())

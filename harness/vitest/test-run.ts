@@ -60,6 +60,10 @@ export async function skipWithoutEngine(system: System, skip: (why: string) => v
   } catch (error) {
     const isMissing = error instanceof EnvironmentError && error.code === 'NO_ENGINE'
     if (!isMissing || process.env['ORDEAL_CONTAINERS'] === 'required') throw error
+    // Vitest's default reporter only counts skipped tests.
+    printLine(
+      `warning: a test of ${system.name} is skipped: ${error.message}. With ORDEAL_CONTAINERS=required it fails instead.`,
+    )
     skip(`${error.message} (npx ordeal doctor tells more)`)
   }
 }
@@ -104,6 +108,6 @@ export function observerOfTest(signal: AbortSignal): Observer {
 }
 
 /** Escapes the control characters of the line, because it may quote the system under test. */
-function printLine(line: string): void {
+export function printLine(line: string): void {
   process.stderr.write(`${visible(line)}\n`)
 }

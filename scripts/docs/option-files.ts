@@ -1,4 +1,5 @@
 /** Lists what is generated from the table of options, and writes its page of the reference. */
+import { CLUSTER_KINDS } from '../../harness/core/option-kinds.ts'
 import { dashed, ROWS } from '../../harness/core/option-rows.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'
 import { optionTypesText, shippedNamesText } from './option-types.ts'
@@ -13,10 +14,11 @@ export const OPTION_FILES = {
 
 export function optionsPage(): string {
   const sections = [...Map.groupBy(ROWS, ({ heading }) => heading)].map(([heading, rows]) => {
-    const lines = rows.map(({ name, key, help, in: places }) => {
+    const lines = rows.map(({ name, key, help, in: places, clusters }) => {
       const commands = places.filter((place) => /^\w+$/.test(place))
       const flag = commands.length > 0 ? code(`--${dashed(name)}`) : ''
-      return [flag, commands.length < places.length ? code(key) : '', plain(help), codes(places)]
+      const scope = clusters ? `; only for ${clusters.map((kind) => CLUSTER_KINDS[kind]).join(' or ')}` : ''
+      return [flag, commands.length < places.length ? code(key) : '', plain(help + scope), codes(places)]
     })
     return `## ${heading.slice(0, -1)}\n\n${markdownTable(['flag', 'key', 'meaning', 'taken by'], lines)}`
   })
@@ -25,6 +27,9 @@ export function optionsPage(): string {
 An option is a flag on the command line, and a key in [a suite's cell](../reference/suite-files.md), in [\`run()\`](../reference/library.md)
 and in [vitest](../reference/using-vitest.md), where \`scenario()\` takes the keys of \`run()\`. The defaults are those of \`ordeal run\`.
 [Commands](commands.md) has the defaults of the other commands, and their further flags.
+
+If you repeat a flag that takes one value, the last value counts, and ordeal warns. An option that does not apply to your kind of cluster
+is refused, or gets a warning. So does an option at the top of a suite that applies to none of its cells.
 
 ${sections.join('\n')}`
 }

@@ -9,6 +9,9 @@ on:
     - cron: "17 2 * * *"
 permissions:
   contents: read
+# A test that needs containers fails without an engine, and is not skipped.
+env:
+  ORDEAL_CONTAINERS: required
 jobs:
   shard:
     runs-on: ubuntu-latest

@@ -6,6 +6,7 @@ ordeal-shard:
   timeout: 40m
   services: [docker:28-dind]
   variables:
+    ORDEAL_CONTAINERS: required
     DOCKER_HOST: tcp://docker:2376
     DOCKER_TLS_CERTDIR: /certs
     DOCKER_CERT_PATH: /certs/client

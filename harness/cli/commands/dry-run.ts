@@ -12,7 +12,8 @@ import { placeText } from '../../core/plan/text.ts'
 import type { Repetition } from '../../execute/repetition.ts'
 import { type ProjectPreview, projectPreview } from '../../scenario/attach-option.ts'
 import { type Moment, type Timeline, timelineOf } from '../../scenario/timeline.ts'
-import { print } from '../terminal/output.ts'
+import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
+import { print, printMessage } from '../terminal/output.ts'
 
 /** A plan that repeats forever can have thousands of steps. `--json` has them all. */
 const ROWS_MAX = 200
@@ -23,6 +24,8 @@ const SEARCH_TEXT = `  The crash points depend on the links that the run observe
 `
 
 export async function printDryRun(task: Repetition, isJson: boolean): Promise<void> {
+  if (task.kind === 'run')
+    for (const warning of unfitOptionWarnings(task.prepared.system, task.prepared.scenario)) printMessage(warning)
   const [data, text] = previewOf(task)
   const project =
     task.kind === 'case'

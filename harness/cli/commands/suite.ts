@@ -43,6 +43,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     options.firstSeed === undefined ? randomInt(SEED_COUNT) : integer('first-seed', options.firstSeed, 0, SEED_MAX)
   const ready = await planSuite(path, options)
   const { plan, cells, budgetMs } = ready
+  for (const warning of ready.warnings) printMessage(warning)
   // `--seeds` is a count in `ordeal explore`, so a user may expect a single number to run that many seeds.
   if (/^\d+$/.test(options.seeds ?? ''))
     printMessage(`note: --seeds ${options.seeds} runs only seed ${options.seeds}; a range such as 1..5 runs several`)

@@ -15,6 +15,7 @@ import { EXAMPLES } from './examples.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
 import { withAdvice } from './misplaced-words.ts'
+import { warnOfRepeatedOptions } from './repeated-options.ts'
 import { addRun } from './run-command.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
 import { addBeside, addBisect, addSuite } from './suite-commands.ts'
@@ -70,6 +71,7 @@ function addGuidance(command: Command, path: readonly string[]): void {
       ['\nExamples:', ...examples.map((example) => `  ${ordealCommand()} ${example}`)].join('\n'),
     )
     .configureOutput({ outputError: (message, write) => write(withAdvice(message, command)) })
+  warnOfRepeatedOptions(command)
   for (const child of command.commands) addGuidance(child, [...path, child.name()])
 }
 

@@ -3,7 +3,6 @@ import { type Command, Option } from 'commander'
 import type { Place, Row } from '../../core/option-kinds.ts'
 import { dashed, type OptionName, rowsIn } from '../../core/option-rows.ts'
 import { OPTIONS } from '../../core/options.ts'
-import { printMessage } from '../terminal/output.ts'
 import { collect } from './collect.ts'
 
 export function addTableOptions(command: Command, place: Place): void {
@@ -16,13 +15,5 @@ export function flag(name: OptionName, help = OPTIONS[name].help): Option {
   const { form, placeholder }: Row['kind'] = OPTIONS[name].kind
   const flags = form === 'switch' ? `--${dashed(name)}` : `--${dashed(name)} <${placeholder}>`
   if (form === 'list' || form === 'mapping') return new Option(flags, `${help}; repeatable`).argParser(collect)
-  if (name === 'nemesis') return new Option(flags, help).argParser(lastNemesis)
   return new Option(flags, help).default(name === 'out' ? 'runs' : undefined)
-}
-
-/** Warns that a second `--nemesis` replaces the first, which is easy to miss if one names a plan file and the other a fault. */
-function lastNemesis(value: string, earlier: string | undefined): string {
-  if (earlier !== undefined)
-    printMessage(`warning: only the last --nemesis counts; to have both, write --nemesis ${earlier},${value}`)
-  return value
 }

@@ -30,6 +30,7 @@ import {
   type ScenarioOptions,
   versionOf,
 } from '../../scenario/scenario-options.ts'
+import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
 import { chooseForms, fullName, scenarioNamed } from './choose-forms.ts'
 import { backgroundWorkload, type Chosen, neededBy, nodesFor, type Tested } from './form-needs.ts'
 import { storedProject, systemOfProject } from './own-project.ts'
@@ -71,6 +72,7 @@ export function prepareAttempts(
   const { chosen, leftOut } = chooseForms(names, tested, options)
   const choices = tested.attached === undefined ? choicesOf(tested.system, options, randomSeed) : {}
   const forms = chosen.map((each) => prepareAttempt(tested, each, options, choices))
+  for (const warning of unfitOptionWarnings(tested.system, { attached: tested.attached }, options)) onLeftOut?.(warning)
   for (const { reason, ...each } of leftOut) {
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })

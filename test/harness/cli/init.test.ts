@@ -37,6 +37,12 @@ describe('ordeal init', () => {
     expect(yamlIn(WORKFLOW).on).toHaveProperty('pull_request')
   })
 
+  it('requires containers, so that CI skips no test for lack of an engine', async () => {
+    for (const service of ['github', 'gitlab']) await init('--ci', service)
+    for (const variables of [yamlIn(WORKFLOW).env, yamlIn(JOBS)['ordeal-shard'].variables])
+      expect(variables.ORDEAL_CONTAINERS).toBe('required')
+  })
+
   it('fails a pull request only on what is new, and never makes its own result its baseline', async () => {
     for (const service of ['github', 'gitlab']) await init('--ci', service)
     const { steps } = yamlIn(WORKFLOW).jobs.merge
@@ -77,7 +83,7 @@ describe('ordeal init', () => {
     expect((await init('--ci', 'gitlab', '--system', system)).stdout).not.toContain('add this')
     expect(yamlIn('.gitlab-ci.yml').include).toEqual([{ local: JOBS }])
     const { 'ordeal-shard': shard, 'ordeal-merge': merge } = yamlIn(JOBS)
-    expect([shard.services, 'variables' in shard]).toEqual([services, services !== undefined])
+    expect([shard.services, 'DOCKER_HOST' in shard.variables]).toEqual([services, services !== undefined])
     expect(merge.artifacts.reports.junit).toBe('result/junit.xml')
   })
 

@@ -97,7 +97,7 @@ describe('ordeal run --servers', () => {
   it('warns that it does not limit the servers', async () => {
     const { args } = await store('')
     const { stderr } = await ordealHere([...args, ...'--node-memory 1g --nemesis none --time 1s'.split(' ')])
-    expect(stderr).toContain('warning: --node-memory 1g is ignored')
+    expect(stderr).toContain('warning: --node-memory does not apply')
   })
 
   it('reports at once that the client command does not exist', async () => {

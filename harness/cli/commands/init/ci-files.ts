@@ -16,7 +16,7 @@ export function ciFiles(service: Service, { top, folder }: Repository, needsEngi
       ),
     }
   // GitHub's runners have an engine, whereas GitLab starts one as a service, which needs a privileged runner.
-  const engine = /^ {2}services:.*\n {2}variables:\n(?: {4}.*\n)+/m
+  const engine = /^ +(services|DOCKER_\w+):.*\n/gm
   return {
     [`${top}${GITLAB_JOBS}`]: templateAt('docs/examples/ci/gitlab.yml', (text) =>
       gitlabIn(folder, needsEngine ? text : text.replace(engine, '')),
