@@ -80,14 +80,7 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
       ...(commit && { commit }),
       ...(job && { [JOB_VARIABLE]: job }),
     },
-    cells: cells.map((cell) => ({
-      name: cell.name,
-      line: lineOf(cell.place),
-      identity: cell.identity,
-      ...(cell.options.expect && { expect: cell.options.expect }),
-      ...(cell.options.known && { known: cell.options.known }),
-      ...(cell.seeds && { seeds: cell.seeds }),
-    })),
+    cells: cells.map((cell) => outlineOf(cell, lineOf(cell.place))),
   }
   return {
     plan,
@@ -95,6 +88,11 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
     warnings: suite.warnings,
     budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget),
   }
+}
+
+function outlineOf({ name, identity, seeds, options }: ReadyCell, line: number): SuiteOutline['cells'][number] {
+  const { known, expect } = options
+  return { name, line, identity, ...(known && { known }), ...(expect && { expect }), ...(seeds && { seeds }) }
 }
 
 /** Returns the cell whose name is `only`, or else all cells whose names contain that text. */

@@ -8,7 +8,6 @@ const SERVERS = 'run --dry-run --nemesis none --servers 127.0.0.1:1 --client tru
 
 it.each([
   ['run --dry-run --time 20s --time=30s', ['only the last --time counts']],
-  ['run --dry-run --nemesis kill --nemesis pause', ['join them with a comma']],
   ['run --dry-run --env A=1 --env B=1 --env A=2', ['only the last --env A counts']],
   ['merge --baseline a --baseline b', ['only the last --baseline counts']],
   ['run --dry-run --dry-run --seed 1 --seed 1 --set reads=serializable --set pre-vote=off', []],

@@ -90,7 +90,7 @@ describe('a plan as --nemesis', () => {
 
   it('is reported if a second --nemesis replaces it', async () => {
     const { stderr } = await ordealHere(['run', '--nemesis', 'failover', '--nemesis', 'kill', '--dry-run'])
-    expect(stderr).toContain('write --nemesis failover,kill')
+    expect(stderr).toContain('join them with a comma')
   })
 
   it('may have commas, brackets and apostrophes inside', () => {

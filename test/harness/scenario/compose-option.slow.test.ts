@@ -43,6 +43,20 @@ describe('a compose file', needs(COMPOSE), () => {
   afterEach(() => void vi.unstubAllEnvs())
 
   it.each([
+    ['*Orchid', ''],
+    ['!!int Orchid', ''],
+    [`Orchid\${`, ''],
+    ['a', 'PASSWORD="Orchid'],
+    ['a', 'PASSWORD Orchid!'],
+    ['a', `PASSWORD=Orchid\${`],
+  ])('is refused without quoting the value %s or the .env file "%s"', async (value, variables) => {
+    writeFileSync(compose, `services:\n  a:\n    image: app\n    environment:\n      PASSWORD: ${value}\n`)
+    writeFileSync(join(folder, '.env'), variables)
+    const message = expect.not.stringContaining('Orchid')
+    await expect(readComposeFile(compose)).rejects.toMatchObject({ code: 'COMPOSE_FILE', message })
+  })
+
+  it.each([
     ['/data', true],
     ['kept:/data', true],
     ['kept:/data:ro', false],

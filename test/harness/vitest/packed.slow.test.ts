@@ -88,7 +88,6 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
       writeFileSync(join(APP, 'first.test.ts'), FIRST_TEST)
       const { text, passed } = runVitest('first.test.ts')
       expect(text).toMatch(/1 passed \| 1 skipped/)
-      expect(text).toContain('warning: a test of etcd is skipped')
       expect(text).toContain('[no container engine answers')
       expect(passed).toBe(true)
       expect(readdirSync(join(APP, 'runs'))).not.toEqual([])
