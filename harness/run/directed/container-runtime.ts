@@ -12,6 +12,9 @@ import type { MessagePattern } from '../../core/raft/message.ts'
 import { AsyncHost } from '../drive/async-host.ts'
 import { Clients } from '../drive/clients.ts'
 
+/** Each test of readiness opens a new client, and a client program may need this long to start before it reads the request. */
+const CLIENT_START_MS = 20_000
+
 export class ContainerRuntime implements ScriptRuntime {
   readonly cluster: AsyncCluster
   readonly nowNs: () => number
@@ -129,10 +132,12 @@ export class ContainerRuntime implements ScriptRuntime {
   }
 
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): Promise<readonly boolean[]> {
+    const clients = new Clients(this.cluster, { graceMs: CLIENT_START_MS })
     return Promise.all(
       nodes.map(async (node) => {
         let outcome: Completion | undefined
-        await this.#clients.call({ node, request, deadlineMs }, (completion) => (outcome = completion)).catch(() => {})
+        const call = { node, request, deadlineMs }
+        await clients.call(call, (completion) => (outcome = completion), this.#signal).catch(() => {})
         return outcome?.type === 'ok'
       }),
     )

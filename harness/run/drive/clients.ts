@@ -16,6 +16,8 @@ const GRACE_MS = 100
 type ClientOptions = {
   /** If the clients follow the leader, an error does not name the node at which a client began. */
   readonly followsLeader?: boolean
+  /** The time past its deadline after which a call is given up. */
+  readonly graceMs?: number
   /** This function learns that a call of the process may have waited for its client to start. */
   readonly onStarting?: (process: number) => void
 }
@@ -86,7 +88,7 @@ export class Clients {
     const { request, deadlineMs, session } = call
     const late = Promise.withResolvers<'late'>()
     const giveUp = (): void => late.resolve('late')
-    const timer = setTimeout(giveUp, signal?.aborted ? 0 : deadlineMs + GRACE_MS)
+    const timer = setTimeout(giveUp, signal?.aborted ? 0 : deadlineMs + (this.#options.graceMs ?? GRACE_MS))
     signal?.addEventListener('abort', giveUp)
     try {
       const answer = await Promise.race([this.#invoke(client, call), late.promise])

@@ -149,8 +149,18 @@ describe('the script runtime for containers', () => {
       WRITE,
       100,
     )
-    await vi.advanceTimersByTimeAsync(10_000)
+    await vi.advanceTimersByTimeAsync(30_000)
     expect(await answers).toEqual([true, false, false])
+  })
+
+  it('finds a node ready although its client takes longer to start than the request may take', async () => {
+    vi.useFakeTimers()
+    onTestFinished(() => vi.useRealTimers())
+    const invoke = () => new Promise((resolve) => setTimeout(resolve, 5_000, { type: 'ok' }))
+    const cluster = { ...scriptCluster(1), open: () => ({ invoke, close: async () => {} }) }
+    const answers = new ContainerRuntime(cluster, () => 0, new AbortController().signal).answers(['n1'], WRITE, 1_000)
+    await vi.advanceTimersByTimeAsync(5_000)
+    expect(await answers).toEqual([true])
   })
 
   it('stops the script with the error of the client if a step that must succeed does not', async () => {
