@@ -7,14 +7,15 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import { BUILT_IN_FAMILIES, FAULT_FAMILIES, REPLACEABLE_FAMILIES } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES, REPLACEABLE_FAMILIES } from '../../nemesis/index.ts'
+import { checkParameters } from '../../nemesis/own-parameters.ts'
 import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { PORT_NAMES } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
-import { EVERY_TARGET, type Fault } from '../core/faults/fault.ts'
+import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
-import { declaredParameters, readParameter } from '../core/plan/declaration.ts'
+import { declaredParameters } from '../core/plan/declaration.ts'
 import { quoted } from '../core/replay-command.ts'
 import { defaultExport, importModule, isScript, type Module } from './import-plugin.ts'
 import { nonEmpty, requireShape } from './shape.ts'
@@ -266,16 +267,6 @@ function guardFamily(family: FaultFamily, path: string): FaultFamily {
     verify: guard('verify', checksSchema, family.verify),
     heal: guard('heal', stepsSchema, family.heal),
   }
-}
-
-/** Returns the fault if its parameters are as declared. A drawn fault is not complete, because a plan may add required ones. */
-function checkParameters(family: FaultFamily, fault: Fault, isComplete = false): Fault {
-  const declared = declaredParameters(family)
-  // A copy of a built-in family inherits its declaration, but may give the parameters other meanings.
-  if (BUILT_IN_FAMILIES.some(({ parameters }) => parameters === declared)) return fault
-  for (const [name, { isRequired }] of Object.entries(declared))
-    if (name in fault.parameters || (isRequired && isComplete)) readParameter(fault, declared, name)
-  return fault
 }
 
 function check(schema: v.GenericSchema, value: unknown, what: string): void {

@@ -8,6 +8,7 @@
  */
 
 import { faultFamily, knownFamily } from '../../../nemesis/index.ts'
+import { withParametersChecked } from '../../../nemesis/own-parameters.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
@@ -104,7 +105,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     load: loadOf(parts, seed),
     seed,
     roles: parts.system.roles,
-    family: (type) => families.find((family) => family.type === type) ?? knownFamily(type),
+    family: (type) => families.map(withParametersChecked).find((family) => family.type === type) ?? knownFamily(type),
   })
   const { verbs, load } = conductor
   const { notes, tell } = newNotes(onStep)

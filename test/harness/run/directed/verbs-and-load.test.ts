@@ -16,6 +16,8 @@ const system = systemNamed('raft-kv')
 const LOAD = { workload: 'register', rate: 100, concurrency: 6 }
 const FORM = { name: 'only', nodes: 3, by: 'packets', summary: 'a sample' } as const
 
+const FREEZE = { ...pause, type: 'freeze', parameters: { gapMs: { min: 0, max: 100, help: 'The gap.' } } }
+
 type Options = Partial<DirectedScenario> & { readonly bug?: string }
 
 function attempt(script: (context: ScriptContext) => Script, { bug = 'none', ...fields }: Options = {}) {
@@ -129,7 +131,7 @@ describe('the verbs of plans in a script', () => {
 
   it('take a family of the user', () => {
     const { faults } = attempt(function* ({ t }) {
-      yield* t.fault({ ...pause, type: 'freeze' }, 'n1', { for: '1s' })
+      yield* t.fault(FREEZE, 'n1', { for: '1s', gap: '100ms' })
     })
     expect(faults).toEqual(['applied freeze n1', 'healed freeze n1'])
   })
@@ -154,6 +156,7 @@ describe('the verbs of plans in a script', () => {
   it.each([
     ['a misspelt node', (t) => t.kill('leadr'), /leadr/],
     ['a family that the cluster lacks', (t) => t.cpu('n1'), /needs CPU limits/],
+    ['a parameter outside its declared range', (t) => t.fault(FREEZE, 'n1', { gap: '1s' }), /to 100ms, but got 1s/],
     ['a verb without yield*', (t) => t.kill('n1') && t.wait('1s'), /never executed/],
   ])('are refused for %s, instead of being tried again', (_, step, message) => {
     const script = function* ({ t }) {
