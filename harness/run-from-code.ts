@@ -36,13 +36,13 @@ export type RunOptions = RunDefinition & {
  */
 export async function run(options: RunOptions = {}): Promise<FinishedRun> {
   try {
-    return await planAndExecute(options)
+    return await prepareAndExecute(options)
   } catch (error) {
     throw withPagesInHint(error)
   }
 }
 
-async function planAndExecute(options: RunOptions): Promise<FinishedRun> {
+async function prepareAndExecute(options: RunOptions): Promise<FinishedRun> {
   refuseUnknownKeys('run()', options, 'run()', ['signal', 'onProgress', 'onMessage'])
   const { seed = randomSeed(), out = 'runs', signal, onProgress, onMessage, ...definition } = options
   const preparer = await loadRunPreparer({ ...asTyped(checked(definition)), seed: String(seed) })

@@ -26,7 +26,7 @@ const RUNS: readonly Place[] = ['run', 'bisect', 'run()', 'run cell']
 const DIRECTED: readonly Place[] = ['guarantees', 'guarantee()', 'scenario cell']
 const EVERYWHERE: readonly Place[] = [...RUNS, ...DIRECTED, 'campaign cell']
 const OUTSIDE_SUITES = EVERYWHERE.filter((place) => !CELLS.includes(place))
-/** `ordeal bisect` chooses the images of the nodes itself. */
+/** `ordeal bisect` chooses the images itself, starts its own clusters, and expects no verdict. */
 const NOT_BISECT = [...RUNS, ...DIRECTED].filter((place) => place !== 'bisect')
 
 /** The levels of how aggressive a fault rotation is. nemesis/schedule/intensity.ts defines them. */

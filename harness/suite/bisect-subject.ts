@@ -45,18 +45,18 @@ export async function runnerOf(
       'SCENARIO_AND_OPTIONS',
       `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
     )
-  const plan = await prepareStoredRun(subjectName, trustPlugins)
-  const { version: _, image: __, sameImages: ___, expect: ____, ...stored } = plan.scenario
+  const prepared = await prepareStoredRun(subjectName, trustPlugins)
+  const { version: _, image: __, sameImages: ___, expect: ____, ...stored } = prepared.scenario
   if (stored.attached !== undefined)
     throw new UsageError(
       'BAD_OPTION',
       `${subjectName} tested a cluster of your own, so ordeal cannot change its version`,
     )
   const scenario = { ...stored, ...tested }
-  checkScenario(scenario, plan, plan.faultPlans)
+  checkScenario(scenario, prepared, prepared.faultPlans)
   return {
     firstSeed: stored.seed,
-    run: (seed, context) => runAsCell({ ...plan, scenario: { ...scenario, seed } }, context),
+    run: (seed, context) => runAsCell({ ...prepared, scenario: { ...scenario, seed } }, context),
   }
 }
 
