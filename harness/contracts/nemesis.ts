@@ -5,7 +5,7 @@
  */
 
 import type { Fault, Target } from '../core/faults/fault.ts'
-import type { DeclaredParameters } from '../core/plan/declaration.ts'
+import type { DeclaredParameters, OtherData } from '../core/plan/declaration.ts'
 import type { Random } from '../core/random.ts'
 import type { PortCheck, PortName, PortStep } from './ports.ts'
 
@@ -94,7 +94,7 @@ export type FaultFamily = {
   /** The family that a plan must have applied to a node before this one, as `backup` must precede `restore`. */
   readonly comesAfter?: string
   /** The valid values and the help of each parameter, such as `{ gapMs: { min: 0, max: 5_000, help: 'The time between kills.' } }`. */
-  readonly parameters?: DeclaredParameters
+  readonly parameters?: DeclaredParameters | OtherData
   /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
   /**

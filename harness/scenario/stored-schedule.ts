@@ -1,4 +1,5 @@
 /** Decides which random faults a stored run repeats: those of its schedule.json, which a user may have edited. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -13,6 +14,7 @@ import type { PlannedFault } from '../core/faults/fault.ts'
 import { parseSchedule, SCHEDULE_HINT } from '../core/faults/schedule-file.ts'
 import { unknownName } from '../core/nearest.ts'
 import { nodesOfScenario } from '../core/node-names.ts'
+import { declaredParameters } from '../core/plan/declaration.ts'
 import { parametersOf } from '../core/plan/parameters.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
@@ -111,11 +113,11 @@ function checkParameters({ id, fault }: PlannedFault, family: FaultFamily, nodes
     const lasting = i % 2 === 0 ? family.planLasting?.(random, fault.target) : undefined
     return (lasting ?? family.plan(random, fault.target)).parameters
   })
-  const undrawn = [...parametersOf(family).keys()].filter((name) => !family.parameters?.[name]?.needsRealFiles)
+  const undrawn = [...parametersOf(family).keys()].filter((name) => !declaredParameters(family)[name]?.needsRealFiles)
   const names = [...new Set([...draws.flatMap((draw) => Object.keys(draw)), ...undrawn])]
   for (const [name, value] of Object.entries(fault.parameters)) {
     if (!names.includes(name)) throw unknownName('SCHEDULE_FORMAT', `parameter of ${family.type}:`, name, names)
-    if ('example' in Object(family.parameters?.[name])) continue
+    if ('example' in Object(declaredParameters(family)[name])) continue
     const examples = [
       ...new Set([...draws.map((draw) => draw[name]), ...(parametersOf(family).get(name) ?? [])]),
     ].filter((each) => each !== undefined)

@@ -5,7 +5,7 @@
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { whySimulatorLacks } from '../../harness/core/faults/disk-faults.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
-import { readParameter } from '../../harness/core/plan/declaration.ts'
+import { declaredParameters, readParameter } from '../../harness/core/plan/declaration.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 
@@ -29,7 +29,7 @@ export function whyNeverSimulated(family: Family): string | undefined {
 /** Returns why the simulator cannot inject this fault, or undefined if it can. */
 export function whyNotSimulated(family: Family, applied: AppliedFault): string | undefined {
   const steps = family.apply(applied).filter((step) => 'port' in step && step.port === 'disk')
-  const ignored = Object.keys(applied.fault.parameters).find((name) => family.parameters?.[name]?.needsRealFiles)
+  const ignored = Object.keys(applied.fault.parameters).find((name) => declaredParameters(family)[name]?.needsRealFiles)
   if (ignored !== undefined) return `'${ignored}' needs real files, which simulated nodes do not have`
   return steps.map(whySimulatorLacks).find((why) => why !== undefined)
 }

@@ -5,7 +5,7 @@
 import type { Units } from '../../harness/core/amount.ts'
 import { NANOSECONDS } from '../../harness/core/duration.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../../harness/core/faults/disk-faults.ts'
-import { helpText, type Parameter } from '../../harness/core/plan/declaration.ts'
+import { declaredParameters, helpText, type Parameter } from '../../harness/core/plan/declaration.ts'
 import * as grammar from '../../harness/core/plan/grammar.ts'
 import { type Planner, parameterKeys, parametersOf } from '../../harness/core/plan/parameters.ts'
 import { shortName, unitOf } from '../../harness/core/plan/quantity.ts'
@@ -105,7 +105,7 @@ function valueSchemas(parameter: Parameter, drawn: readonly unknown[] = []): rea
 
 function parametersSchemas(owner: Planner): Schemas {
   const schemaOf = (key: string): Schema => {
-    const meant = Object.entries(owner.parameters ?? {}).filter(([name]) => key === name || key === shortName(name))
+    const meant = Object.entries(declaredParameters(owner)).filter(([name]) => key === name || key === shortName(name))
     if (meant.length === 0) throw new Error(`Declare '${key}' in the \`parameters\` of ${owner.type}.`)
     const values = meant.flatMap(([name, parameter]) => {
       const unit = unitOf(name)

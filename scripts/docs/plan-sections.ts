@@ -1,7 +1,7 @@
 /** Generates the sections of docs/generated/nemeses.md that are about plans. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { helpText, validValuesText } from '../../harness/core/plan/declaration.ts'
+import { declaredParameters, helpText, validValuesText } from '../../harness/core/plan/declaration.ts'
 import { VERBS } from '../../harness/core/plan/grammar.ts'
 import { shortName } from '../../harness/core/plan/quantity.ts'
 import { loadPlanFile } from '../../harness/plugins/plan-file.ts'
@@ -14,7 +14,7 @@ export function parametersSection(): string {
   const rows = new Map<string, { readonly cells: readonly string[]; readonly families: string[] }>()
   const verbs = Object.entries(VERBS).map(([type, verb]) => ({ ...verb, type }))
   for (const family of [...BUILT_IN_FAMILIES, ...MISHAPS, ...verbs])
-    for (const [name, parameter] of Object.entries(family.parameters ?? {})) {
+    for (const [name, parameter] of Object.entries(declaredParameters(family))) {
       const cells = [
         codes([...new Set([shortName(name), name])]),
         plain(validValuesText(name, parameter)),

@@ -3,7 +3,7 @@
  * harness/contracts/, so these folders cannot import them, and get what they must know about them in this way.
  */
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { DeclaredParameters, Parameter } from '../../harness/core/plan/declaration.ts'
+import { type DeclaredParameters, declaredParameters, type Parameter } from '../../harness/core/plan/declaration.ts'
 import { methodName, VERBS, type VerbDeclaration } from '../../harness/core/plan/grammar.ts'
 import { parametersOf } from '../../harness/core/plan/parameters.ts'
 import { shortName } from '../../harness/core/plan/quantity.ts'
@@ -67,7 +67,7 @@ ${indent(rows)}
 
 function alwaysTakes(family: FaultFamily, kind: string): boolean {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
-  const required = [...parametersOf(family)].filter(([name]) => family.parameters?.[name]?.isRequired)
+  const required = [...parametersOf(family)].filter(([name]) => declaredParameters(family)[name]?.isRequired)
   const samples = Object.fromEntries(required.map(([name, [sample = null]]) => [name, sample]))
   const random = Random.stream(0, 'steps')
   return Array.from({ length: DRAWS }, () => family.plan(random, random.pick(family.targets))).every((drawn, id) => {
@@ -107,7 +107,7 @@ function verbMethod([verb, { help, takes, keys = [], parameters }]: [string, Ver
 
 function asVerb({ type, summary, parameters }: FaultFamily): [string, VerbDeclaration] {
   const help = `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`
-  return [type, { help, keys: ['for', 'flap'], ...(parameters && { parameters }) }]
+  return [type, { help, keys: ['for', 'flap'], ...(parameters && { parameters: declaredParameters({ parameters }) }) }]
 }
 
 function optionsName(parameters: DeclaredParameters = {}): string {

@@ -64,6 +64,10 @@ describe("the declared parameters of a user's family", () => {
 describe('a family without a declaration of its own', () => {
   it.each([
     ['keeps other data under `parameters`', `parameters: { percent: 1, other: null }, ${drawing('{ percent: 1 }')}`],
+    [
+      'describes them in its own way',
+      `parameters: { percent: { help: 'P.', usual: 1 } }, ${drawing('{ percent: 1 }')}`,
+    ],
     ['inherits a built-in declaration', "parameters: FAULT_FAMILIES.find(({ type }) => type === 'cpu').parameters"],
     ['gives examples in `moreParameters`', 'moreParameters: { percent: [1] }'],
   ])('takes any number if it %s', async (_, fields) => {

@@ -20,7 +20,7 @@ import type { Workload } from '../../contracts/workload.ts'
 import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { AIMED } from '../../core/plan/aimed.ts'
-import { type DeclaredParameters, declaredParameters, helpText, validValuesText } from '../../core/plan/declaration.ts'
+import { declaredParameters, helpText, validValuesText } from '../../core/plan/declaration.ts'
 import { VERBS } from '../../core/plan/grammar.ts'
 import { shortName } from '../../core/plan/quantity.ts'
 import { SCENARIOS } from '../../directed/index.ts'
@@ -159,7 +159,7 @@ function familyDetails(family: FaultFamily): string {
   ].join('')
 }
 
-function parametersText(owner: { readonly parameters?: DeclaredParameters }): string {
+function parametersText(owner: { readonly parameters?: unknown }): string {
   const rows = Object.entries(declaredParameters(owner)).flatMap(([name, parameter]) => [
     [shortName(name), validValuesText(name, parameter)],
     ['', helpText(parameter)],

@@ -29,13 +29,21 @@ type ValueOf<P> = P extends { choices: readonly (infer Choice)[] }
     : Text<P>
 type Text<P> = P extends { mayBeList: boolean } ? string | readonly string[] : string
 
-/** An older family of a user may keep data of its own under `parameters`, so only a table with a `help` counts as a declaration. */
-export function declaredParameters({
-  parameters = {},
-}: {
-  readonly parameters?: DeclaredParameters
-}): DeclaredParameters {
-  return Object.values(parameters ?? {}).some((each) => each?.help !== undefined) ? parameters : {}
+/**
+ * A user's family may keep data of its own under `parameters`. Any value fits this type, but unlike with `unknown`, the compiler
+ * still checks an object literal as a declaration.
+ */
+export type OtherData = { valueOf(): unknown } | null | undefined
+
+/** Returns `parameters` if it is a declaration, which shows in an entry that has both a `help` and valid values. */
+export function declaredParameters({ parameters }: { readonly parameters?: unknown }): DeclaredParameters {
+  const isDeclared = (entry: object) =>
+    'help' in entry && ['min', 'max', 'choices', 'example'].some((key) => key in entry)
+  return Object.values(parameters ?? {})
+    .map(Object)
+    .some(isDeclared)
+    ? (parameters as DeclaredParameters)
+    : {}
 }
 
 export function isValid(parameter: Parameter, value: Json | undefined): boolean {

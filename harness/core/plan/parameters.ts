@@ -6,7 +6,7 @@
 import type { Fault, Target } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import { Random } from '../random.ts'
-import { type DeclaredParameters, declaredParameters, type Parameter } from './declaration.ts'
+import { declaredParameters, type Parameter } from './declaration.ts'
 import { LASTING_KEYS, TIMING_KEYS } from './grammar.ts'
 import { parseQuantity, shortName, type Unit, unitOf } from './quantity.ts'
 import type { Place } from './step.ts'
@@ -17,7 +17,7 @@ export type Parameters = Fault['parameters']
 /** The fields of a FaultFamily that reveal its parameters. A verb has only the first two. */
 export type Planner = {
   readonly type: string
-  readonly parameters?: DeclaredParameters
+  readonly parameters?: unknown
   readonly targets?: readonly Target[]
   plan?(random: Random, target: Target): Fault
   planLasting?(random: Random, target: Target): Fault

@@ -31,10 +31,28 @@ const intensity: Scenario['intensity'] = any
 type Missing = Scenario['maxOutage']
 `
 
-it('the compiler demands the trust of a row, and knows the shipped names while it accepts any other', () => {
+const FAMILIES = `
+import type { FaultFamily, Verbs } from 'ordeal'
+declare const [base, t]: [FaultFamily, Verbs]
+// These families were valid before a family could declare its parameters.
+const withData = { ...base, parameters: { gapMs: 100 } }
+const withNames: FaultFamily & { parameters: string[] } = { ...base, parameters: ['gapMs'] }
+const withType: FaultFamily & { parameters: { gapMs: number } } = { ...base, parameters: { gapMs: 100 } }
+const older: FaultFamily[] = [withData, withNames, withType]
+t.fault(withData, 'n1', { gap: '1s' })
+const declaring = { ...base, parameters: { signal: { choices: ['HUP', 'INT'], help: 'The signal.' } } } satisfies FaultFamily
+t.fault(declaring, 'n1', { signal: 'HUP' })
+// @ts-expect-error A step must keep to the declaration.
+t.fault(declaring, 'n1', { signal: 1 })
+// @ts-expect-error A declaration needs its help.
+const helpless: FaultFamily = { ...base, parameters: { gapMs: { min: 0, max: 1 } } }
+`
+
+it('the compiler checks rows of options and declared parameters, and still accepts any name and older families', () => {
   const snippets = [
     { file: 'harness/core/trial-rows.ts', code: ROWS },
     { file: 'names.ts', code: NAMES },
+    { file: 'families.ts', code: FAMILIES },
   ]
   expect(typeErrors(snippets)).toBe('')
 }, 60_000)
