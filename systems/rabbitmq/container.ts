@@ -25,7 +25,8 @@ const ERLANG = [
  * Debian's `rabbitmq-server` on the PATH goes through su, so signals would not reach the server. The real script is in
  * this folder. The official image has the real script on its PATH.
  */
-export const FIND_SERVER = 'PATH=/usr/lib/rabbitmq/bin:$PATH'
+const SCRIPTS = '/usr/lib/rabbitmq/bin'
+export const FIND_SERVER = `PATH=${SCRIPTS}:$PATH`
 
 /**
  * The official image's entry point is not used, because it changes the user, which a node has no right to do. The
@@ -69,6 +70,8 @@ export function container(layout: ClusterLayout, node: NodeAddress): ContainerSp
       RABBITMQ_ENABLED_PLUGINS_FILE: '/tmp/enabled_plugins',
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: ERLANG.join(' '),
       ...(flags !== undefined && { RABBITMQ_FEATURE_FLAGS: flags }),
+      // Debian's `rabbitmqctl` also goes through su, which a node has no right to use.
+      ORDEAL_EXEC_PATH: SCRIPTS,
       ORDEAL_CONFIGURATION: configuration(layout),
       // The cookie is unique to the run, so nodes of another run that reach this address are rejected.
       ORDEAL_COOKIE: `ordeal-${layout.run}`,

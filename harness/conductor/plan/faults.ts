@@ -286,7 +286,7 @@ export class PlanFaults {
     if (!fault.isConfirmed)
       this.#log.doubt(
         fault.origin,
-        `no measurement confirmed '${fault.text}' on ${fault.hit.join(', ')}`,
+        `no measurement confirmed '${fault.text}' on ${fault.hit.join(', ')}${outputOf(fault.family, measured)}`,
         'The table of faults shows what was measured.',
       )
     this.#set(fault, 'steady')
@@ -303,6 +303,13 @@ export class PlanFaults {
     yield* measuring.join()
     fault.countFlaps?.(flaps)
   }
+}
+
+/** Returns what the commands of a fault printed on their nodes, which usually says why they failed. */
+function outputOf({ needs }: FaultFamily, measured: Measured): string {
+  const byNode = measured.find((each) => each?.holds === false)?.detail
+  if (!needs.includes('inside') || typeof byNode !== 'object' || byNode === null) return ''
+  return ` (${[...new Set(Object.values(byNode))].join('; ')})`
 }
 
 export function isEnding({ state }: ActiveFault): boolean {

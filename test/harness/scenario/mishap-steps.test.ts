@@ -14,7 +14,7 @@ function nodesOf(ran = []) {
   return NAMES.map((name) => ({
     name,
     server: {
-      inspect: async () => ({ Mounts: name === 'n3' ? Mounts : [] }),
+      inspect: async () => ({ Config: {}, Mounts: name === 'n3' ? Mounts : [] }),
       exec: async ({ Cmd }) =>
         ran.push(Cmd) && { start: async () => [], inspect: async () => ({ ExitCode: name === 'n3' ? 0 : 127 }) },
     },
@@ -58,4 +58,14 @@ it('a command gets its secret only when it runs', async ({ onTestFinished }) => 
   const ran = []
   await new InsidePort(nodesOf(ran)).perform({ do: 'run', nodes: ['n3'], command: ['login', '{secret:LOGIN_OF_TEST}'] })
   expect(ran).toEqual([['login', 'open-sesame-7']])
+})
+
+it.each([
+  [['ORDEAL_EXEC_PATH=/tools', 'PATH=/bin'], ['PATH=/tools:/bin']],
+  [['PATH=/bin'], []],
+])('a command in a container with %j gets the variables %j', async (Env, expected) => {
+  const given = []
+  const server = { inspect: async () => ({ Config: { Env } }), exec: async (options) => given.push(options.Env) }
+  await new InsidePort([{ name: 'n1', server }]).perform({ do: 'run', nodes: ['n1'], command: ['rabbitmqctl'] })
+  expect(given).toEqual([expected])
 })

@@ -84,10 +84,19 @@ async function run({ server }: DockerNode, stored: readonly string[]): Promise<O
   // Register the secrets that the command uses, since it may print one whose variable name does not look like that of a secret.
   for (const [, name = ''] of stored.join(' ').matchAll(PLACEHOLDER)) noteSecret(name, process.env[name] ?? '')
   const command = stored.map((word) => restoreSecrets(word, process.env))
-  const result = await Promise.race([execIn(server, command), sleep(DEADLINE_MS, undefined, { ref: false })])
+  const Env = pathOverride((await server.inspect()).Config.Env ?? [])
+  const result = await Promise.race([execIn(server, command, { Env }), sleep(DEADLINE_MS, undefined, { ref: false })])
   if (result === undefined) return { holds: false, detail: `it still ran after ${DEADLINE_MS / 1000} s` }
   return {
     holds: result.exitCode === 0,
     detail: [`exit code ${result.exitCode}`, printed(result)].filter(Boolean).join(': '),
   }
+}
+
+/** Puts the container's ORDEAL_EXEC_PATH in front of its PATH. A system cannot set PATH itself, because each image has its own. */
+function pathOverride(environment: readonly string[]): string[] {
+  const folders = ['ORDEAL_EXEC_PATH=', 'PATH='].map((name) =>
+    environment.find((entry) => entry.startsWith(name))?.slice(name.length),
+  )
+  return folders.includes(undefined) ? [] : [`PATH=${folders.join(':')}`]
 }
