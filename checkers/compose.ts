@@ -58,6 +58,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   isolation: 1,
   election: 1,
   isUnfenced: 1,
+  forbidsOverlap: 1,
   asksOnlyDurability: 1,
   effects: 1,
   isNotRecovered: 1,

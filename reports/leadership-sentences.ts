@@ -5,12 +5,13 @@ import { count, counted } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 
 /** Returns no rows for other workloads. */
-export function leadershipRows({ results }: RunRecord): readonly Row[] {
+export function leadershipRows({ results, verdict }: RunRecord): readonly Row[] {
   const figures = figuresOf(results)
   if (figures === undefined) return []
   const { elections, messages, overlapMs, leaderlessMs, longestLeaderlessMs, effects } = figures
   const cost = messages === undefined ? '' : `, ${counted(messages, 'message')}`
   const stale = `${count(figures.staleEffectsUnfenced)} without fencing, ${count(figures.staleEffectsFenced)} with`
+  const needsFencing = verdict === 'valid' && figures.staleEffectsUnfenced > figures.staleEffectsFenced
   return [
     { label: 'elections', text: `${counted(elections, 'new leader')}${cost}` },
     {
@@ -18,5 +19,8 @@ export function leadershipRows({ results }: RunRecord): readonly Row[] {
       text: `two for ${count(overlapMs)} ms, none for ${count(leaderlessMs)} ms (longest ${count(longestLeaderlessMs)} ms)`,
     },
     { label: 'resource', text: `${counted(effects, 'write')}; stale and accepted: ${stale}` },
+    ...(needsFencing
+      ? [{ label: 'fencing', text: 'assumed; if your resource checks no tokens, use --set fencing=off' }]
+      : []),
   ]
 }

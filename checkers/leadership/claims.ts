@@ -6,6 +6,7 @@
 import type { Claim } from '../../harness/core/election.ts'
 import type { Answer, Tenure } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
+import { beganDeposed } from './falling-tokens.ts'
 import { at, finding } from './finding.ts'
 
 export function twoLeaders(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
@@ -37,7 +38,13 @@ export function tokenWentBack(tenures: readonly Tenure[], tokenName: string): An
   return undefined
 }
 
-export function overlap(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
+/** With `onlyDeposed`, an overlap counts only if one of the nodes had been replaced before it began to lead. */
+export function overlap(
+  tenures: readonly Tenure[],
+  claims: readonly Answer<Claim>[],
+  tokenName: string,
+  onlyDeposed = false,
+): Anomaly | undefined {
   let running: Tenure[] = []
   for (const tenure of tenures) {
     const { node, token, first, last } = tenure
@@ -48,7 +55,11 @@ export function overlap(tenures: readonly Tenure[], tokenName: string): Anomaly 
       const both = `${other.node} (${tokenName} ${other.token}) and ${node} (${tokenName} ${token})`
       const sentence = `${both} both believed that they led, from ${at(first.completedNs)} to ${at(untilNs)}`
       const isEnclosed = other.first.completed < first.invoked
-      return finding('overlap', sentence, [other.first, other.last, first, isEnclosed ? first : last])
+      const older = token < other.token ? tenure : other
+      const cause = beganDeposed(claims, older.node, older.token, tokenName)
+      const witness = [other.first, other.last, first, isEnclosed ? first : last]
+      if (cause !== undefined) return finding('overlap', `${sentence}. ${cause}`, witness)
+      if (!onlyDeposed) return finding('overlap', sentence, witness)
     }
     running.push(tenure)
   }

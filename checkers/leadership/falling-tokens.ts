@@ -49,3 +49,21 @@ export function lowTokenRemains(claims: readonly Answered[], tokenName: string):
   if (leader === undefined || second !== undefined || higher === undefined) return undefined
   return `${leader.node} led at the end with ${tokenName} ${tokenOf(leader)}, although ${higher.node} had led with ${tokenName} ${tokenOf(higher)}`
 }
+
+/**
+ * Returns a sentence if the node began to lead with this token only after a higher token had been used. The node must have denied
+ * leading in between, because it may otherwise have led unobserved.
+ */
+export function beganDeposed(
+  claims: readonly Answered[],
+  node: string,
+  token: number,
+  tokenName: string,
+): string | undefined {
+  const first = claims.find((claim) => claim.node === node && claim.value.token === token)
+  const successor = claims.find((claim) => claim.node !== node && tokenOf(claim) > token)
+  if (first === undefined || successor === undefined) return undefined
+  const between = claims.filter(({ invoked, completed }) => successor.completed < invoked && completed < first.invoked)
+  if (!between.some((claim) => claim.node === node && claim.value.token === null)) return undefined
+  return `${node} began to lead with the old ${tokenName} ${token}, after ${successor.node} had led with ${tokenOf(successor)}`
+}

@@ -49,14 +49,16 @@ function check(history: History, run: RunFacts): CheckResult {
   const skewed = firstClockFault(history, ownFamilies, election.leaseMayEndUnder)
   const beforeSkew = claims.filter(({ completed }) => completed < skewed)
   const early = leaseEndedEarly(beforeSkew, tokenName)
+  // Without fencing, every write of such a leader is stale, but the clients may have sent none, as in the final phase.
+  const deposed = isUnfenced && stale === undefined ? overlap(tenures, claims, tokenName, true) : undefined
   const findings = [
     [twoValuesChosen(commits, history), guardsCommits],
     [twoLeaders(tenures, tokenName), hasUniqueTokens],
     [deposedLeaderCommits(commits, tokenName), guardsCommits],
     [tokenWentBack(tenures, tokenName) ?? tokenUsedAgain(claims, tokenName), hasUniqueTokens],
     [early ?? leaseEndedEarly(claims, tokenName), early !== undefined],
-    [stale && staleEffectFinding(stale, tokenName, !isUnfenced), isUnfenced || hasUniqueTokens],
-    [overlap(tenures, tokenName), isExclusive],
+    [stale && staleEffectFinding(stale, claims, tokenName, !isUnfenced), isUnfenced || hasUniqueTokens],
+    [deposed ?? overlap(tenures, claims, tokenName), deposed !== undefined || isExclusive || run.forbidsOverlap],
     [isBoundExact && late, true],
   ] as const
   const anomalies = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && isRuledOut ? [anomaly] : []))

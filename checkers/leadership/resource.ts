@@ -3,8 +3,10 @@
  * refuses a token below the highest that it has accepted, as with Chubby's sequencers (Burrows 2006). No node depends
  * on its answers, so one history can be evaluated both with and without fencing.
  */
+import type { Claim } from '../../harness/core/election.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
+import { beganDeposed } from './falling-tokens.ts'
 import { at, finding } from './finding.ts'
 
 /** A write by a deposed leader. `successor` is the first write of the leader that had replaced it. */
@@ -29,10 +31,16 @@ export function staleEffects(writes: readonly Answer<number>[], isFenced: boolea
   return stale
 }
 
-export function staleEffectFinding({ write, successor }: StaleEffect, tokenName: string, isFenced: boolean): Anomaly {
+export function staleEffectFinding(
+  { write, successor }: StaleEffect,
+  claims: readonly Answer<Claim>[],
+  tokenName: string,
+  isFenced: boolean,
+): Anomaly {
+  const cause = beganDeposed(claims, write.node, write.value, tokenName)
   const sentence =
     `${successor.node} wrote to the resource with ${tokenName} ${successor.value} at ${at(successor.completedNs)}. ` +
     `${isFenced ? 'Despite' : 'Without'} fencing, the resource accepted a write of ${write.node} with ${tokenName} ${write.value} ` +
     `at ${at(write.completedNs)}`
-  return finding('stale-effect', sentence, [successor, write])
+  return finding('stale-effect', cause === undefined ? sentence : `${cause}. ${sentence}`, [successor, write])
 }

@@ -54,6 +54,8 @@ export type RunFacts = {
    * with stale tokens too.
    */
   readonly isUnfenced?: true
+  /** If set, two nodes must never lead at once, whatever the system promises. */
+  readonly forbidsOverlap?: true
   /** If set, the run asks only whether an acknowledged write was lost, and not for linearizability. */
   readonly asksOnlyDurability?: true
   /** How accepted requests must be processed, such as exactly once and in order. Only workloads with the checker `eventually` have it. */

@@ -25,7 +25,7 @@ export function settingSentences(tested: Tested, violation?: Violation, stored?:
 }
 
 function unfenced({ settings }: Tested): readonly string[] {
-  return settings['fencing'] === 'off' ? ['With fencing=off, no election can stop a delayed write.'] : []
+  return settings['fencing'] === 'off' ? ['With fencing=off, the resource does not check tokens.'] : []
 }
 
 /** Returns true if a documented guarantee or limitation concerns the violation's faults and, if one is given, its `anomaly`. */

@@ -55,6 +55,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),
     ...(scenario.settings['fencing'] === 'off' && { isUnfenced: true }),
+    ...(scenario.settings['overlap'] === 'forbidden' && { forbidsOverlap: true }),
     ...(check === 'durability' && workload.options?.['check'] && { asksOnlyDurability: true }),
     ...(workload.checkers.includes(EVENTUALLY) && { effects: effectRulesOf(scenario.settings) }),
     ...(scenario.maxOutageMs !== undefined && { maxOutageMs: scenario.maxOutageMs }),

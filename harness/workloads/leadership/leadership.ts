@@ -23,6 +23,13 @@ export const leadership: Workload = {
       values: ['on', 'off'],
       default: 'on',
     },
+    overlap: {
+      summary:
+        'forbidden: two nodes must never believe at once that they lead; as-promised: only if the system promises that',
+      values: ['as-promised', 'forbidden'],
+      default: 'as-promised',
+      omitsDefault: true,
+    },
   },
   pace: { workersPerNode: 2, rate: 100 },
   // Every node needs a worker, or a leader could go unnoticed. Commits need a second worker.

@@ -283,3 +283,34 @@ describe('lease-expiry', () => {
     expect(goneAt(5, 20).verdict).toBe('unknown')
   })
 })
+
+describe('a leadership that begins with an old token', () => {
+  const deniesAt = (ms) => [
+    leads('n1', ms, null),
+    leads('n2', 10, 2),
+    act('n2', 11, 2),
+    leads('n1', 30, 1),
+    act('n1', 31, 1),
+    leads('n2', 40, 2),
+  ]
+
+  it('is a violation without fencing, even if no write was sent', () => {
+    const withoutWrites = (ms) => deniesAt(ms).filter(([{ f }]) => f !== 'act')
+    expect(judged(withoutWrites(20), {}, { isUnfenced: true }).broken).toEqual(['overlap'])
+    expect(judged(withoutWrites(5), {}, { isUnfenced: true }).broken).toEqual([])
+    expect(judged(withoutWrites(20)).broken).toEqual([])
+  })
+
+  it.each([
+    ['stale-effect', { isUnfenced: true }],
+    ['overlap', { forbidsOverlap: true }],
+  ])('is named as the cause of %s, unless the node may have led earlier', (name, facts) => {
+    const cause = 'n1 began to lead with the old token 1, after n2 had led with 2'
+    expect(judged(deniesAt(20), {}, facts).anomalies).toMatchObject([
+      { name, sentence: expect.stringContaining(cause) },
+    ])
+    expect(judged(deniesAt(5), {}, facts).anomalies).toMatchObject([
+      { name, sentence: expect.not.stringContaining(cause) },
+    ])
+  })
+})
