@@ -13,6 +13,13 @@ export function silencesLeader(family: FaultFamily, fault: Fault, leader: string
   return isLeftDown(steps, leader) || isUnheard(steps, leader, nodes)
 }
 
+export function isLeftDead(steps: readonly FaultStep[], node: string): boolean {
+  return isLeftDown(
+    steps.filter((step) => step.do !== 'pause'),
+    node,
+  )
+}
+
 function isLeftDown(steps: readonly FaultStep[], node: string): boolean {
   const last = steps.findLast(
     (step) => 'port' in step && (step.port === 'process' || step.port === 'shutdown') && step.nodes.includes(node),

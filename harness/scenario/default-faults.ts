@@ -15,11 +15,12 @@ type Run = Pick<Scenario, 'settings' | 'nodes' | 'timeMs' | 'election' | 'versio
 }
 type Running = { readonly attached: AttachedCluster; readonly keepsData?: true }
 
-/** Partitions need containers, and a server that ordeal did not start can be killed only with `--kill`. */
+/** Partitions need two containers, and a server that ordeal did not start can be killed only with `--kill`. */
 export function defaultFaults(system: System, run: Run, running: Running | undefined): string {
   if (system.usual?.nemesis !== undefined) return system.usual.nemesis
   if (isLocal(system)) return 'kill'
   if (running?.attached.servers !== undefined) return running.attached.kill === undefined ? 'none' : 'kill'
+  if (run.nodes === 1) return 'kill,pause'
   // `kill:all` is not added in the simulator, where it would change existing seeds, or to election tests, which store no data.
   if (system.runtime === 'sim' || run.election !== undefined || run.timeMs < SHORTEST_WITH_RESTART_MS)
     return DEFAULTS.nemesis

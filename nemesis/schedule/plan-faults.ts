@@ -4,7 +4,9 @@
  */
 import { Random } from '../../harness/core/random.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
+import { roleNames } from '../../harness/core/roles.ts'
 import type { Scenario, TimeRange } from '../../harness/core/scenario.ts'
+import { largestMinority } from '../targets.ts'
 import { withClocksApart } from './clock-skew.ts'
 import {
   failoverFamilies,
@@ -26,6 +28,8 @@ export type LeaderFacts = {
   readonly failsOver?: boolean
   /** True unless the system is simulated. */
   readonly isReal?: boolean
+  /** True if the workload tests an election. */
+  readonly isElection?: boolean
   /** How long a fault must last for the system's leases to expire (see long-faults.ts). */
   readonly faultMs?: number | undefined
 }
@@ -33,7 +37,7 @@ export type LeaderFacts = {
 /** Draws the schedule. Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit, or RUN_TOO_SHORT if it gets no time. */
 export function planFaults(scenario: Scenario, requests: readonly FaultRequest[], leader: LeaderFacts): Schedule {
   const { nodes, timeMs, seed, intensity, beyondPromises, pace, faultTime, quietTime } = scenario
-  const { hasLeader, failsOver = false, isReal = false, faultMs } = leader
+  const { hasLeader, failsOver = false, isReal = false, isElection = false, faultMs } = leader
   const awaitsFailovers = pace === 'adaptive' && failsOver
   const plan = {
     random: Random.stream(seed, 'schedule'),
@@ -43,12 +47,16 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
     chosen: { ...(faultTime && { fault: spanOf(faultTime) }), ...(quietTime && { quiet: spanOf(quietTime) }) },
     aimsAtFailovers: awaitsFailovers && timeMs >= SHORTEST_AIMED_RUN_MS,
   }
+  // Only a cluster that tolerates two failures has a living node to spare beside a dead one. Each role needs its own majority.
+  const keepsKillsApart = isReal && (largestMinority(nodes) < 2 || roleNames(scenario.roles).length > 1)
+  // A fault tests an election only if it outlasts a lease. Without a known leader, it cannot wait for that to happen.
+  const prefersLongFaults = isReal && isElection && !hasLeader && faultTime === undefined
   const drawn =
     faultMs !== undefined
       ? planLongFaults(plan, faultMs * 1e6)
       : intensity === undefined
         ? planSchedule(plan)
-        : planRotation({ ...plan, intensity, isLimited: beyondPromises !== true })
+        : planRotation({ ...plan, intensity, isLimited: beyondPromises !== true, keepsKillsApart, prefersLongFaults })
   const isShort = awaitsFailovers && !plan.aimsAtFailovers
   const begun = isShort ? withFollowerFirst(drawn, requests, plan.random.stream('follower')) : drawn
   const familyOf = failoverFamilies(requests, nodes, isReal)

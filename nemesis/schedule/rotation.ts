@@ -30,6 +30,10 @@ export type RotationInput = ScheduleInput & {
   readonly intensity: Intensity
   /** If true, the limits of limits.ts apply. Otherwise any target may be combined with any other fault. */
   readonly isLimited: boolean
+  /** If true, no partition shares a window with a fault that stops nodes, because the limits could leave it only dead nodes. */
+  readonly keepsKillsApart?: boolean
+  /** If true, faults that nodes live through get the longest usual duration, and are shortened only so that every family has one turn. */
+  readonly prefersLongFaults?: boolean
 }
 
 /** A family with its targets that were requested or are possible in this cluster. */
@@ -55,7 +59,16 @@ const MOST_WITH_WIDE = 2
  * fits at half the usual durations and not all families aim at failovers. Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit.
  */
 export function planRotation(input: RotationInput): Schedule {
-  const { random, requests, cluster, timeNs, intensity, chosen = {}, aimsAtFailovers = false } = input
+  const {
+    random,
+    requests,
+    cluster,
+    timeNs,
+    intensity,
+    chosen = {},
+    aimsAtFailovers = false,
+    prefersLongFaults,
+  } = input
   const families = [...new Set(requests.map(({ family }) => family))]
   if (families.length === 0) return []
   const cards = families.map((family) => {
@@ -64,7 +77,7 @@ export function planRotation(input: RotationInput): Schedule {
     return { family, targets, reach: reachOf(family, targets, cluster.nodes), mayAim }
   })
   // If all fault types force failovers, plan for one of each, not two: elections cannot be shortened, so little uptime would remain.
-  const rounds = roundsOf(cards, input).slice(cards.every(({ mayAim }) => mayAim) ? -1 : 0)
+  const rounds = roundsOf(cards, input).slice(prefersLongFaults || cards.every(({ mayAim }) => mayAim) ? -1 : 0)
   const pace = fitted({ usual: STYLES[intensity].pace, chosen, timeNs }, rounds)
   const times = random.stream('times')
   const faults: Omit<PlannedFault, 'id'>[] = []
@@ -72,7 +85,9 @@ export function planRotation(input: RotationInput): Schedule {
   let atNs = draw(times, pace.firstQuiet)
   for (const [i, window] of deal(cards, input)) {
     if (timeNs - atNs < pace.fault.minNs) break
-    const lengthNs = Math.min(draw(times, pace.fault), timeNs - atNs)
+    // A killed process remembers no lease, so a kill leaves its time to the other faults.
+    const preferredNs = window.cards.every(stopsNodes) ? pace.fault.minNs : pace.fault.maxNs
+    const lengthNs = Math.min(prefersLongFaults ? preferredNs : draw(times, pace.fault), timeNs - atNs)
     faults.push(...faultsOf(window, random.stream(`window ${i}`), { atNs, lengthNs, seen }, input))
     for (const { family } of window.cards) seen.add(family)
     atNs += lengthNs + draw(times, pace.quiet)
@@ -84,7 +99,8 @@ export function planRotation(input: RotationInput): Schedule {
  * Endlessly yields groups of compatible fault families to inject together, reshuffling once all have been used. A fault that targets the
  * leader is never grouped with one that disables or isolates nodes, so that the remaining nodes can elect a new leader.
  */
-function* deal(cards: readonly Card[], { random, intensity, isLimited }: RotationInput): Generator<[number, Window]> {
+function* deal(cards: readonly Card[], input: RotationInput): Generator<[number, Window]> {
+  const { random, intensity } = input
   const stream = random.stream('windows')
   for (let i = 0, turn = 0, deck: Card[] = []; ; i++) {
     if (deck.length === 0) deck = stream.shuffle(cards)
@@ -92,7 +108,7 @@ function* deal(cards: readonly Card[], { random, intensity, isLimited }: Rotatio
     if (i === 0) deck.sort((a, b) => Number(b.mayAim) - Number(a.mayAim))
     const most = stream.pick(STYLES[intensity].atOnce)
     const dealt: Card[] = []
-    for (const card of deck) if (dealt.length < most && goesWith(card, dealt, isLimited)) dealt.push(card)
+    for (const card of deck) if (dealt.length < most && goesWith(card, dealt, input)) dealt.push(card)
     const able = dealt.find(({ mayAim }) => mayAim)
     const aimed =
       able !== undefined && (isLeadersTurn(turn++, cards.length) || able.targets.length === 1) ? able : undefined
@@ -102,10 +118,15 @@ function* deal(cards: readonly Card[], { random, intensity, isLimited }: Rotatio
   }
 }
 
-function goesWith(card: Card, window: readonly Card[], isLimited: boolean): boolean {
+function stopsNodes({ family }: Card): boolean {
+  return family.effects?.includes('stops-node') === true
+}
+
+function goesWith(card: Card, window: readonly Card[], { isLimited, keepsKillsApart }: RotationInput): boolean {
   if (window.some(({ family }) => family.needs.some((port) => card.family.needs.includes(port)))) return false
   const out = [...window, card].filter(({ family }) => takesOut(family))
   if (!isLimited || out.length < 2 || !takesOut(card.family)) return true
+  if (keepsKillsApart && out.some(stopsNodes) && out.some(({ family }) => family.needs.includes('links'))) return false
   if (out.length > MOST_WITH_WIDE && out.some(({ reach }) => reach.isWide)) return false
   return out.every(({ reach }) => reach.single.length > 0)
 }
@@ -139,10 +160,10 @@ function faultsOf(
   { cards, aimed }: Window,
   random: Random,
   { atNs, lengthNs, seen }: Place,
-  { intensity, isLimited, chosen, aimsAtFailovers }: RotationInput,
+  { intensity, isLimited, chosen, aimsAtFailovers, prefersLongFaults }: RotationInput,
 ): Omit<PlannedFault, 'id'>[] {
   const { outagePercent, isTolerable } = STYLES[intensity]
-  const quarterNs = (chosen?.fault ?? chosen?.quiet) === undefined ? Math.floor(lengthNs / 4) : 0
+  const quarterNs = (chosen?.fault ?? chosen?.quiet) === undefined && !prefersLongFaults ? Math.floor(lengthNs / 4) : 0
   const out = cards.filter(({ family }) => takesOut(family)).length
   return cards.map((card) => {
     const { family, targets } = card

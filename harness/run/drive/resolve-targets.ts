@@ -5,9 +5,9 @@
  */
 import { harmOf } from '../../../nemesis/schedule/harm.ts'
 import { resolveAmongUsable, resolveWithinMinority } from '../../../nemesis/schedule/limits.ts'
-import { resolveTarget } from '../../../nemesis/targets.ts'
+import { isLeftDead } from '../../../nemesis/silences.ts'
 import type { InForce, ResolveTarget } from '../../conductor/nemesis-script.ts'
-import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { FaultFamily, FaultStep } from '../../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../../contracts/ports.ts'
 import type { System } from '../../contracts/system.ts'
 import { sparedBy, takesOut } from '../../contracts/takes-out.ts'
@@ -36,12 +36,18 @@ export function resolveTargets(
       (node) => called.includes(node) && isMember(node) && !spared.includes(node),
     )
     if (hitsFollowers(fault)) return leader === undefined ? undefined : nodes.filter((node) => node !== leader)
-    if (intensity === undefined) return resolveTarget(target, nodes, leader, random)
+    // Cutting off a dead node tests nothing. The simulator still does it, so that its seeds keep their histories.
+    const avoidsDead = isReal && family?.needs.includes('links') === true && target !== 'majority' && target !== 'all'
+    const dead = avoidsDead ? nodes.filter((node) => isDead(node, inForce, cluster)) : []
+    const living = nodes.filter((node) => !dead.includes(node))
+    const amongLiving = (): readonly string[] | undefined =>
+      resolveAmongUsable(target, nodes, leader, random, dead)?.filter((node) => !dead.includes(node))
+    if (intensity === undefined) return amongLiving()
     const others = inForce.filter((each) => takesOut(each.family))
     if (family === undefined || !takesOut(family))
       return resolveAmongUsable(target, nodes, leader, random, [...new Set(others.flatMap(({ hit }) => hit))])
-    if (beyondPromises === true) return resolveTarget(target, nodes, leader, random)
-    return resolveWithinMinority(target, nodes, leader, random, {
+    if (beyondPromises === true) return amongLiving()
+    return resolveWithinMinority(target, living, leader, random, {
       groups: groups.map((group) => group.filter(isMember)),
       inForce: others.flatMap(({ family: other, planned, hit }) =>
         harmOf(other, { id: planned.id, fault: planned.fault, hit, nodes: cluster }),
@@ -51,8 +57,16 @@ export function resolveTargets(
   }
 }
 
+function stepsOf({ family, planned: { id, fault }, hit }: InForce, nodes: readonly string[]): readonly FaultStep[] {
+  return family.apply({ id, fault, hit, nodes })
+}
+
+function isDead(node: string, inForce: readonly InForce[], nodes: readonly string[]): boolean {
+  return inForce.some((each) => isLeftDead(stepsOf(each, nodes), node))
+}
+
 function isRemoved(node: string, inForce: readonly InForce[], nodes: readonly string[]): boolean {
-  const steps = inForce.flatMap(({ family, planned: { id, fault }, hit }) => family.apply({ id, fault, hit, nodes }))
+  const steps = inForce.flatMap((each) => stepsOf(each, nodes))
   return steps.some((step) => step.do === 'members' && !step.nodes.includes(node))
 }
 

@@ -15,9 +15,17 @@ export function electionOf({ scenario, workload, system }: Subject): ElectionFac
  * holder counts as the leader, even if the system reports none.
  */
 export function leaderFactsOf(subject: Subject, reportsLeader: boolean) {
-  const { hasHolders = false, faultMs } = electionOf(subject) ?? {}
+  const election = electionOf(subject)
+  const { hasHolders = false, faultMs } = election ?? {}
   const hasLeader = reportsLeader || hasHolders
   const { scenario, system } = subject
   const failsOver = hasLeader && (system?.failsOver?.(scenario) ?? scenario.nodes >= 3)
-  return { hasLeader, hasHolders, failsOver, faultMs, isReal: system?.runtime === 'containers' }
+  return {
+    hasLeader,
+    hasHolders,
+    failsOver,
+    faultMs,
+    isElection: election !== undefined,
+    isReal: system?.runtime === 'containers',
+  }
 }

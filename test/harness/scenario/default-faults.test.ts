@@ -10,6 +10,12 @@ const promising = (promised, faults, settings = []) => ({
   promises: [{ guarantee: 'durability', citation: 'README', promised, faults, settings }],
 })
 
+function scheduleOf(options, seed, facts) {
+  const scenario = scenarioFromOptions(options, seed)
+  const requests = scenario.nemeses.map(({ family, target }) => ({ family: faultFamily(family), target }))
+  return planFaults(scenario, requests, { hasLeader: false, ...facts })
+}
+
 describe('the default faults', () => {
   it.each([
     ['declares data', {}, true],
@@ -30,6 +36,25 @@ describe('the default faults', () => {
     expect(restarts({ system: 'etcd', time: '20s' })).toBe(false)
     expect(restarts({ system: 'raft-kv' })).toBe(false)
     expect(restarts({ system: 'etcd' }, { attached: { containers: ['a', 'b', 'c'] } })).toBe(false)
+  })
+
+  it.each(['etcd', 'raft-kv'])('kill and pause a single node of %s', (system) => {
+    const types = scheduleOf({ system, nodes: '1' }, 1, { isReal: system === 'etcd' }).map(({ fault }) => fault.type)
+    expect(new Set(types)).toEqual(new Set(['kill', 'pause']))
+  })
+
+  it.each([
+    ['3', true, false],
+    ['5', true, true],
+    ['3', false, true],
+  ])('on %s nodes (real: %s) let a partition overlap a kill: %s', (nodes, isReal, expected) => {
+    const faults = scheduleOf({ system: 'etcd', nodes, time: '5m' }, 1, { isReal })
+    expect(faults.some(({ atNs, durationNs }, i) => faults[i + 1]?.atNs < atNs + durationNs)).toBe(expected)
+  })
+
+  it('include a long partition for a real election whose leader is unknown', () => {
+    const faults = scheduleOf({ system: 'etcd', time: '25s' }, 1, { isReal: true, isElection: true })
+    expect(faults.find(({ fault }) => fault.type === 'partition').durationNs).toBe(6e9)
   })
 
   it('restart all nodes after two failovers, with no other fault in force', () => {

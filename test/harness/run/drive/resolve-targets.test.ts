@@ -49,6 +49,16 @@ describe('the choice of nodes for a fault', () => {
     expect(hits(inTurn, 'partition', 'one', [])).toEqual(NODES)
   })
 
+  it('never cuts off a dead node of a real cluster', () => {
+    for (const scenario of [named, inTurn, beyond]) {
+      const resolve = resolveTargets(scenario, NODES, FAMILIES, { runtime: 'containers' })
+      for (const target of ['one', 'minority'] as const) {
+        const hit = Array.from({ length: 50 }, () => resolve(planned('partition', target), 'n5', 1, [killed('n1')]))
+        expect([...new Set(hit.flat())].sort()).toEqual(['n2', 'n3', 'n4', 'n5'])
+      }
+    }
+  })
+
   it('is not restricted with --beyond-promises', () => {
     expect(hits(beyond, 'partition', 'one', out)).toEqual(NODES)
   })
