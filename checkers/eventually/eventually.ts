@@ -15,8 +15,9 @@ import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { EVENTUALLY_ANOMALIES } from './declared.ts'
 import { type EffectsHistory, effectsHistory, namesNodes, placeText } from './effects-history.ts'
-import { lostIn, missingIn, overdueIn, watchedMs, whyUnsettled } from './missing.ts'
+import { lostIn, missingIn, overdueIn, STUCK, watchedMs, whyUnsettled } from './missing.ts'
 import { recheckEventually } from './recheck.ts'
+import { whyRevived } from './revived.ts'
 import { type Finding, type Scan, scan } from './scan.ts'
 
 const BYTES_PER_EFFECT = 64
@@ -54,7 +55,7 @@ function check(history: History, run: RunFacts, budget: Budget): CheckResult {
     ...scans.flatMap(({ findings }) => findings),
   ]
   const anomalies = firstFew(found).map((finding) => anomalyOf(effects, finding))
-  const reason = reasonOf(effects, stats, doubt)
+  const reason = reasonOf(effects, stats, doubt) ?? whyRevived(effects, scans, run.ownFamilies)
   if (anomalies.length > 0)
     return { checker: EVENTUALLY, verdict: 'invalid', anomalies, stats, ...(reason && { reason }) }
   return {
@@ -75,7 +76,9 @@ function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string
     return doubt && `more effects may still come, because ${doubt}`
   const why = doubt ?? 'no read began after the time limit'
   const advice = rules.withinMs === undefined ? ' (--set within=TIME sets a limit)' : ''
-  return `${outstanding} of ${accepted} accepted inputs may be lost or only late, because ${why}${advice}`
+  const missing = `${outstanding} of ${accepted} accepted inputs may be lost or only late`
+  // The terminal shortens a long reason, so the finding and its remedy come first.
+  return why.startsWith(STUCK) ? `${why}${advice}, so ${missing}` : `${missing}, because ${why}${advice}`
 }
 
 function figuresOf(

@@ -5,6 +5,8 @@ import { NO_NAME } from '../../harness/core/history/history.ts'
 import { type EffectsHistory, type Input, namesNodes, placeText, type Read, type View } from './effects-history.ts'
 import type { Finding, Scan } from './scan.ts'
 
+export const STUCK = 'a consumer seems stuck'
+
 /** Returns the accepted requests whose results the last read lacks or, if the final phase has no read, that no read ever showed. */
 export function missingIn({ final }: EffectsHistory, { view, firstShown }: Scan): readonly Input[] {
   const last = view.reads.at(-1)
@@ -69,11 +71,13 @@ function probeDoubt(effects: EffectsHistory, scans: readonly Scan[]): string | u
     const ofKey = keys.length > 1 ? ` of key ${keys[unprobed.key]}` : ''
     return `no probe${ofKey} was accepted${nodeText(effects, unprobed)} after the last heal`
   }
-  for (const { view, firstShown } of scans) {
+  for (const { view, firstShown, changedAt } of scans) {
     const probes = view.accepted.filter(isProbe)
     const unseen = probes.filter(({ number }) => !firstShown.has(number)).length
-    if (unseen > 0 && (rules.each !== 'at-most-once' || unseen === probes.length))
-      return `${unseen} of ${probes.length} probes${placeText(effects, view)} showed no effect${nodeText(effects, view)}`
+    if (unseen === 0 || (rules.each === 'at-most-once' && unseen < probes.length)) continue
+    const found = `${unseen} of ${probes.length} probes${placeText(effects, view)} showed no effect${nodeText(effects, view)}`
+    const firstRead = view.reads.find(({ invocation }) => invocation > final)
+    return unseen === probes.length && changedAt === firstRead?.completion ? `${STUCK}: ${found}` : found
   }
   return undefined
 }

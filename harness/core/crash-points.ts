@@ -48,3 +48,17 @@ export function pointsOf(
   }
   return [...points.values()]
 }
+
+export const USUAL_STALL_NS = 1e9
+/** Kafka's clients commit their offsets every 5 s by default, and some then include the record that is still being processed. */
+const KAFKA_STALL_NS = 6e9
+
+/** Returns how long a link stalls before this service is killed, unless the user chose a time. */
+export function stallNsOf(victim: string, links: readonly ServiceLink[]): number {
+  return links.some((link) => link.caller === victim && leadsToKafka(link)) ? KAFKA_STALL_NS : USUAL_STALL_NS
+}
+
+/** Brokers customarily listen on 9092 to 9099, also with a digit in front, as in 29092. A wrong guess only costs time. */
+function leadsToKafka({ callee, port }: ServiceLink): boolean {
+  return /909[2-9]$/.test(String(port)) || /kafka|redpanda/i.test(callee)
+}

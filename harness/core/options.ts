@@ -141,7 +141,7 @@ const FAULTS = group('Faults:', RUNS, {
   nemesis: option(
     text('faults'),
     `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis}, ` +
-      'and kill:all for real nodes that keep their data)',
+      'and kill:all for real nodes that keep their data; kill,pause for one node)',
     { trust: 'indirect', common: true },
   ),
   intensity: option(
@@ -167,6 +167,9 @@ const FAULTS = group('Faults:', RUNS, {
     'adaptive: faults aim at failovers and wait for the system; fixed: they do not (default: adaptive)',
     {},
   ),
+  stallTime: option(DURATION, 'how long a crash point stalls its link (default: 1s, or 6s if the victim calls Kafka)', {
+    field: 'stallMs',
+  }),
   tolerance: option(DURATION, 'a step of a plan that is later than this makes the run unknown (default: 2s)', {
     field: 'toleranceMs',
   }),

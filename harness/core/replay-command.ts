@@ -4,6 +4,7 @@
  */
 
 import { assignmentsOf } from './configuration.ts'
+import { CRASH_POINTS } from './crash-points.ts'
 import { formatDurationMs } from './duration.ts'
 import type { Typed } from './option-kinds.ts'
 import { dashed, type NamedRow, type OptionName, ROWS, storedValue } from './option-rows.ts'
@@ -68,6 +69,8 @@ export function replayOptions(scenario: Scenario): Written {
     // A system with roles fixes the number of nodes, and so does a cluster of the user's.
     nodes: (roles ?? attached) === undefined ? String(nodes) : undefined,
     time: untilPlansEnd ? undefined : formatDurationMs(timeMs),
+    // A shrunk or edited plan takes the place of the crash points, and has their stalls as steps.
+    ...(!scenario.plans?.some((plan) => plan.name === CRASH_POINTS) && { stallTime: undefined }),
     name: name === scenarioName(scenario) ? undefined : name,
   }
 }

@@ -103,9 +103,13 @@ function requestOf(word: string, names: readonly string[], { system, settings }:
   })
 }
 
-/** Returns a scenario's plans. Throws UsageError BAD_OPTION if `--tolerance` is given without a plan. */
-export function plansOf({ tolerance }: TypedOptions, plans: LoadedPlans): Pick<Scenario, 'plans'> {
+/** Returns a scenario's plans. Throws UsageError BAD_OPTION if `--tolerance` or `--stall-time` lacks its kind of plan. */
+export function plansOf({ tolerance, stallTime }: TypedOptions, plans: LoadedPlans): Pick<Scenario, 'plans'> {
   const requests = [...plans.values()].map(({ request }) => request)
+  if (stallTime !== undefined && !requests.some(({ name }) => name === CRASH_POINTS))
+    throw new UsageError('BAD_OPTION', '--stall-time is about crash points, and --nemesis names none', {
+      hint: `Leave it out, or use --nemesis ${CRASH_POINTS}.`,
+    })
   if (requests.length > 0) return { plans: requests }
   if (tolerance === undefined) return {}
   throw new UsageError('BAD_OPTION', '--tolerance is about the steps of a plan, and --nemesis names no plan', {

@@ -19,7 +19,7 @@ type OfRunAndCell = {
   /** `--compose`: compose file to start, or running [PROJECT:]SERVICE */
   readonly compose?: string
   /** `--nemesis`: kill:leader,pause or ./plan.yaml, all or none; see `ordeal list nemeses` (default: kill,partition, and kill:all for real nodes
-   * that keep their data) */
+   * that keep their data; kill,pause for one node) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
   /** `--intensity`: calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal) */
   readonly intensity?: 'calm' | 'normal' | 'harsh' | (string & {})
@@ -31,6 +31,8 @@ type OfRunAndCell = {
   readonly quietTime?: string
   /** `--pace`: adaptive: faults aim at failovers and wait for the system; fixed: they do not (default: adaptive) */
   readonly pace?: 'adaptive' | 'fixed' | (string & {})
+  /** `--stall-time`: how long a crash point stalls its link (default: 1s, or 6s if the victim calls Kafka) */
+  readonly stallTime?: string
   /** `--tolerance`: a step of a plan that is later than this makes the run unknown (default: 2s) */
   readonly tolerance?: string
   /** `--workload`: see `ordeal list workloads` (default: the system's own) */

@@ -39,6 +39,8 @@ export type AdaptiveRun = {
   leaderSince(timeNs: number): string | undefined
   /** Returns the nodes that this fault of the schedule has hit, or undefined if it is not in force. */
   nodesHit(fault: number): readonly string[] | undefined
+  /** Returns true if the workload has consumers, and they have handled no input that was sent after this time. */
+  lacksEffectSince?(timeNs: number): boolean
 }
 
 type Plan = AdaptiveRun & {
@@ -147,7 +149,11 @@ class Adaptive implements Generator {
     const waitNs = position === 0 ? timeNs : f === 'apply' ? planned.awaitsRecoveryNs : planned.awaitsFailoverNs
     if (waitNs === undefined) return plannedNs
     const neededNs = (firstTurnsNs - atNs) * (keepsTimes ? 1 : FASTEST)
-    const latestNs = Math.min(plannedNs + waitNs, neededNs > 0 ? timeNs - neededNs : Number.POSITIVE_INFINITY)
+    const lastChanceNs = neededNs > 0 ? timeNs - neededNs : Number.POSITIVE_INFINITY
+    // The wait for consumers has no limit of its own, because another fault could revive a stuck one and so hide its bug.
+    const awaitsConsumers = f === 'apply' && position > 0 && this.#plan.lacksEffectSince?.(this.#state.sinceNs) === true
+    if (awaitsConsumers && nowNs < lastChanceNs) return undefined
+    const latestNs = Math.min(plannedNs + waitNs, lastChanceNs)
     const wantedNs = f === 'apply' ? this.#afterRecovery(planned, gapNs, nowNs) : this.#afterFailover(planned, nowNs)
     if (wantedNs === undefined && nowNs < Math.max(plannedNs, latestNs)) return undefined
     return Math.max(plannedNs, Math.min(wantedNs ?? nowNs, latestNs))

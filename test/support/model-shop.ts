@@ -54,6 +54,7 @@ export async function searched(item, options = {}) {
       family: (type) => (options.families ?? [cut, kill]).find((each) => each.type === type),
       timeNs: (timeMs ?? 1) * 1e6,
       untilPlansEnd: timeMs === undefined,
+      stallNs: options.stallNs,
       application: { services: servicesOf(scenario), consumers: 1 },
     })
     runner.start([crashPointsPlan(item)], [])

@@ -3,7 +3,7 @@
  * one direction, kills one end, and heals both faults. It waits for the application to recover between tests, so that
  * the time of a lost or duplicated request shows which kill caused it.
  */
-import { itemOfPoint, pointsOf } from '../../core/crash-points.ts'
+import { itemOfPoint, pointsOf, stallNsOf, USUAL_STALL_NS } from '../../core/crash-points.ts'
 import type { Action, PointChoice } from '../../core/plan/step.ts'
 import type { CrashPoint, Service, ServiceLink, TriedPoint } from '../../core/results/crash-points.ts'
 import { standInsOf } from '../../core/roles.ts'
@@ -17,8 +17,8 @@ import type { WorkWatch } from './work-watch.ts'
 
 /** Traffic is observed for at least this long before the first crash. Any loss during this time happened without a fault. */
 const OBSERVE_NS = 3e9
-/** Before the kill, a link is blocked for `least` ns so that work piles up, or for up to `most` ns until it has dropped some data. */
-const STALL_NS = { least: 1e9, most: 6e9 }
+/** A stalled link is checked for dropped data at this interval, for at most this long. */
+const DATA_WAIT_NS = { every: 500e6, most: 6e9 }
 /** The longest wait for the application to make progress. It outlasts the 45 s after which Kafka drops a dead consumer. */
 const PROGRESS_LIMIT_NS = 90e9
 /** Once a new request is processed, wait at most this long for full recovery, since an application may keep losing some forever. */
@@ -39,6 +39,7 @@ export type SearchParts = {
   readonly scope: Scope
   readonly services: readonly Service[]
   readonly work: WorkWatch
+  readonly stallNs: number | undefined
 }
 
 type Point = { -readonly [field in keyof TriedPoint]: TriedPoint[field] }
@@ -79,7 +80,7 @@ export class PointSearch {
       for (const point of added) {
         this.#doing = `crash point ${point.number} of ${this.#points.length}`
         if (stage.isOver()) this.#obstacle ??= RUN_ENDED
-        if (this.#obstacle === undefined) yield* this.#try(point)
+        if (this.#obstacle === undefined) yield* this.#try(point, this.#parts.stallNs ?? stallNsOf(point.killed, links))
         else point.why = this.#obstacle
       }
     }
@@ -100,11 +101,11 @@ export class PointSearch {
     return added
   }
 
-  *#try(point: Point): Task {
+  *#try(point: Point, stallNs: number): Task {
     const { host, isOver } = this.#parts.stage
     const stepFailed = `a step of point ${point.number} failed`
     Object.assign(point, { outcome: 'not-reached', why: RUN_ENDED })
-    if (!(yield* this.#crash(point))) return this.#giveUp(stepFailed, point)
+    if (!(yield* this.#crash(point, stallNs))) return this.#giveUp(stepFailed, point)
     // Heal the network first, so that the killed process does not restart with its link still blocked.
     for (const what of ['cut', 'kill'])
       if (isOver() || !(yield* this.#step({ do: 'heal', what }))) return this.#giveUp(stepFailed)
@@ -117,21 +118,21 @@ export class PointSearch {
   }
 
   /** Stalls the link and kills one end. Returns false if a step failed or the run ended first. */
-  *#crash(point: Point): Task<boolean> {
+  *#crash(point: Point, stallNs: number): Task<boolean> {
     const { host, faults, isOver } = this.#parts.stage
     const [from, to] = [this.#nodeOf(point.stalled.from), this.#nodeOf(point.stalled.to)]
     const stalledNs = host.nowNs()
     // The cut lets TCP handshakes pass, or a caller that connects for each request would never have a request in flight.
     if (!(yield* this.#step({ do: 'cut', from, to, isOneWay: true, passesHandshakes: true }))) return false
     point.stalledNs = stalledNs
-    const hasHeld = yield* this.#pileUp(from, to)
+    const hasHeld = yield* this.#pileUp(from, to, stallNs)
     yield* faults.measured()
     const kill: Action = { do: 'fault', family: 'kill', nodes: this.#nodeOf(point.killed), parameters: { reset: true } }
     if (isOver() || !(yield* this.#step(kill))) return false
     point.killedNs = host.nowNs()
     yield* faults.measured()
     if (!faults.active.every(({ isConfirmed }) => isConfirmed)) point.why = 'no measurement confirmed its faults'
-    else if (!hasHeld) point.why = `no data went that way in ${seconds(STALL_NS.most)}`
+    else if (!hasHeld) point.why = `no data went that way in ${seconds(DATA_WAIT_NS.most)}`
     else {
       point.outcome = 'reached'
       delete point.why
@@ -145,13 +146,17 @@ export class PointSearch {
   }
 
   /** Returns whether the cut has dropped data on the link. TCP retransmits, so data that was dropped before counting began is seen too. */
-  *#pileUp(from: string, to: string): Task<boolean> {
+  *#pileUp(from: string, to: string, stallNs: number): Task<boolean> {
     const { host, bell, isOver } = this.#parts.stage
     const beganNs = host.nowNs()
     const before = packetsBetween(yield* traffic(), from, to)
-    for (let dueNs = beganNs + STALL_NS.least; dueNs <= beganNs + STALL_NS.most; dueNs += STALL_NS.least / 2) {
+    const firstNs = Math.min(stallNs, USUAL_STALL_NS)
+    for (let dueNs = beganNs + firstNs; dueNs <= beganNs + DATA_WAIT_NS.most; dueNs += DATA_WAIT_NS.every) {
       if (yield* bell.until(isOver, dueNs)) break
-      if (packetsBetween(yield* traffic(), from, to) > before) return true
+      if (packetsBetween(yield* traffic(), from, to) <= before) continue
+      // The rest of a long stall counts from here, so that the work is held up for that long even if it came late.
+      yield* bell.until(isOver, dueNs + stallNs - firstNs)
+      return true
     }
     return false
   }

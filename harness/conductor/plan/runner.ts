@@ -33,6 +33,8 @@ export type PlanSetting = {
   readonly toleranceNs?: number | undefined
   /** The services that `--nemesis crash-points` tests (absent in a dry run) and, with `--workload eventually`, the consumer count. */
   readonly application?: { readonly services: readonly Service[]; readonly consumers: number | undefined }
+  /** How long each crash point stalls its link, if the user chose a time. */
+  readonly stallNs?: number | undefined
   /** The source of made-up trigger events during a dry run of the plans. */
   readonly rehearsed?: EventSource
 }
@@ -136,6 +138,7 @@ export class PlanRunner implements PlansBeside {
       scope,
       services: application.services,
       work,
+      stallNs: this.#setting.stallNs,
     })
     return this.#search.run(plan.crashPoints)
   }

@@ -14,6 +14,8 @@ export class WorkWatch {
   #lastSuccessNs = -1
   /** The number of requests that the application has fully processed. */
   shown = 0
+  /** The time at which the newest of these requests was sent. */
+  newestShownNs = -1
 
   /** `consumers` is given only for the workload `eventually`. In other workloads, a request counts as processed once it returns ok. */
   constructor(consumers: number | undefined) {
@@ -72,7 +74,9 @@ export class WorkWatch {
       const input = this.#inputs.get(number)
       if (input === undefined || input.isShown) continue
       input.isShown = input.shownBy.add(call.value).size === this.#consumers
-      if (input.isShown) this.shown += 1
+      if (!input.isShown) continue
+      this.shown += 1
+      this.newestShownNs = Math.max(this.newestShownNs, input.sentNs)
     }
   }
 }

@@ -5,6 +5,7 @@ import type { Host } from '../../conductor/ask.ts'
 import { Conductor } from '../../conductor/conductor.ts'
 import { Nemesis } from '../../conductor/nemesis-script.ts'
 import { PlanRunner } from '../../conductor/plan/runner.ts'
+import { WorkWatch } from '../../conductor/plan/work-watch.ts'
 import type { Watch } from '../../contracts/checker.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { invariant } from '../../core/errors.ts'
@@ -79,7 +80,8 @@ export function createActors(
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
-  const live = { plans, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
+  const work = waits ? effectsWatchOf(parts) : undefined
+  const live = { work, plans, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
   const conductor = new Conductor(runProgram(parts, schedule, called, live))
   const early = new EarlyEnd(watch, () => conductor.endPhase())
   const record = (ops: readonly Op[]): void => {
@@ -89,6 +91,7 @@ export function createActors(
       progress.note(op)
       early.note(op)
       plans?.note(op)
+      work?.note(op)
     }
   }
   const begin = (ofDriver: Host): void => {
@@ -99,8 +102,14 @@ export function createActors(
   return { conductor, nemesis, plans, leaders, restarts: new Restarts(), conditions, progress, early, record, begin }
 }
 
+/** Simulated faults never wait for effects, so that seeds keep their histories. */
+function effectsWatchOf({ scenario, workload, runtime }: ActorParts): WorkWatch | undefined {
+  if (runtime.kind === 'sim' || !workload.checkers.includes(EVENTUALLY)) return undefined
+  return new WorkWatch(effectRulesOf(scenario.settings).consumers)
+}
+
 function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: Host): PlanRunner {
-  const { roles, seed, timeMs, untilPlansEnd, toleranceMs } = scenario
+  const { roles, seed, timeMs, untilPlansEnd, toleranceMs, stallMs } = scenario
   const drawing = families.map((family) => familyOn(runtime.kind, family))
   const consumers = workload.checkers.includes(EVENTUALLY) ? effectRulesOf(scenario.settings).consumers : undefined
   return new PlanRunner(host, {
@@ -112,6 +121,7 @@ function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: H
     timeNs: timeMs * 1e6,
     untilPlansEnd,
     toleranceNs: toleranceMs && toleranceMs * 1e6,
+    stallNs: stallMs && stallMs * 1e6,
   })
 }
 

@@ -39,6 +39,8 @@ export type LiveParts = {
   /** Returns how often a fault has begun or ended. Only runs on real clusters supply this function. */
   readonly faultChanges?: (() => number) | undefined
   readonly lastFaultNs?: () => number
+  /** The progress of the consumers, in a workload whose effects come late. */
+  readonly work?: { readonly newestShownNs: number } | undefined
 }
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
@@ -98,6 +100,7 @@ function faultGenerators(
     nodeOf,
     leaderSince: (timeNs) => live.leaders.leaderSince(timeNs),
     nodesHit: (fault) => live.nemesis.nodesHit(fault),
+    lacksEffectSince: (timeNs) => live.work !== undefined && live.work.newestShownNs < timeNs,
   })
   return [nemesis(adaptive), ...clock]
 }

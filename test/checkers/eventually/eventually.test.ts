@@ -10,12 +10,18 @@ const FINAL = { process: 'nemesis', type: 'info', f: 'phase', value: { phase: 'f
 /**
  * Builds a history in which every step takes one second. `+1` is an accepted input, `-1` a refused one and `?1` one of
  * unknown outcome. `[1,2]` is a read, and `|` begins the final phase. The suffixes `@n2`, `#k2` and `/2` name a node, a
- * key and a consumer. An operation that ends in `~` stays open during the next one.
+ * key and a consumer. An operation that ends in `~` stays open during the next one. `kill` and `pause` begin a
+ * fault, and `heal` ends it.
  */
 function written(steps: string) {
+  let fault = 0
   const ops = steps.split(' ').flatMap((step, process): { time: number }[] => {
     const time = process * 1e9
     if (step === '|') return [{ ...FINAL, time }]
+    if (['kill', 'pause', 'heal'].includes(step)) {
+      const [phase, id] = step === 'heal' ? ['healed', fault++] : ['applied', fault]
+      return [{ ...FINAL, time, f: step, value: { fault: id, phase, target: 'one', nodes: ['n1'], detail: null } }]
+    }
     const part = (pattern: RegExp) => pattern.exec(step)?.[1]
     const list = part(/^(\[.*\])/)
     const value = list === undefined ? Number(part(/^.(\d+)/)) : Number(part(/\/(\d)/)) || null
@@ -138,5 +144,34 @@ describe('the checker eventually', () => {
   it('counts every loss, and describes only the first few', () => {
     const { stats, anomalies } = judged(`${Array.from({ length: 50 }, (_, i) => `+${i + 10}`).join(' ')} | +9 [9] [9]`)
     expect([stats['lost'], anomalies.length]).toEqual([50, 5])
+  })
+})
+
+describe('a consumer that stands still', () => {
+  const still = (seconds) => Array(seconds).fill('[1]').join(' ')
+  const resumed = (steps, settings) => judged(`+1 [1] ${steps} [1,2] | +9 [1,2,9] [1,2,9]`, settings)
+
+  it('makes the run unknown if a kill revives it', () => {
+    expect(resumed(`+2 ${still(11)} kill heal`)).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringContaining('stuck until the kill of n1 at 14.0 s: inputs were waiting from 2.1 s to 13.0 s'),
+    })
+    expect(resumed(`+2 ${still(5)} pause heal ${still(5)} kill heal`).verdict).toBe('unknown')
+  })
+
+  it.each([
+    ['it does so for under ten seconds', `+2 ${still(10)} kill heal`],
+    ['it resumes without a kill', `kill heal +2 ${still(20)} pause heal`],
+    ['it has nothing to do', `${still(20)} +2 kill heal`],
+    ['a fault is in force', `+2 pause ${still(20)} heal kill heal`],
+    ['it takes as long after the kill', `+2 ${still(11)} kill heal ${still(11)}`],
+    ['the user allows that time', `+2 ${still(11)} kill heal`, 'within=20s'],
+  ])('leaves the run valid if %s', (_, steps, settings = '') => {
+    expect(resumed(steps, settings).verdict).toBe('valid')
+  })
+
+  it('is called stuck at the end only if it works off no backlog', () => {
+    expect(judged('+1 | +9 [] []').reason).toMatch(/^a consumer seems stuck: 1 of 1 probes/)
+    expect(judged('+1 | +9 [] [1]').reason).not.toContain('stuck')
   })
 })

@@ -85,6 +85,12 @@ describe('adaptiveGenerator', () => {
     expect(secondsOf([fault(0, 2), fault(1, 9, WAITS), fault(2, 16, WAITS)], { works })).toEqual([2, 6, 29, 33, 36, 40])
   })
 
+  it('holds faults back while the consumers are stuck, except for the first turn of a family', () => {
+    const stuck = { lacksEffectSince: () => true }
+    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS)], stuck)).toEqual([2, 6])
+    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS, 'pause')], { ...stuck, timeNs: 50 * S })).toEqual([2, 6, 48, 50])
+  })
+
   it('ends a wait early and hurries, so that every family has a turn', () => {
     const schedule = [fault(0, 2, HOLDS), fault(1, 10, {}, 'pause')]
     expect(secondsOf(schedule, { timeNs: 20 * S })).toEqual([2, 16, 18, 20])

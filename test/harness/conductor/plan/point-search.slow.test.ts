@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { crashPointsPlan, itemOfPoint } from '../../../../harness/core/crash-points.ts'
+import { crashPointsPlan, itemOfPoint, stallNsOf } from '../../../../harness/core/crash-points.ts'
 import { withDamage } from '../../../../harness/core/results/crash-points.ts'
 import { checkCrashPoints } from '../../../../harness/scenario/check-crash-points.ts'
 import { loadRunPreparer } from '../../../../harness/scenario/prepare-run.ts'
@@ -61,6 +61,20 @@ describe('crash points', () => {
     expect(withoutKill.why).toBe('a step of point 1 failed')
     const [withoutCut] = (await searched('crash-points', { families: [] })).record.crashPoints.points
     expect(withoutCut).not.toHaveProperty('stalledNs')
+  })
+
+  it.each([0.2e9, 8e9])('stall for the %d ns that the user chose', async (stallNs) => {
+    const [point] = (await searched('crash-points:billing:from:db', { stallNs })).record.crashPoints.points
+    expect((point.killedNs - point.stalledNs) / 1e9).toBeCloseTo(stallNs / 1e9, 1)
+  })
+
+  it.each([
+    ['worker', 'broker', 29092, 6e9],
+    ['worker', 'kafka-1', 7000, 6e9],
+    ['worker', 'broker', 5672, 1e9],
+    ['other', 'kafka', 9092, 1e9],
+  ])('of worker, if %s calls %s on port %i, stall for %d ns by default', (caller, callee, port, expected) => {
+    expect(stallNsOf('worker', [{ caller, callee, port }])).toBe(expected)
   })
 
   it('are listed among the nemeses', async () => {
