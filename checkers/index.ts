@@ -11,6 +11,7 @@ import { leaseExpiry } from './lease/lease-expiry.ts'
 import { durableWrites } from './linearizability/durable-writes.ts'
 import { linearizability } from './linearizability/linearizability.ts'
 import { logChecker } from './log/log.ts'
+import { producer } from './producer/producer.ts'
 import { pubsub } from './pubsub/pubsub.ts'
 import { brokerLogs } from './raft/brokers/broker-logs.ts'
 import { raftLog } from './raft/raft-log.ts'
@@ -45,6 +46,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   stateHash,
   brokerLogs,
   availability,
+  producer,
 ]
 
 /** All checkers: the built-in ones, and those that plugins add when they are loaded. */

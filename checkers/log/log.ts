@@ -54,7 +54,7 @@ type TabledLog = { readonly log: LogHistory; readonly table: LogTable }
 
 function judged(history: History, run: RunFacts, budget: Budget): CheckResult {
   const finalPhase = run.expectsFinalPhase ? (finalPhaseStart(history) ?? Infinity) : 0
-  return hasSteps(history) ? judgedSteps(history, budget, finalPhase) : judgedPlain(history, budget, finalPhase)
+  return hasSteps(history) ? judgedSteps(history, budget, finalPhase) : judgedPlain(history, run, budget, finalPhase)
 }
 
 function judgedSteps(history: History, budget: Budget, finalPhase: number): CheckResult {
@@ -64,7 +64,7 @@ function judgedSteps(history: History, budget: Budget, finalPhase: number): Chec
   return resultOf(history, found, ALL_ODDITY_NAMES)
 }
 
-function judgedPlain(history: History, budget: Budget, finalPhase: number): CheckResult {
+function judgedPlain(history: History, run: RunFacts, budget: Budget, finalPhase: number): CheckResult {
   const split = logHistories(history)
   if (split.type === 'problem') return unknown(NAME, `the history has no log's values: ${split.problem}`)
   const size = split.logs.reduce((sum, { sends, polls }) => sum + sends.length + passedBy(polls), 0)
@@ -74,7 +74,7 @@ function judgedPlain(history: History, budget: Budget, finalPhase: number): Chec
   if (bytes > budget.bytes)
     return unknown(NAME, `what was sent and polled takes ${bytes} bytes to hold, and there are ${budget.bytes}`)
   const tabled = split.logs.map((log) => ({ log, table: new LogTable(new LogValues(columnsOf(log), () => true)) }))
-  const logs = tabled.map(({ log, table }) => ({ name: log.name, oddities: odditiesOf(log, table) }))
+  const logs = tabled.map(({ log, table }) => ({ name: log.name, oddities: odditiesOf(log, table, run) }))
   const unread = tabled.reduce((sum, each) => sum + unreadIn(each, finalPhase), 0)
   const figures = { ...figuresOf(tabled.map(({ table }) => table.values)), unread }
   return resultOf(history, { logs, figures, doubt: doubtOf(tabled, unread) }, ODDITY_NAMES)
@@ -102,7 +102,7 @@ function bytesFor({ sends, polls }: LogHistory): number {
   return BYTES_PER_SHOWN * shown + BYTES_PER_RECORD * (sends.length + Math.min(shown, end))
 }
 
-function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
+function odditiesOf(log: LogHistory, table: LogTable, { keepsClients }: RunFacts): readonly Oddity[] {
   return [
     ...missedRecords(table, log.polls.keys()),
     ...overwrittenRecords(table),
@@ -110,7 +110,7 @@ function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
     ...inconsistentOffsets(table),
     ...duplicates(table),
     ...unsentReads(table),
-    ...pollOrder(log),
+    ...pollOrder(log, keepsClients),
     ...sendOrder(table),
   ]
 }

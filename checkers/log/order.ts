@@ -13,7 +13,8 @@ import type { LogHistory, Poll } from './log-history.ts'
 import type { LogTable } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 
-export function pollOrder({ polls, failedSeeks }: LogHistory): readonly Oddity[] {
+/** If clients are kept alive, a new process continues from a position that an operation of unknown outcome may have moved. */
+export function pollOrder({ polls, failedSeeks }: LogHistory, keepsClients = false): readonly Oddity[] {
   const last = new Map<number, Poll>()
   let seeks = 0
   return polls.flatMap((poll) => {
@@ -25,6 +26,7 @@ export function pollOrder({ polls, failedSeeks }: LogHistory): readonly Oddity[]
       last.delete(seek.process)
     const before = last.get(poll.process)
     last.set(poll.process, poll)
+    if (keepsClients && before === undefined && poll.asked === 'next') return orderWithin(poll)
     return [...orderWithin(poll), ...orderBetween(before, poll)]
   })
 }

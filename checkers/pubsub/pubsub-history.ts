@@ -88,7 +88,14 @@ export function pubsubHistory(history: History): PubsubHistory | string {
   const subscribers = [...queues].map((queue) => ({
     queue,
     bindings: [...(bindings.get(queue)?.values() ?? [])].map((each) => ({ ...each, takes: taking(each) })),
-    received: received.get(queue) ?? { key: queue, publishes: [], deliveries: [], reports: [], unaccounted: [] },
+    received: received.get(queue) ?? {
+      key: queue,
+      publishes: [],
+      deliveries: [],
+      reports: [],
+      unaccounted: [],
+      unknownDequeues: 0,
+    },
   }))
   return { emits, subscribers }
 }

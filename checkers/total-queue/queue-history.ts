@@ -3,7 +3,7 @@
  * harness/workloads/queue/schema.ts defines, and are validated again here, since a stored history may come from
  * anywhere.
  */
-import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import { type History, NO_NAME, type Operation } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 
@@ -49,6 +49,8 @@ export type QueueHistory = {
    * gave up on them.
    */
   readonly unaccounted: readonly number[]
+  /** This many dequeues have an unknown outcome. Each may have taken one message. */
+  readonly unknownDequeues: number
 }
 
 export type QueueHistories =
@@ -61,20 +63,26 @@ type Growing = {
   readonly deliveries: Delivery[]
   readonly reports: Report[]
   readonly unaccounted: number[]
+  unknownDequeues: number
 }
+
+/** An ordinary client has `enqueue` and `dequeue`, which take and return one plain message. */
+const FUNCTIONS = ['publish', 'consume', 'drain', 'enqueue', 'dequeue']
 
 export function queueHistories(history: History): QueueHistories {
   const { columns } = history
   const queues = new Map<number, Growing>()
   for (const { invocation, completion, outcome } of history.operations()) {
     const f = columns.functions[columns.f[invocation] as number]
-    if (f !== 'publish' && f !== 'consume' && f !== 'drain') continue
+    if (f === undefined || !FUNCTIONS.includes(f)) continue
     const queue = queueOf(history, invocation, queues)
     const code = completion === undefined ? undefined : columns.error.get(completion)?.code
-    if (f === 'publish') {
+    if (f === 'publish' || f === 'enqueue') {
       const message = columns.value[invocation]
       if (!isCount(message)) return problem(invocation, f, message)
       queue.publishes.push({ message, invocation, outcome: code === 'UNCONFIRMED' ? 'sent' : outcome })
+    } else if (f === 'dequeue') {
+      noteDequeue(queue, { invocation, completion, outcome }, columns.value[completion ?? invocation])
     } else if (outcome === 'ok' && completion !== undefined) {
       if (!receive(queue, f, invocation, completion, columns.value[completion]))
         return problem(completion, f, columns.value[completion])
@@ -83,6 +91,18 @@ export function queueHistories(history: History): QueueHistories {
     }
   }
   return { type: 'queues', queues: [...queues.values()] }
+}
+
+/** A dequeue that returns null reports an empty queue. Any other leaves open what the queue holds. */
+function noteDequeue(
+  queue: Growing,
+  { invocation, completion = invocation, outcome }: Operation,
+  message: Json | undefined,
+): void {
+  if (outcome === 'info') queue.unknownDequeues += 1
+  if (outcome === 'ok' && isCount(message))
+    queue.deliveries.push({ message, redelivered: false, isDeadLetter: false, invocation, completion })
+  queue.reports.push({ invocation, ready: outcome === 'ok' && message === null ? 0 : undefined, held: 0 })
 }
 
 function receive(queue: Growing, f: string, invocation: number, completion: number, value: Json | undefined): boolean {
@@ -114,7 +134,7 @@ function queueOf({ columns }: History, invocation: number, queues: Map<number, G
   const known = queues.get(id)
   if (known !== undefined) return known
   const key = id === NO_NAME ? undefined : columns.keys[id]
-  const fresh: Growing = { key, publishes: [], deliveries: [], reports: [], unaccounted: [] }
+  const fresh: Growing = { key, publishes: [], deliveries: [], reports: [], unaccounted: [], unknownDequeues: 0 }
   queues.set(id, fresh)
   return fresh
 }

@@ -23,6 +23,8 @@ type Queue = {
   readonly lastDrains: Map<string, { readonly at: number; readonly isEmpty: boolean }>
   lastPublish: number
   isUnaccounted: boolean
+  /** Dequeues of unknown outcome may have taken this many messages. */
+  excused: number
 }
 
 /**
@@ -39,8 +41,10 @@ type Received = {
 export function recheckQueue(history: History): readonly RecheckFinding[] {
   const queues = new Map<string | undefined, Queue>()
   const open = new Map<number, ClientOp>()
-  for (const op of history.ops()) {
-    if (!isClientOp(op) || !['publish', 'consume', 'drain'].includes(op.f)) continue
+  for (const given of history.ops()) {
+    if (!isClientOp(given)) continue
+    const op = given.f === 'enqueue' ? { ...given, f: 'publish' } : given
+    if (!['publish', 'consume', 'drain', 'dequeue'].includes(op.f)) continue
     const call = open.get(op.process)
     const queue = queueAt(queues, op.type === 'invoke' ? op.key : call?.key)
     if (op.type === 'invoke') {
@@ -50,6 +54,7 @@ export function recheckQueue(history: History): readonly RecheckFinding[] {
       open.delete(op.process)
       if (call.f === 'publish')
         queue.fates.set(call.value as number, op.error?.code === 'UNCONFIRMED' ? 'sent' : op.type)
+      else if (call.f === 'dequeue') dequeue(queue, call, op)
       else if (op.type === 'ok') receive(queue, call, op.value as unknown as Received)
       else if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) queue.isUnaccounted = true
     }
@@ -79,9 +84,17 @@ function receive(queue: Queue, call: ClientOp, { deliveries, deadLetters = [], r
     queue.lastDrains.set(node, { at, isEmpty: ready === 0 && held === 0 })
 }
 
+/** Treats a dequeue as a drain of at most one message. */
+function dequeue(queue: Queue, call: ClientOp, { type, value }: ClientOp): void {
+  if (type === 'info') queue.excused += 1
+  const deliveries = type === 'ok' && value !== null ? [[value as number] as const] : []
+  receive(queue, { ...call, f: 'drain' }, { deliveries, ready: type === 'ok' ? deliveries.length : null, held: 0 })
+}
+
 function atTheEnd(queue: Queue): readonly string[] {
   const { fates, received, early } = queue
-  const isEmpty = isKnownEmpty(queue)
+  const missing = [...fates].filter(([message, fate]) => ['ok', 'sent'].includes(fate) && !received.has(message))
+  const isEmpty = isKnownEmpty(queue) && missing.length > queue.excused
   return [...fates].flatMap(([message, fate]): readonly string[] => {
     if (received.has(message)) return fate === 'fail' ? ['delivered-though-failed'] : []
     if (!isEmpty || early.has(message)) return []
@@ -111,6 +124,7 @@ function queueAt(queues: Map<string | undefined, Queue>, key: string | undefined
     lastDrains: new Map(),
     lastPublish: -1,
     isUnaccounted: false,
+    excused: 0,
   }
   queues.set(key, fresh)
   return fresh

@@ -48,7 +48,7 @@ export const totalQueue: Checker = {
   name: NAME,
   summary: 'every confirmed message is delivered at least once, and only what was published is delivered',
   anomalies: QUEUE_ANOMALIES,
-  applies,
+  applies: (run) => ('enqueue' in run.schema && 'dequeue' in run.schema) || applies(run),
   twin: recheckQueue,
   check(history, _run, budget) {
     const queues = queuesWithin(history, budget)
@@ -85,8 +85,11 @@ function judge(history: History, queue: QueueHistory): Judged {
   const delivered = new Set(deliveries.keys())
   const lost = lossesOf(history, queue, delivered, 'ok')
   const lostSent = lossesOf(history, queue, delivered, 'sent')
-  const doubt = doubtOf(history, queue)
   const missing = lost.length + lostSent.length
+  const mayBeTaken = missing > 0 && missing <= queue.unknownDequeues
+  const doubt = mayBeTaken
+    ? `${queue.unknownDequeues} dequeues of unknown outcome may have taken them`
+    : doubtOf(history, queue)
   const place = (of: string) => lost.filter((loss) => loss.place === of).length
   const counted = (outcome: string) => queue.publishes.filter((publish) => publish.outcome === outcome)
   const all = [...deliveries.values()]
@@ -118,16 +121,20 @@ function judge(history: History, queue: QueueHistory): Judged {
 
 function lossAnomalies(
   history: History,
-  { key, reports }: QueueHistory,
+  { key, reports, unknownDequeues }: QueueHistory,
   losses: readonly Loss[],
   { name, sentence }: Kind,
 ): readonly KnownAnomaly[] {
   const proof = reports.at(-1)?.invocation
+  const fate =
+    unknownDequeues === 0
+      ? 'no consumer ever received it'
+      : `it is one of ${losses.length} that no dequeue returned, of which dequeues of unknown outcome can have taken only ${unknownDequeues}`
   return losses.slice(0, REPORTED_MAX).map(({ publish: { message, invocation }, place }) => ({
     name,
     sentence:
       `message ${message} ${sentence} ${whoWhen(history, invocation)}, ` +
-      `but no consumer ever received it, and at the end the queue is empty` +
+      `but ${fate}, and at the end the queue is empty` +
       // A history imported from another tool does not record which process published a message, so that part is left out.
       (history.columns.origin === undefined ? ` (${place} of its publisher's messages)` : ''),
     ops: opsOf(history, proof === undefined ? [invocation] : [invocation, proof]),

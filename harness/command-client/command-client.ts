@@ -15,6 +15,7 @@ import { UsageError } from '../core/errors.ts'
 import { hideInError, hideSecrets, noteSecrets } from '../core/hide-secrets.ts'
 import { type ClientProcess, isComputing, startClient } from './client-process.ts'
 import { commandAnswer, completionOf } from './command-answer.ts'
+import { joinProcessLog, type ProcessListener } from './process-log.ts'
 
 /**
  * The environment variable that gives the command the server's address and port. `{target}` in its arguments gets the
@@ -30,6 +31,8 @@ export const SEEDS_VARIABLE = 'ORDEAL_TARGETS'
  */
 const EXIT_GRACE_MS = 250
 const STDERR_LINES = 20
+/** Until a process gets its first request and joins a run's log, this many lines of its stderr are held for that log. */
+const HELD_LINES = 1_000
 /** A process of this age counts as started, because some programs never become idle. */
 const LONGEST_START_MS = 20_000
 
@@ -64,6 +67,8 @@ export class CommandClient implements AsyncClient {
   readonly #stderrTail: string[] = []
   readonly #started: (tookMs: number) => void
   readonly #beganMs = performance.now()
+  #listener: ProcessListener | undefined
+  #isClosing = false
   #asked = 0
   #answered = 0
   /** The reason why the client takes no more requests: it died, or it broke the protocol, which the user must fix. */
@@ -101,7 +106,8 @@ export class CommandClient implements AsyncClient {
     onLine(child.stdout, (line) => this.#receive(line))
     onLine(child.stderr, (line) => {
       this.#stderrTail.push(line)
-      if (this.#stderrTail.length > STDERR_LINES) this.#stderrTail.shift()
+      this.#listener?.onStderr(line)
+      if (this.#stderrTail.length > HELD_LINES) this.#stderrTail.shift()
     })
   }
 
@@ -120,6 +126,7 @@ export class CommandClient implements AsyncClient {
 
   invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
     if (this.#broken !== undefined) return Promise.reject(this.#broken)
+    if (this.#listener === undefined) this.#joinLog()
     if (this.#died !== undefined) return Promise.resolve(dead(request, this.#died))
     const id = ++this.#asked
     this.#process.child.stdin.write(`${JSON.stringify({ id, ...request, deadlineMs: Math.round(deadlineMs) })}\n`)
@@ -132,6 +139,8 @@ export class CommandClient implements AsyncClient {
    * Closes the client's input, which asks it to exit, and kills it if it does not. Its descendants are always killed.
    */
   async close(): Promise<void> {
+    if (!this.#isClosing) this.#listener?.onClose()
+    this.#isClosing = true
     this.#process.child.stdin.end()
     const stays = new AbortController()
     const timeUp = later(EXIT_GRACE_MS, undefined, { signal: stays.signal }).then(
@@ -141,6 +150,13 @@ export class CommandClient implements AsyncClient {
     await this.#closed
     stays.abort()
     await timeUp
+  }
+
+  #joinLog(): void {
+    this.#listener = joinProcessLog()
+    if (this.#listener === undefined) return
+    for (const line of this.#stderrTail) this.#listener.onStderr(line)
+    if (this.#died !== undefined) this.#listener.onCrash(this.#died)
   }
 
   #receive(line: string): void {
@@ -162,7 +178,8 @@ export class CommandClient implements AsyncClient {
   }
 
   #die(how: string): void {
-    this.#died = hideSecrets([how, ...this.#stderrTail].join('\n'))
+    this.#died = hideSecrets([how, ...this.#stderrTail.slice(-STDERR_LINES)].join('\n'))
+    if (!this.#isClosing) this.#listener?.onCrash(this.#died)
     for (const { request, settle } of this.#waiting.values()) settle(dead(request, this.#died))
     this.#waiting.clear()
   }

@@ -60,6 +60,12 @@ export type RunFacts = {
   readonly asksOnlyDurability?: true
   /** How accepted requests must be processed, such as exactly once and in order. Only workloads with the checker `eventually` have it. */
   readonly effects?: EffectRules
+  /** If set, a client outlives an unknown outcome, so a new process of the history inherits its state. */
+  readonly keepsClients?: true
+  /** If set, a producer's message must not be stored twice. */
+  readonly forbidsDuplicates?: true
+  /** If set, a producer's messages must be stored in the order in which it got them. */
+  readonly forbidsReordering?: true
   /** If set, not all nodes are known to have been ready when the final phase began. */
   readonly isNotRecovered?: true
   /** Why the application may still have been processing requests after the last read, if something outside the history shows that. */

@@ -158,6 +158,15 @@ export type LiveCluster = {
   readonly clientProgram?: ClientProgram | undefined
 }
 
+type ProducerSupport = {
+  /** These settings configure the system's own client. A run with a producer refuses them, because they would not reach it. */
+  readonly clientSettings: readonly string[]
+  /** If set, producers connect to addresses that the brokers advertise, so they cannot use the tunnel. */
+  readonly followAdvertisedAddresses?: true
+  /** Prepares the broker at this address, and returns its port. Rejects with UsageError if another program could not work with it. */
+  prepare(address: string): Promise<{ readonly port: number }>
+}
+
 export type ContainerSystem = SystemFacts & {
   readonly runtime: 'containers'
   /** The port on which the server listens for clients. */
@@ -217,6 +226,8 @@ export type ContainerSystem = SystemFacts & {
   readonly examinesAttached?: true
   /** Adapts the client to a user's own containers. If absent, those must be configured like the containers that ordeal starts. */
   readonly usersCluster?: UsersCluster
+  /** A broker has this if the user's program can send to it in place of its own client. */
+  readonly producers?: ProducerSupport
   /**
    * Returns the current leader as the nodes report it, or undefined if there is none. A plan that waits for a new leader
    * calls it every few tens of ms, so it should not wait for a silent node once a majority agrees.

@@ -8,4 +8,5 @@ export const DEFAULTS = {
   rate: 1_000,
   time: '60s',
   deadline: '2s',
+  clientRecovery: '30s',
 } as const

@@ -213,6 +213,23 @@ const CLIENTS = group('Clients:', RUNS, {
   deadline: option(DURATION, `after it an operation's outcome is unknown (default: ${DEFAULTS.deadline})`, {
     storedAt: 'deadlineMs',
   }),
+  producer: option(
+    list('command'),
+    'like --client on Kafka or RabbitMQ; repeat it to compare producers in one cluster',
+    {
+      in: ['run', 'run()', 'run cell'],
+      field: 'producers',
+      trust: 'command',
+    },
+  ),
+  keepClient: option(SWITCH, 'never replace your client; a crash, or staying broken after the faults, fails the run', {
+    field: 'keepsClients',
+  }),
+  clientRecovery: option(
+    DURATION,
+    `how long a producer or a kept client may stay broken after the recovery (default: ${DEFAULTS.clientRecovery})`,
+    { field: 'clientRecoveryMs' },
+  ),
   seed: option(count(0, SEED_MAX, 'integer'), 'repeats all random choices (default: random, and printed)', {
     in: OUTSIDE_SUITES,
     storedAt: 'seed',

@@ -18,6 +18,8 @@ export type Anomaly = {
    */
   readonly ops: readonly number[]
   readonly key?: string
+  /** Sentences on whether the client or the server is at fault, if the checker can say anything about that. */
+  readonly cause?: string
   /** True if the anomaly was found with evidence from inside the system, rather than from what clients saw. */
   readonly whiteBox?: boolean
   /** The details of a transaction isolation anomaly. */

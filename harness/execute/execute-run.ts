@@ -32,6 +32,8 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
 import { beginClientCheck } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { ClientObserver } from './clients/client-observer.ts'
+import { refuseForcedTunnel, withProducers } from './clients/producers.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
 import { lookForLeader } from './look-for-leader.ts'
@@ -77,6 +79,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const { system } = given
   const workload = workloadFor(given.workload, system)
   requirePossible(given.scenario, system, given.families) // Getting the images may take minutes.
+  await refuseForcedTunnel(given)
   const rehearsed = rehearsePlans({ ...given, workload }, given.faultPlans ?? [])
   const needs = clusterNeeds({ ...given, workload }, rehearsed)
   const servers = await prepareCluster(system, given.scenario, needs, progress)
@@ -99,9 +102,11 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       const clientCheck = await beginClientCheck(system, run, progress.onMessage)
       cluster = await servers.start(directory, portsNeeded(run))
       await requireMishapsPossible(cluster, rehearsed)
+      const clients = new ClientObserver(run)
+      cluster = run.scenario.producers ? await withProducers(cluster, system, run, clients) : clients.observe(cluster)
       cluster = await setUpWorkload(cluster, prepared, progress)
       await clientCheck?.finish(cluster)
-      driven = await runOnServers(run, cluster)
+      driven = await runOnServers(run, cluster, clients)
     }
   } finally {
     unsaved = await tearDown(run, cluster)

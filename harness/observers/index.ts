@@ -12,9 +12,9 @@ import type { ObservedRun, RunObserver } from './run-observer.ts'
 /** A run's observers, and a wrapper of its cluster. The run must inject faults through the wrapper, or the observers miss them. */
 type Observers = { readonly driven: AsyncCluster; readonly observers: readonly RunObserver[] }
 
-export function observeCluster(cluster: AsyncCluster, run: ObservedRun): Observers {
+export function observeCluster(cluster: AsyncCluster, run: ObservedRun, ofClients?: RunObserver): Observers {
   const faults = observeFaults(cluster, run)
-  const observers = [faults, observeStandIn(cluster, run), observeTraffic(cluster, run)]
+  const observers = [faults, observeStandIn(cluster, run), observeTraffic(cluster, run), ofClients]
   return { driven: faults.cluster, observers: observers.filter((observer) => observer !== undefined) }
 }
 

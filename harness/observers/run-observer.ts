@@ -22,6 +22,11 @@ export interface RunObserver {
   stop?(): void
 }
 
+export interface ObserverOfClients extends RunObserver {
+  /** Returns true while a client that is kept alive has yet to show whether it works again. The first call marks the recovery. */
+  readonly awaitsClients: () => boolean
+}
+
 export type Observation = {
   /** The observations that are passed on to the checkers. */
   readonly facts?: Partial<RunFacts>

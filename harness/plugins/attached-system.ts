@@ -51,15 +51,19 @@ export function attachedSystem(
   }
 }
 
+export function commandWithoutSecrets(command: string): string {
+  // Throw now if a secret is missing from the environment, before the run kills a server that it could not start again.
+  restoreSecrets(command, process.env)
+  return moveSecrets(command, process.env)
+}
+
 /**
  * Returns the options of an attached cluster in a form that is safe to store. Secrets in its shell commands are moved
  * into this process's environment. Throws UsageError SECRET_MISSING.
  */
 export function withoutSecrets(cluster: AttachedCluster): AttachedCluster {
   const options = (['client', 'before', 'kill', 'start'] as const).filter((option) => cluster[option] !== undefined)
-  // Throw now if a secret is missing from the environment, before the run kills a server that it could not start again.
-  for (const option of options) restoreSecrets(cluster[option] ?? '', process.env)
-  const stored = options.map((option) => [option, moveSecrets(cluster[option] ?? '', process.env)])
+  const stored = options.map((option) => [option, commandWithoutSecrets(cluster[option] ?? '')])
   const variables = Object.entries(cluster.variables ?? {}).map(([name, value]) => [
     name,
     moveVariable(name, value, process.env),

@@ -23,7 +23,7 @@ import { failureRows, type SystemFailure } from '../core/results/system-failure.
 import type { RunStage } from '../core/results/timings.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observeCluster } from '../observers/index.ts'
-import type { Observation } from '../observers/run-observer.ts'
+import type { Observation, ObserverOfClients } from '../observers/run-observer.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
@@ -311,13 +311,18 @@ export function repeatInSimulator(run: ScheduleParts, cluster: SimCluster, appen
 }
 
 /** Runs the clients and the nemesis on a real cluster, and then collects the evidence from its nodes. */
-export async function runOnServers(begun: BegunRun, cluster: AsyncCluster): Promise<DrivenRun> {
+export async function runOnServers(
+  begun: BegunRun,
+  cluster: AsyncCluster,
+  ofClients?: ObserverOfClients,
+): Promise<DrivenRun> {
   const run = cluster.isLeaderInferred && !begun.runtime.hasLeader ? aimAtFoundLeader(begun) : begun
   const { store, monotonicNs, onStatus } = run
-  const { observers, driven } = observeCluster(cluster, run)
+  const { observers, driven } = observeCluster(cluster, run, ofClients)
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
-  const actors = createActors(run, cluster.nodes, run.faultSchedule, (op) => {
+  const parts = { ...run, awaitsClients: ofClients?.awaitsClients }
+  const actors = createActors(parts, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     for (const observer of observers) observer.onOp?.(op)
     if (isPhaseOp(op) && op.value.phase !== 'liveness') run.onStage?.(op.value.phase)
@@ -338,6 +343,7 @@ export async function runOnServers(begun: BegunRun, cluster: AsyncCluster): Prom
     await driveAsync({
       ...actors,
       cluster: driven,
+      keepsClients: run.scenario.keepsClients,
       deadlineMs: run.scenario.deadlineMs,
       nowNs: () => monotonicNs() - startNs,
       signal: AbortSignal.any([failing.signal, run.signal, cluster.lost].filter((signal) => signal !== undefined)),

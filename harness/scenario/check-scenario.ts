@@ -30,6 +30,7 @@ import { scheduleOf } from '../run/schedule-of.ts'
 import { WORKLOADS } from '../workloads/index.ts'
 import { leaderFactsIn, rehearsePlans, requireTimeFor } from './check-plans.ts'
 import { checkUpgrade } from './check-upgrade.ts'
+import { checkClients, withClientRecovery } from './client-options.ts'
 import { resolveAll } from './configure.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 import { wasRunning } from './possible-families.ts'
@@ -40,7 +41,7 @@ import { wasRunning } from './possible-families.ts'
  */
 export function checkScenario(given: Scenario, parts: Parts, plans: readonly FaultPlan[] = []): Scenario {
   const { system, workload, families } = parts
-  const scenario = withAllSettings(given, parts)
+  const scenario = withClientRecovery(withAllSettings(given, parts))
   const run = { ...parts, scenario }
   checkNodeCount(system, scenario.nodes)
   checkRoles(scenario, system)
@@ -52,6 +53,7 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
   checkUpgrade(scenario, system, [...drawn, ...rehearsed.families])
   checkStandIn(scenario)
   checkWorkload(run)
+  checkClients(run, leaderFactsIn(run).hasHolders)
   const functions = Object.keys(workloadFor(workload, system).schema)
   checkCombination(system, { ...scenario, functions })
   checkConcurrency(scenario, workload.minWorkersPerNode?.(functions) ?? 0)

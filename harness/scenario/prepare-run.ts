@@ -3,12 +3,13 @@ import { DEFAULTS } from '../core/defaults.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { attachedSystem, withoutSecrets } from '../plugins/attached-system.ts'
+import { attachedSystem, commandWithoutSecrets, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
 import { loadNamed } from '../plugins/plugins-of-options.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { attachedBy } from './attach-option.ts'
+import { withClientAsProducer } from './client-options.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
@@ -55,7 +56,8 @@ export type RunPreparer = {
 
 /** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
 export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = false): Promise<RunPreparer> {
-  const { options: named, plugins } = await loadNamed(typed)
+  const { options: loaded, plugins } = await loadNamed(typed)
+  const named = withClientAsProducer(loaded)
   const running = await attachedBy(named)
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
@@ -90,10 +92,14 @@ export function prepareRun(
   plugins: readonly UserCode[],
 ): PreparedRun {
   const { own, plans, code, planFiles } = faults
-  const { attached } = scenario
+  const { attached, producers } = scenario
   return {
-    // The scenario is stored with the run, so the secrets in an attached cluster's commands give way to placeholders.
-    scenario: attached === undefined ? scenario : { ...scenario, attached: withoutSecrets(attached) },
+    // The scenario is stored with the run, so the secrets in its commands give way to placeholders.
+    scenario: {
+      ...scenario,
+      ...(attached && { attached: withoutSecrets(attached) }),
+      ...(producers && { producers: producers.map(commandWithoutSecrets) }),
+    },
     ...parts,
     faultPlans: [...plans.values()].map(({ plan }) => plan),
     nemeses: code,

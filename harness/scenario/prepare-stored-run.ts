@@ -14,6 +14,7 @@ import { inFile, readScenario } from '../run/store/reader.ts'
 import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store/store.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario, withAllSettings } from './check-scenario.ts'
+import { partsWithProducers } from './client-options.ts'
 import { loadFaults, pathFromHere } from './load-faults.ts'
 import { refuseOtherKinds } from './other-folders.ts'
 import type { Parts } from './parts.ts'
@@ -67,7 +68,8 @@ export async function prepareStoredRun(
     folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
   )
   const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
-  const tested = inFile(file, () => partsOfScenario(stored, [attached ?? [], systemsOf(plugins)].flat()))
+  const ownSystems = [attached ?? [], systemsOf(plugins)].flat()
+  const tested = inFile(file, () => partsWithProducers(partsOfScenario(stored, ownSystems), stored.producers))
   if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
     const prepared = await fromWrittenPlan(folder, stored, tested, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'

@@ -22,6 +22,7 @@ import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.t
 import { workloadOn } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
+import { partsWithProducers, withClientRecovery } from './client-options.ts'
 import { configure, resolveAll } from './configure.ts'
 import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
@@ -46,7 +47,7 @@ export type RunningCluster = { readonly attached: AttachedCluster; readonly role
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
   const workload = options.workload === undefined ? defaultWorkload(system) : workloadOn(system, options.workload)
-  return { system, workload, families: familiesWith(own) }
+  return partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer)
 }
 
 /**
@@ -68,7 +69,7 @@ export function scenarioFromOptions(
   const isOpen = options.time === undefined && plans.size > 0
   const scenario = isOpen ? lasting(lengthOfPlans({ ...parts, scenario: draft }, faultPlans)) : draft
   checkScenario(scenario, parts, faultPlans)
-  return scenario
+  return withClientRecovery(scenario)
 }
 
 type Length = Pick<Scenario, 'timeMs' | 'untilPlansEnd'>

@@ -45,6 +45,12 @@ type OfRunAndCell = {
   readonly concurrency?: number | `${number}n`
   /** `--deadline`: after it an operation's outcome is unknown (default: 2s) */
   readonly deadline?: string
+  /** `--producer`: like --client on Kafka or RabbitMQ; repeat it to compare producers in one cluster */
+  readonly producer?: readonly string[]
+  /** `--keep-client`: never replace your client; a crash, or staying broken after the faults, fails the run */
+  readonly keepClient?: boolean
+  /** `--client-recovery`: how long a producer or a kept client may stay broken after the recovery (default: 30s) */
+  readonly clientRecovery?: string
   /** `--expect`: pass only with this: valid, unknown, invalid[:ANOMALY] */
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */

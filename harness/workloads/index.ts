@@ -10,7 +10,9 @@ import { lease } from './lease.ts'
 import { log } from './log.ts'
 import { exactlyOnce } from './log-steps/exactly-once.ts'
 import { logTransactions } from './log-steps/log-transactions.ts'
+import { atLeastOnceQueue } from './plain/at-least-once-queue.ts'
 import { PLAIN_WORKLOADS } from './plain/objects.ts'
+import { PRODUCER_WORKLOADS } from './producer.ts'
 import { pubsub } from './pubsub/pubsub.ts'
 import { queue } from './queue/queue.ts'
 import { register } from './register.ts'
@@ -37,6 +39,8 @@ export const WORKLOADS: readonly Workload[] = [
   fencedLock,
   ...PLAIN_WORKLOADS,
   eventually,
+  atLeastOnceQueue,
+  ...PRODUCER_WORKLOADS,
 ]
 
 export function isKnownWorkload(name: string): boolean {
@@ -56,6 +60,7 @@ export function workloadNamed(name: string): Workload {
  * for example.
  */
 export function workloadOn({ plainValues }: Pick<System, 'plainValues'>, name: string): Workload {
+  if (plainValues === true && name === queue.name) return atLeastOnceQueue
   const plain = plainValues === true ? WORKLOADS.find((candidate) => candidate.name === `plain-${name}`) : undefined
   return plain ?? workloadNamed(name)
 }

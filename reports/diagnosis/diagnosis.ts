@@ -119,6 +119,8 @@ type Grounds = {
 function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView[], grounds: Grounds): string {
   const { faults, ofFaults, evidence } = grounds
   const promises = promiseSentences(record, faults, lead.name, witness)
+  if (lead.cause !== undefined)
+    return [lead.cause, ...(witness.length === 0 ? [] : [...promises, ...faultSentences(record, faults)])].join(' ')
   // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
   const isAllowed = promises.length > defectSentences(record.scenario).length
   const isExplained =

@@ -9,6 +9,7 @@ import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
+import { clientRows } from '../client-rows.ts'
 import { chosenSettings } from '../declared.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { syncCaveats } from '../disk-sentences.ts'
@@ -83,7 +84,7 @@ export function banner(
     diagnosis === undefined
       ? [beside(html`<p class="lead">${meaning(record)}</p>`, servicesPicture(record)), backlog]
       : cause(record, history, diagnosis, colour, isOfOutage ? served : backlog),
-    [skipped(record), warnings(record), reasons(record), eventBridge(record)],
+    [skipped(record), warnings(record), reasons(record), eventBridge(record), clientPrograms(record)],
     diagnosis === undefined && [outageSentences(record), served],
     guarantees(record),
     confirmationList(record),
@@ -183,6 +184,11 @@ function reasons(record: RunRecord): Content {
 function eventBridge(record: RunRecord): Content {
   const items = eventBridgeRows(record).map(({ label, text }) => clipped(`${capitalized(label)}: ${text}.`, 600))
   return items.length > 0 && html`<h2 class="lead">The stand-in for EventBridge</h2>${bulletList(items, 'reasons')}`
+}
+
+function clientPrograms(record: RunRecord): Content {
+  const items = clientRows(record).map(({ label, text }) => clipped(`${label}: ${text}`, 600))
+  return items.length > 0 && html`<h2 class="lead">Your client programs</h2>${bulletList(items, 'reasons')}`
 }
 
 function stopped(record: RunRecord): Content {

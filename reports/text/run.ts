@@ -8,6 +8,7 @@ import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
+import { clientRows } from '../client-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { pointsSummary, worstPointRow } from '../crash-points.ts'
 import { chosenSettings } from '../declared.ts'
@@ -69,7 +70,7 @@ export type TextOptions = {
   readonly planPath?: string
   /**
    * Adds the counterexample, or statistics per operation and fault. Otherwise the report has at most 15 lines plus one on outages, or 24 if
-   * it lists a fault plan's steps. Only further anomalies, suspected causes and a list of harmful service kills can make it longer.
+   * it lists a fault plan's steps. Only further anomalies, suspected causes, client programs and a list of harmful service kills can make it longer.
    */
   readonly verbose?: boolean
 }
@@ -99,9 +100,10 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const paint: Paint = (style, text) => (options.colour ? `\u001b[${ANSI[style]}m${text}\u001b[0m` : text)
   const diagnosis = diagnosisOf(record, history)
   const head = headline(record, diagnosis, paint)
-  const paths = pathLines(record, options, paint)
+  const clients = clientRows(record).flatMap(({ label, text }) => rows(label, text, paint))
+  const ending = [...clients, ...pathLines(record, options, paint)]
   if (options.verbose === true)
-    return `${[...head, ...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)].join('\n')}\n`
+    return `${[...head, ...verboseLines(record, history, diagnosis, paint), ...ending, ...hintLines(record, paint)].join('\n')}\n`
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
   const all = [...shortRows(record, history, diagnosis), ...planFileRows(record, options)]
@@ -113,7 +115,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     record.crashPoints === undefined
       ? shortLines(all, height, paint)
       : shortLines(needed, height + LENT_BY_POINTS, paint)
-  const body = [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint, true), ...paths]
+  const body = [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint, true), ...ending]
   return `${[...head, ...body].join('\n')}\n`
 }
 

@@ -102,6 +102,11 @@ export const kafka: ContainerSystem = {
       !/PROCESS_ROLES=controller(?!,)|kafka-(topics|console)|connect-|zookeeper-server/.test(commandLine),
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
+  producers: {
+    clientSettings: ['acks', 'idempotent', 'retries', 'client'],
+    followAdvertisedAddresses: true,
+    prepare: async (address) => (await import('./producers.ts')).prepareForProducers(address),
+  },
   checkedClient: async () => (await import('./checked-client.ts')).kafkaClient,
   clientImage: (settings) => (settings['client'] === 'java' ? JAVA_CLIENT : undefined),
   open: ({ address }, settings, cluster) =>

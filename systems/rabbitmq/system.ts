@@ -69,6 +69,10 @@ export const rabbitmq: ContainerSystem = {
       image === 'rabbitmq' || /rabbitmq-server|RABBITMQ_(ERLANG_COOKIE|NODENAME)=/.test(commandLine),
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
+  producers: {
+    clientSettings: ['confirms', 'messages', 'ack'],
+    prepare: async (address) => ({ port: (await import('./access.ts')).ACCESS.at(address)?.port ?? CLIENT_PORT }),
+  },
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {

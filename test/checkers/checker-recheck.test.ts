@@ -97,5 +97,6 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
     'watch',
     'broker-logs',
     'availability',
+    'producer',
   ])
 })

@@ -109,7 +109,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'isolation-ts',
     'node:',
     ...harness('campaign/', 'client-check/', 'directed/', 'observers/', 'plugins/', 'run/', 'runtime/'),
-    ...harness('scenario/', 'trace/', 'workloads/'),
+    ...harness('command-client/', 'scenario/', 'trace/', 'workloads/'),
   ],
   'harness/suite/': [
     ...BASE,

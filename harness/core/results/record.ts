@@ -12,6 +12,7 @@ import type { Conditions, Service } from '../outages/outage.ts'
 import type { Scenario } from '../scenario.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { ErrorClass, FaultAvailability } from './availability.ts'
+import type { ClientPrograms } from './client-record.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { CrashPointsRecord, ServiceLink } from './crash-points.ts'
 import type { Declared } from './declared.ts'
@@ -145,6 +146,8 @@ export type RunRecord = {
   readonly limitsReached?: readonly string[]
   /** Sentences on the known bugs of the tested version that the run could meet. They do not change the verdict. */
   readonly warnings?: readonly string[]
+  /** How often the user's client programs crashed or were replaced. It is absent if the run had none. */
+  readonly clientPrograms?: ClientPrograms
   /** What the stand-in for EventBridge did. It is absent if the run had none. */
   readonly eventBridge?: EventBridgeRecord
   /** Sentences on what was requested but left out of the run, and why. */
@@ -181,6 +184,7 @@ export const CIRCUMSTANCES = [
   'confirmation',
   'stopped',
   'eventBridge',
+  'clientPrograms',
   'limitsReached',
   'warnings',
   'steps',

@@ -19,7 +19,7 @@ import { Restarts } from '../judge/effort.ts'
 import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
 import { LeaderLog } from './leader-log.ts'
-import { runProgram } from './phases.ts'
+import { type LiveParts, runProgram } from './phases.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { resolveTargets } from './resolve-targets.ts'
@@ -51,7 +51,7 @@ export type Actors = {
 }
 
 export function createActors(
-  parts: ActorParts,
+  parts: ActorParts & Pick<LiveParts, 'awaitsClients'>,
   nodes: readonly string[],
   drawn: Schedule,
   append: (op: Op) => void,
@@ -82,7 +82,7 @@ export function createActors(
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
   const live = { work, plans, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
-  const conductor = new Conductor(runProgram(parts, schedule, called, live))
+  const conductor = new Conductor(runProgram(parts, schedule, called, { ...live, awaitsClients: parts.awaitsClients }))
   const early = new EarlyEnd(watch, () => conductor.endPhase())
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {

@@ -18,6 +18,8 @@ type ClientOptions = {
   readonly followsLeader?: boolean
   /** The time past its deadline after which a call is given up. */
   readonly graceMs?: number
+  /** If set, a worker keeps its client after an unknown outcome, because a new one would hide that the old one is broken. */
+  readonly keepsClients?: true | undefined
   /** This function learns that a call of the process may have waited for its client to start. */
   readonly onStarting?: (process: number) => void
 }
@@ -68,7 +70,7 @@ export class Clients {
     if (call.client === ANY_CLIENT) return this.#idle.get(node)?.pop() ?? this.#open(call)
     if (session === undefined) return this.#open(call)
     const held = this.#sessions.get(session.worker)
-    if (held?.process === session.process) return held.client
+    if (held !== undefined && (held.process === session.process || this.#options.keepsClients)) return held.client
     // As in Jepsen, an unknown outcome ends a process, and the worker's next process gets a new client.
     if (held !== undefined) void this.#discard(held.client)
     const client = this.#open(call)

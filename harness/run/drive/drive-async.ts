@@ -33,6 +33,7 @@ export type AsyncDrive = {
   readonly restarts?: Restarts
   readonly conditions?: ConditionLog
   readonly deadlineMs: number
+  readonly keepsClients?: true | undefined
   readonly record: (ops: readonly Op[]) => void
   /** This monotonic clock returns whole nanoseconds since the start of the run. */
   readonly nowNs: () => number
@@ -81,6 +82,7 @@ class AsyncDriver {
     this.leaders = drive.leaders ?? new LeaderLog()
     this.#clients = new Clients(drive.cluster, {
       followsLeader: drive.conductor.followsLeader,
+      keepsClients: drive.keepsClients,
       onStarting: (process) => drive.conditions?.noteStarting(process, drive.nowNs()),
     })
     this.#host = new AsyncHost({

@@ -15,6 +15,7 @@ import type { Schedule } from '../../core/results/record.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { any } from '../../generator/any.ts'
 import { once } from '../../generator/limit.ts'
+import { phases } from '../../generator/phases.ts'
 import { restAfterFail } from '../../generator/rest-after-fail.ts'
 import { clients, nemesis } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
@@ -25,6 +26,7 @@ import { timeLimit } from '../../generator/time-limit.ts'
 import { electionOf } from '../judge/election-of.ts'
 import type { Subject } from '../subject.ts'
 import type { LeaderLog } from './leader-log.ts'
+import { resumable } from './resumed-load.ts'
 
 /** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
 const REST_AFTER_FAIL_NS = 100_000_000
@@ -41,6 +43,8 @@ export type LiveParts = {
   readonly lastFaultNs?: () => number
   /** The progress of the consumers, in a workload whose effects come late. */
   readonly work?: { readonly newestShownNs: number } | undefined
+  /** If the run keeps its clients alive, the workload continues after the recovery while this returns true. */
+  readonly awaitsClients?: (() => boolean) | undefined
 }
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
@@ -66,17 +70,20 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
   const followsLeader = system?.followsLeader === true
   const load =
     hasSpare && !followsLeader ? spareClient({ nodeOf, isOut: (node) => live.nemesis.isOut(node) }, paced) : paced
+  const kept =
+    scenario.clientRecoveryMs === undefined ? undefined : live?.awaitsClients && resumable(load, live.awaitsClients)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
-  const both = any(...faultGenerators(scenario, schedule, nodeOf, live), clients(load))
+  const both = any(...faultGenerators(scenario, schedule, nodeOf, live), clients(kept?.main ?? load))
   const plans = live?.plans
   const main = plans === undefined ? timeLimit(scenario.timeMs * 1e6, both) : whilePlansRun(plans, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
   // must observe that election.
   const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
+  const recovery = sequence(nemesisOp('heal-all'), ...recover)
   return {
     phases: [
       { phase: 'main', generator: main },
-      { phase: 'recovery', generator: sequence(nemesisOp('heal-all'), ...recover) },
+      { phase: 'recovery', generator: kept === undefined ? recovery : phases(recovery, clients(kept.resumed)) },
       { phase: 'final', generator: clients(workload.finalGenerator(context('final'))) },
     ],
     schema: workload.schema,

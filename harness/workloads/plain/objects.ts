@@ -46,6 +46,11 @@ export const EFFECTS_SCHEMA: Workload['schema'] = {
   read: { invoke: elementOrNull, ok: elements, keyed: true },
 }
 
+export const PLAIN_QUEUE_SCHEMA: Workload['schema'] = {
+  enqueue: { invoke: element, ok: elementOrNull, keyed: true },
+  dequeue: { invoke: v.null(), ok: elementOrNull, keyed: true },
+}
+
 const CHECK: OptionTable = {
   check: {
     summary: 'what is checked: durability asks only whether an acknowledged write was lost',
@@ -120,10 +125,7 @@ const OBJECTS: readonly PlainObject[] = [
     name: 'plain-queue',
     summary: 'enqueues to first-in-first-out queues, dequeues, and at the end empties them',
     model: 'fifo-queue',
-    schema: {
-      enqueue: { invoke: element, ok: elementOrNull, keyed: true },
-      dequeue: { invoke: v.null(), ok: elementOrNull, keyed: true },
-    },
+    schema: PLAIN_QUEUE_SCHEMA,
     operationsPerKey: 100,
     draw: putOrTake('enqueue', 'dequeue'),
     takes: 'dequeue',

@@ -1,0 +1,199 @@
+/**
+ * Compares what each of the user's producers acknowledged with what its log or queue holds at the end. Ordeal's own client has sent
+ * control messages to the same place, which help to tell the producer's fault from the broker's. The cost is O(sends + copies).
+ */
+import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { isFaultOp } from '../../harness/core/history/op.ts'
+import { CONTROL } from '../../harness/core/producers.ts'
+import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { PRODUCER_CHECKER, type ProducerFigures } from '../../harness/core/results/client-record.ts'
+import { mergeVerdicts, unknown } from '../../harness/core/verdict.ts'
+import { failureText, opsOf } from '../operation-text.ts'
+import { PRODUCER_ANOMALIES } from './declared.ts'
+import { type Copy, type ProducerHistory, producerHistories, type Send } from './producer-history.ts'
+import { recheckProducers } from './recheck.ts'
+
+const BYTES_PER_OP = 100
+
+export const producer: Checker = {
+  name: PRODUCER_CHECKER,
+  summary: 'every message that your producer acknowledged is stored; if you ask for it, only once and in order',
+  anomalies: PRODUCER_ANOMALIES,
+  applies: ({ schema }) => CONTROL in schema || 'the workload has no producers',
+  twin: recheckProducers,
+  check(history, run, budget) {
+    if (history.length > budget.steps || history.length * BYTES_PER_OP > budget.bytes)
+      return unknown(PRODUCER_CHECKER, `${history.length} ops are more than the budget allows`)
+    let lastFault = Infinity
+    for (const op of history.ops()) if (isFaultOp(op) && op.value.phase === 'applied') lastFault = op.index
+    const judged = producerHistories(history)
+      .map((each) => judge(history, each, run, lastFault))
+      .sort((a, b) => a.key.localeCompare(b.key, 'en', { numeric: true }))
+    if (judged.length === 0) return unknown(PRODUCER_CHECKER, 'nothing was sent')
+    const reason = judged.flatMap(({ key, doubt }) => (doubt === undefined ? [] : `${key}: ${doubt}`)).join('; ')
+    return {
+      checker: PRODUCER_CHECKER,
+      verdict: mergeVerdicts(judged.map(({ figures }) => figures.verdict)),
+      ...(reason !== '' && { reason }),
+      anomalies: judged.flatMap(({ anomalies }) => anomalies),
+      stats: Object.fromEntries(judged.map(({ key, figures }) => [key, figures])),
+    }
+  },
+}
+
+type Damage = {
+  readonly acknowledged: readonly Send[]
+  readonly lost: readonly Send[]
+  readonly duplicated: readonly Send[]
+  readonly storedThoughFailed: readonly Send[]
+}
+
+/** The producer got `earlier` first, but `later` is stored before it. */
+type Reordering = { readonly earlier: Send; readonly later: Send }
+
+/** `invocations` are the operations that show the first case of the anomaly. */
+type Finding = { name: AnomalyName; sentence: string; cause?: string; invocations: readonly number[] }
+
+function judge(history: History, sent: ProducerHistory, run: RunFacts, lastFault: number) {
+  const { key, sends, copies } = sent
+  const [own, control] = [damageOf(sent, false), damageOf(sent, true)]
+  const reordered = reorderingsOf(sent)
+  const findings = [
+    lossOf(key, own, control),
+    failureOf(history, key, [...control.storedThoughFailed, ...own.storedThoughFailed]),
+    garbageOf(
+      key,
+      copies.find(({ message }) => !sends.has(message)),
+    ),
+    run.forbidsDuplicates && duplicateOf(key, own, control),
+    run.forbidsReordering && reorderingOf(key, reordered),
+  ]
+  const anomalies = findings
+    .filter((finding) => finding !== undefined)
+    .map(({ invocations, ...finding }): KnownAnomaly => ({ ...finding, key, ops: opsOf(history, invocations) }))
+  const doubt = whyUntested(own.acknowledged, lastFault) ?? sent.doubt
+  const figures: ProducerFigures = {
+    verdict: anomalies.length > 0 ? 'invalid' : doubt === undefined ? 'valid' : 'unknown',
+    acknowledged: own.acknowledged.length,
+    late: own.acknowledged.filter(({ outcome }) => outcome === 'late').length,
+    lost: sent.doubt === undefined ? own.lost.length : null,
+    duplicated: own.duplicated.length,
+    reordered: reordered.length,
+  }
+  return { key, anomalies, doubt, figures }
+}
+
+function isAcknowledged({ outcome }: Send): boolean {
+  return outcome === 'ok' || outcome === 'late'
+}
+
+function whyUntested(acknowledged: readonly Send[], lastFault: number): string | undefined {
+  if (acknowledged.length === 0) return 'the producer acknowledged no message'
+  if (acknowledged.some(({ outcome, invocation }) => outcome === 'ok' && invocation < lastFault)) return undefined
+  return 'the producer may have started after the faults, since it acknowledged no earlier message within --deadline'
+}
+
+function damageOf({ sends, copies, doubt }: ProducerHistory, ofControls: boolean): Damage {
+  const stored = new Set<number>()
+  const twice = new Set<number>()
+  for (const { message, isRedelivered } of copies) {
+    // A redelivery to ordeal's consumer is no second copy in the queue.
+    if (stored.has(message) && !isRedelivered) twice.add(message)
+    stored.add(message)
+  }
+  const chosen = [...sends.values()].filter(({ isControl }) => isControl === ofControls)
+  const acknowledged = chosen.filter(isAcknowledged)
+  return {
+    acknowledged,
+    lost: doubt === undefined ? acknowledged.filter(({ message }) => !stored.has(message)) : [],
+    duplicated: chosen.filter(({ message }) => twice.has(message)),
+    storedThoughFailed: chosen.filter(({ message, outcome }) => outcome === 'fail' && stored.has(message)),
+  }
+}
+
+/** Only the first copy of a message counts, so that a repeated batch is a duplicate and nothing else. */
+function reorderingsOf({ sends, copies }: ProducerHistory): readonly Reordering[] {
+  const seen = new Set<number>()
+  const found: Reordering[] = []
+  let before: Send | undefined
+  for (const { message, isRedelivered } of copies) {
+    const send = seen.has(message) || isRedelivered ? undefined : sends.get(message)
+    seen.add(message)
+    if (send === undefined || send.isControl || !isAcknowledged(send)) continue
+    if (before !== undefined && before.invocation > send.invocation) found.push({ earlier: send, later: before })
+    before = send
+  }
+  return found
+}
+
+function lossOf(key: string, own: Damage, control: Damage): Finding | undefined {
+  const { lost, acknowledged } = own.lost.length > 0 ? own : control
+  const [first] = lost
+  if (first === undefined) return undefined
+  const how = first.outcome === 'late' ? ', which was acknowledged after its deadline' : ''
+  const sentence =
+    `the final read of ${key} lacks ${lost.length} of the ${acknowledged.length} messages that ${senderOf(first)} acknowledged. ` +
+    `The first is ${first.message}${how}`
+  return { name: 'lost-write', sentence, cause: causeOfLoss(own, control), invocations: [first.invocation] }
+}
+
+function causeOfLoss(own: Damage, { lost, acknowledged }: Damage): string {
+  if (lost.length > 0)
+    return `The broker or its settings are at fault: it lost ${lost.length} of the ${acknowledged.length} messages that it confirmed to ordeal’s own client.`
+  // Some libraries report the offset 0 if they did not wait for the broker.
+  const advice = own.lost.some(({ offset }) => offset !== null && offset > 0)
+    ? 'A lost message had got an offset, so check that the producer waits for all replicas.'
+    : 'Check that the producer waits for the broker’s acks or confirms.'
+  const lastLoss = own.lost.at(-1)?.invocation ?? 0
+  if (!acknowledged.some(({ invocation }) => invocation < lastLoss))
+    return `The producer or the broker may be at fault. ${advice}`
+  return `This points to the producer: the broker kept all ${acknowledged.length} messages that it confirmed to ordeal’s own client. ${advice}`
+}
+
+function duplicateOf(key: string, own: Damage, control: Damage): Finding | undefined {
+  const { duplicated } = control.duplicated.length > 0 ? control : own
+  const [first] = duplicated
+  if (first === undefined) return undefined
+  return {
+    name: 'duplicate',
+    sentence: `the final read of ${key} has ${duplicated.length} of the messages of ${senderOf(first)} more than once. The first is ${first.message}`,
+    cause: first.isControl
+      ? 'The broker is at fault: ordeal’s own client never sends a message twice.'
+      : 'This points to a retry without idempotence in the producer: no message of ordeal’s own client is stored twice.',
+    invocations: [first.invocation],
+  }
+}
+
+function reorderingOf(key: string, [first]: readonly Reordering[]): Finding | undefined {
+  if (first === undefined) return undefined
+  const { earlier, later } = first
+  return {
+    name: 'nonmonotonic-send',
+    sentence: `the producer got ${earlier.message} before ${later.message} and acknowledged both, but ${key} has them in the opposite order`,
+    cause: 'The usual cause is a producer that retries one request while a later one is in flight.',
+    invocations: [earlier.invocation, later.invocation],
+  }
+}
+
+function failureOf(history: History, key: string, [first]: readonly Send[]): Finding | undefined {
+  if (first === undefined) return undefined
+  return {
+    name: 'aborted-read',
+    sentence: `the final read of ${key} has ${first.message}, for which ${senderOf(first)} answered fail${failureText(history, first.invocation)}`,
+    ...(!first.isControl && {
+      cause: 'The producer’s answer was wrong. If a message may be stored, it must answer info.',
+    }),
+    invocations: [first.invocation],
+  }
+}
+
+function garbageOf(key: string, copy: Copy | undefined): Finding | undefined {
+  if (copy === undefined) return undefined
+  const sentence = `the final read of ${key} has ${copy.message}, which nobody was asked to send there`
+  return { name: 'garbage-read', sentence, invocations: [copy.read] }
+}
+
+function senderOf({ isControl }: Send): string {
+  return isControl ? 'ordeal’s own client' : 'the producer'
+}

@@ -1,0 +1,121 @@
+/**
+ * Wraps a client that lives for the whole run, and finds out whether it works again once the cluster has recovered.
+ *
+ * A client that keeps failing may only have a broken server. So about once a second, one of its requests goes to a control
+ * instead: a new client that has seen no fault. Only the time between two successes of the control counts against the client.
+ */
+import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../../contracts/client.ts'
+import { closeClient } from '../../contracts/close-client.ts'
+import type { ClientState } from '../../core/results/client-record.ts'
+
+const CONTROL_INTERVAL_MS = 1_000
+
+export type Keeping = {
+  /** The client is stuck once the control has worked for this long without it. */
+  readonly limitMs: number
+  /** Returns the time since the cluster recovered, or undefined before that. */
+  sinceRecoveryMs(): number | undefined
+  openControl(): AsyncClient
+}
+
+/** Each function is followed by itself, since a client that can no longer send may still read. */
+export type Trial = {
+  readonly f: string
+  state: 'worked' | 'waiting' | 'recovered' | 'stuck'
+  /** The client got this many requests after the recovery. */
+  requests: number
+  lastError?: string | undefined
+  /** The control's next turn. It is set by a request to the client, so that the two alternate. */
+  controlDueMs?: number | undefined
+  /** The time of the control's last answer, if that was ok. */
+  controlOkMs?: number | undefined
+  brokenMs: number
+}
+
+export class KeptClient implements AsyncClient {
+  readonly #client: AsyncClient
+  readonly #keeping: Keeping
+  readonly #trials = new Map<string, Trial>()
+  #control: AsyncClient | undefined
+  #isControlBusy = false
+  #hasCrashed = false
+
+  constructor(client: AsyncClient, keeping: Keeping) {
+    this.#client = client
+    this.#keeping = keeping
+  }
+
+  /** The function that is stuck, or else one that has not succeeded since the recovery. */
+  get failing(): Trial | undefined {
+    const trials = [...this.#trials.values()]
+    // A workload may call a function only at its start. If that call worked, the function is trusted once the limit has passed.
+    const isEarly = (this.#keeping.sinceRecoveryMs() ?? 0) < this.#keeping.limitMs
+    return (
+      trials.find(({ state }) => state === 'stuck') ??
+      trials.find(({ state }) => state === 'waiting' || (state === 'worked' && isEarly))
+    )
+  }
+
+  get state(): ClientState {
+    if (this.#hasCrashed) return 'crashed'
+    const { failing } = this
+    if (failing === undefined) return 'recovered'
+    return failing.state === 'stuck' ? 'stuck' : 'undecided'
+  }
+
+  async invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
+    const { f, value } = request
+    if (this.#hasCrashed)
+      return { type: 'fail', value, error: { code: CLIENT_DIED, message: 'not sent, because the client has crashed' } }
+    const trial = this.#trials.get(f) ?? { f, state: 'waiting', requests: 0, brokenMs: 0 }
+    this.#trials.set(f, trial)
+    if (trial.state === 'worked') trial.state = 'waiting'
+    const nowMs = this.#keeping.sinceRecoveryMs()
+    if (nowMs !== undefined && trial.state === 'waiting') {
+      if (nowMs >= (trial.controlDueMs ?? Infinity) && !this.#isControlBusy)
+        return this.#askControl(trial, request, deadlineMs)
+      trial.controlDueMs ??= nowMs + CONTROL_INTERVAL_MS
+      trial.requests += 1
+    }
+    // This waits beyond the deadline, so a late success counts.
+    const completion = await this.#client.invoke(request, deadlineMs)
+    this.#note(trial, completion, nowMs !== undefined)
+    return completion
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#client.close(), this.#control?.close()])
+  }
+
+  #note(trial: Trial, { type, error }: Completion, isAfterRecovery: boolean): void {
+    if (error?.code === CLIENT_DIED) this.#hasCrashed = true
+    if (trial.state !== 'waiting') return
+    if (type !== 'ok') trial.lastError = error?.message
+    else if (isAfterRecovery) trial.state = 'recovered'
+    else {
+      // A client that is still working through older requests is slow, and not stuck.
+      trial.brokenMs = 0
+      trial.lastError = undefined
+      if (trial.requests === 0) trial.state = 'worked'
+    }
+  }
+
+  /** The history gets an unknown outcome, because the answer belongs to another session than the client's. */
+  async #askControl(trial: Trial, request: ClientRequest, deadlineMs: number): Promise<Completion> {
+    this.#control ??= this.#keeping.openControl()
+    this.#isControlBusy = true
+    const { type } = await this.#control.invoke(request, deadlineMs)
+    const nowMs = this.#keeping.sinceRecoveryMs() ?? 0
+    if (type === 'ok') trial.brokenMs += nowMs - (trial.controlOkMs ?? nowMs)
+    else {
+      await closeClient(this.#control)
+      this.#control = undefined
+    }
+    this.#isControlBusy = false
+    trial.controlDueMs = undefined
+    trial.controlOkMs = type === 'ok' ? nowMs : undefined
+    if (trial.state === 'waiting' && trial.brokenMs >= this.#keeping.limitMs) trial.state = 'stuck'
+    const message = `a control got this request in place of the client, and answered ${type}`
+    return { type: 'info', value: request.value, error: { code: 'CONTROL', message } }
+  }
+}

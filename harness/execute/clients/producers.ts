@@ -1,0 +1,129 @@
+/** Starts the user's producers on a broker. Each gets all sends to one topic or queue, and ordeal's own clients do the rest. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { CommandClient, SEEDS_VARIABLE } from '../../command-client/command-client.ts'
+import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../../contracts/client.ts'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { invariant, UsageError } from '../../core/errors.ts'
+import type { Json } from '../../core/json.ts'
+import { CONTROL, LATE_ACKS } from '../../core/producers.ts'
+import { restoreSecrets } from '../../core/secrets.ts'
+import { Clients } from '../../run/drive/clients.ts'
+import type { BegunRun } from '../../run/run-scenario.ts'
+import { routeTo } from '../../runtime/route-table.ts'
+import type { ResolvedScenario } from '../../scenario/parts.ts'
+import { keyName } from '../../workloads/numbered-keys.ts'
+import type { ClientObserver } from './client-observer.ts'
+
+const CREATE = { tries: 20, deadlineMs: 5_000, pauseMs: 250 }
+
+/** Returns the cluster with clients that pass their sends to the producers. Stopping it ends the producers too. */
+export async function withProducers(
+  cluster: AsyncCluster,
+  system: ContainerSystem,
+  { scenario: { producers: commands = [] }, workload, signal }: Pick<BegunRun, 'scenario' | 'workload' | 'signal'>,
+  observer: ClientObserver,
+): Promise<AsyncCluster> {
+  const brokers = cluster.probe?.nodes.map(({ name }) => name) ?? []
+  const send = 'send' in workload.schema ? 'send' : 'publish'
+  const seeds = await prepareBrokers(cluster, system)
+  if (send === 'send') await Promise.all(commands.map((_, i) => createLog(cluster, keyName(i), signal)))
+  let controls = 0
+  const openControl = () => cluster.open(brokers[controls++ % brokers.length] as string)
+  const producers = new Map(
+    commands.map((command, i) => {
+      const [key, program] = [keyName(i), new Producer(command, seeds)]
+      return [key, { program, client: observer.keep(key, observer.log.follow(key, program), openControl) }]
+    }),
+  )
+  return {
+    ...cluster,
+    open(node) {
+      let own: AsyncClient | undefined
+      return {
+        async invoke(request, deadlineMs) {
+          const producer = producers.get(request.key ?? '')
+          if (producer && request.f === send) return producer.client.invoke(request, deadlineMs)
+          if (producer && request.f === LATE_ACKS) return { type: 'ok', value: [...producer.program.lateAcks] }
+          own ??= cluster.open(node)
+          return own.invoke(request.f === CONTROL ? { ...request, f: send } : request, deadlineMs)
+        },
+        close: async () => own?.close(),
+      }
+    },
+    async stop() {
+      await Promise.all([...producers.values()].map(({ client }) => client.close()))
+      await cluster.stop()
+    },
+  }
+}
+
+/** Unless the user forces the tunnel, only the cluster's network shows whether it is needed. */
+export async function refuseForcedTunnel({ scenario, system }: ResolvedScenario): Promise<void> {
+  if (!scenario.producers || system.runtime === 'sim' || !system.producers?.followAdvertisedAddresses) return
+  const { tunnelChoice } = await import('../../runtime/docker/routes.ts')
+  if (tunnelChoice() === 'always') throw tunnelRefusal(system.name)
+}
+
+/** Returns the addresses at which another process reaches the brokers. */
+function prepareBrokers({ probe }: AsyncCluster, { name, producers }: ContainerSystem): Promise<readonly string[]> {
+  invariant(probe !== undefined && producers !== undefined, 'producers run only against brokers in containers')
+  return Promise.all(
+    probe.nodes.map(async ({ address }) => {
+      const route = routeTo(address)
+      if (route !== undefined && producers.followAdvertisedAddresses) throw tunnelRefusal(name)
+      const server = { host: address, ...(await producers.prepare(address)) }
+      const { host, port } = (await route?.entrance(server)) ?? server
+      return `${host}:${port}`
+    }),
+  )
+}
+
+function tunnelRefusal(system: string): UsageError {
+  const message = `a producer connects to the addresses that ${system} advertises, which this machine reaches only through ordeal's tunnel`
+  return new UsageError('NOT_TOGETHER', message, {
+    hint: 'Run ordeal on the Linux host of an engine that runs as root, and without ORDEAL_TUNNEL=always.',
+  })
+}
+
+/** Many libraries create no topic, whereas a poll of ordeal's client does. If that fails, the history shows the broker's answers. */
+async function createLog(cluster: AsyncCluster, key: string, signal: AbortSignal | undefined): Promise<void> {
+  const request = { f: 'poll', key, value: 'beginning' }
+  const call = { node: cluster.nodes[0] as string, request, deadlineMs: CREATE.deadlineMs }
+  let exists = false
+  for (let i = 0; i < CREATE.tries && !exists; i++) {
+    if (i > 0) await sleep(CREATE.pauseMs)
+    signal?.throwIfAborted()
+    await new Clients(cluster).call(call, ({ type }) => (exists = type === 'ok'), signal)
+  }
+}
+
+class Producer implements AsyncClient {
+  /** The history has recorded these sends with an unknown outcome, but the program's caller would take them for stored. */
+  readonly lateAcks: Json[] = []
+  readonly #program: CommandClient
+  #hasAnswered = false
+
+  constructor(command: string, seeds: readonly string[]) {
+    const environment = { ...process.env, [SEEDS_VARIABLE]: seeds.join() }
+    this.#program = new CommandClient(['sh', '-c', restoreSecrets(command, process.env)], environment, seeds[0] ?? '')
+  }
+
+  async invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
+    const beganMs = performance.now()
+    const answer = await this.#program.invoke(request, deadlineMs)
+    if (!this.#hasAnswered && answer.error?.code === CLIENT_DIED)
+      throw new UsageError('CLIENT_NOT_STARTED', `before its first answer, the producer ${answer.error.message}`)
+    this.#hasAnswered = true
+    if (answer.type !== 'ok') return answer
+    // The offset is optional, and libraries report an unknown one as a negative number.
+    const [offset] = Array.isArray(answer.value) ? answer.value : []
+    const placed = [Number.isSafeInteger(offset) && offset >= 0 ? offset : null, request.value]
+    if (performance.now() - beganMs >= deadlineMs) this.lateAcks.push(placed)
+    return { type: 'ok', value: request.f === 'send' ? placed : request.value }
+  }
+
+  close(): Promise<void> {
+    return this.#program.close()
+  }
+}

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest'
+import { replayOptions } from '../../../harness/core/replay-command.ts'
+import { demandsOf } from '../../../harness/plugins/demands.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+
+const scenarioOf = async (options) => (await loadRunPreparer(options)).prepareOffline(1).scenario
+const KAFKA = { system: 'kafka', client: './p' }
+const OWN = { servers: '127.0.0.1:1', client: './c' }
+
+it.each([
+  ['kafka', 'producer-log'],
+  ['rabbitmq', 'producer-queue'],
+])(
+  'makes --client a producer on %s, which a replay repeats and a stored run needs trust for',
+  async (system, workload) => {
+    const scenario = await scenarioOf({ system, client: './p', producer: ['./q'] })
+    expect(scenario).toMatchObject({ workload, producers: ['./p', './q'], clientRecoveryMs: 30_000 })
+    expect(scenario.nemeses.map(({ family }) => family)).toEqual(expect.arrayContaining(['lost-reply', 'kill']))
+    expect(await scenarioOf(replayOptions(scenario))).toEqual(scenario)
+    expect(demandsOf(scenario)).toEqual(['run the command "./p"', 'run the command "./q"'])
+  },
+)
+
+it('allows redelivery if a client program runs the workload queue', async () => {
+  expect((await scenarioOf({ ...OWN, workload: 'queue' })).workload).toBe('at-least-once-queue')
+})
+
+it.each([
+  [{ system: 'etcd', producer: ['./p'] }, 'cannot test a producer against etcd'],
+  [{ ...KAFKA, workload: 'exactly-once' }, 'cannot run the workload'],
+  [{ ...KAFKA, set: ['acks=1'] }, 'would not reach your producer'],
+  [{ ...KAFKA, attach: 'a,b,c' }, 'needs a cluster that ordeal starts'],
+  [{ ...KAFKA, producer: ['./q'], concurrency: '1' }, 'at least 2'],
+  [{ system: 'etcd', keepClient: true }, 'is for your own client'],
+  [{ ...OWN, workload: 'lock', keepClient: true }, 'give up its lock'],
+  [{ ...OWN, clientRecovery: '5s' }, 'kept alive'],
+])('refuses %j', (options, message) => expect(scenarioOf(options)).rejects.toThrow(message))
