@@ -9,6 +9,7 @@ import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
 import type { FaultPhase } from '../harness/core/faults/fault.ts'
 import { type History, NEMESIS, NO_NAME } from '../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../harness/core/history/op.ts'
+import { isProbe } from '../harness/core/outages/probes.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
 
@@ -40,12 +41,13 @@ export const stats: Checker = {
 
 /**
  * Counts ok, fail and info for each type of operation, such as read or write. An operation that never completed counts
- * as info.
+ * as info. Probes are left out, because their success does not show that the workload tested anything.
  */
 function countFunctions(history: History): Map<string, OpCounts> {
   const { f, functions } = history.columns
   const counts = new Map<string, { ok: number; fail: number; info: number }>()
   for (const { invocation, outcome } of history.operations()) {
+    if (isProbe(history.columns.process[invocation] as number)) continue
     const name = functions[f[invocation] as number] as string
     const count = counts.get(name) ?? { ok: 0, fail: 0, info: 0 }
     count[outcome]++
@@ -116,6 +118,7 @@ function finalPhaseDoubts(history: History): readonly string[] {
   const touched = new Set<number>()
   const answered = new Set<number>()
   for (const { invocation, outcome } of history.operations()) {
+    if (isProbe(history.columns.process[invocation] as number)) continue
     if (invocation < start) touched.add(key[invocation] as number)
     else if (outcome === 'ok') answered.add(key[invocation] as number)
   }

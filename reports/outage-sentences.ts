@@ -1,7 +1,15 @@
 /** Describes the outages of a run, in the same words for the terminal, the run's page and the suite's page. */
 
 import { formatDurationMs } from '../harness/core/duration.ts'
-import { boundsText, LONG_OUTAGE, type Outage, overlapNs, requestText } from '../harness/core/outages/outage.ts'
+import {
+  boundsText,
+  LONG_NS,
+  LONG_OUTAGE,
+  majorityText,
+  type Outage,
+  overlapNs,
+  requestText,
+} from '../harness/core/outages/outage.ts'
 import { HELD_NS } from '../harness/core/outages/requests.ts'
 import { kindsOf } from '../harness/core/results/expectation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -9,13 +17,13 @@ import { actingBetween, type FaultView, faultViews, fromItsBeginning } from './f
 import { counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 
-/** Unless the run has a limit, an outage longer than this gets a warning if a connected majority was alive. */
-const LONG_NS = 5e9
 const MOST_FAULTS = 3
 
-/** Returns the outages of the cluster and of its topics or queues, the longest first. */
+/** Returns the outages of the cluster and of its topics or queues, the longest first. A short wait for the workload's set-up is none. */
 export function sharedOutages({ service }: RunRecord): readonly Outage[] {
-  return service?.outages.filter(({ node }) => node === undefined) ?? []
+  return (
+    service?.outages.filter(({ node, isSetUp, leastNs }) => node === undefined && !(isSetUp && leastNs < LONG_NS)) ?? []
+  )
 }
 
 /** Returns the faults that acted during the outage or just before it. The one that began closest to its start comes first. */
@@ -60,43 +68,43 @@ export function outageLine(
       text: `none ${record.service.outages.length > 0 ? 'of the whole cluster ' : ''}was seen`,
       isWarning: false,
     }
-  const beside = (['write', 'read'] as const)
-    .flatMap((of) => all.find((each) => each.of === of && each.key === undefined && overlapNs(each, outage) > 0) ?? [])
-    .filter((each) => each !== outage && (outage.key === undefined || each.of === outage.of))
-    .map((each) => ` (no ${each.of}${outage.key === undefined ? '' : ' at all'} for ${boundsText(each)})`)
+  const during = all.filter((each) => each !== outage && overlapNs(each, outage) > 0)
+  const whole = outage.key !== undefined && during.find(({ of, key }) => of === outage.of && key === undefined)
+  // One topic may have been unreadable for much longer than all of them together.
+  const second = during.find(({ of, key }) => of !== outage.of && key === (outage.key ?? key))
+  const beside = [
+    second ? ` (no ${requestText(second)} for ${boundsText(second)})` : '',
+    whole ? ` (no ${whole.of} at all for ${boundsText(whole)})` : '',
+  ]
   const share = majorityShare(record, outage)
-  const majority = share === undefined ? '' : `; a connected majority was reachable ${share}`
+  const majority = share === undefined ? '' : `; ${majorityText(record.conditions, outage)} ${share}`
   return { text: `${outageText(outage)}${beside.join('')}${majority}`, isWarning: long !== undefined, outage }
 }
 
-/** Returns extra notes: a client's start, a healthy node that served nothing for long, and what `--max-outage` could not decide. */
+/** Returns extra notes: a client's start, a healthy node that served nothing for long, exits, and when the limit did not apply. */
 export function outageNotes(record: RunRecord): readonly string[] {
-  const { maxOutageMs = Infinity } = record.scenario
   const shared = sharedOutages(record)
   const isAlone = (own: Outage) => shared.every((each) => 2 * overlapNs(each, own) < own.toNs - own.fromNs)
-  const node = record.service?.outages.find((each) => isLong(record, each) && isAlone(each))
-  const open = shared.find(
-    (each) =>
-      each.toNs - each.fromNs > maxOutageMs * 1e6 &&
-      !isLong(record, each) &&
-      majorityShare(record, each) === 'throughout',
-  )
+  const node = record.service?.outages.find((each) => !each.isSetUp && isLong(record, each) && isAlone(each))
   const long = shared.find((each) => isLong(record, each))
   const isProven = kindsOf(record).includes(LONG_OUTAGE)
   const hasStart = long !== undefined && !isProven && mayBeClientStart(record, long)
-  const advice = 'A shorter --deadline or more clients narrow the bounds'
   return [
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined
       ? []
       : [`${outageText(node)}; it was in a connected majority ${majorityShare(record, node)}`]),
-    ...(open === undefined || isProven
-      ? []
-      : [
-          `the outage at ${seconds(open.fromNs, 1)} may have exceeded the limit of ${formatDurationMs(maxOutageMs)}. ${advice}`,
-        ]),
+    ...(isProven ? [] : exitNotes(record)),
     ...suspensionNotes(record),
   ]
+}
+
+/** Names the servers that had exited without a fault by this time, each with its last exit. */
+export function exitNotes({ conditions }: RunRecord, untilNs = Infinity): readonly string[] {
+  const exits = conditions?.exits?.filter(({ timeNs }) => timeNs <= untilNs) ?? []
+  const last = new Map(exits.map(({ node, timeNs }) => [node, `${node} exited at ${seconds(timeNs, 1)}`]))
+  if (last.size === 0) return []
+  return [`${listed([...last.values()])}; an exit excuses no outage unless ordeal killed the server`]
 }
 
 /** Returns true if a client finished starting during a long outage, and the rest of the outage is not long. */

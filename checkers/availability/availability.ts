@@ -1,12 +1,22 @@
-/** Checks `--max-outage`. It counts only time in which service was definitely down although clients could reach a connected majority. */
+/** Checks `--max-outage`. A run is invalid if an outage's lower bound exceeds the limit, and valid only if no upper bound does. */
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { findOutages } from '../../harness/core/outages/find-outages.ts'
-import { boundsText, LONG_OUTAGE, type Outage, requestText } from '../../harness/core/outages/outage.ts'
+import {
+  boundsText,
+  type Conditions,
+  isProbed,
+  LONG_OUTAGE,
+  majorityText,
+  type Outage,
+  overlapNs,
+  requestText,
+} from '../../harness/core/outages/outage.ts'
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { unknown } from '../../harness/core/verdict.ts'
 import { recheckOutages } from './recheck.ts'
+import { type Doubt, longestDoubt } from './upper-bounds.ts'
 
 const NAME = 'availability'
 const MOST_ANOMALIES = 10
@@ -16,7 +26,7 @@ const IN_DOUBT =
   'an outage exceeded the limit while the servers lacked only a port or a service without clients, and ordeal cannot tell whether they need it. ' +
   'Cut whole links, or give that service `x-ordeal: { needed: true }` or `false` in the compose file. If it is already running and needed, add it to --port'
 const SILENT_CLIENTS =
-  'an outage exceeded the limit, but its clients may still have been starting. ' +
+  'clients went unserved for longer than the limit, but they may still have been starting. ' +
   'Make the client start faster and answer by its deadline, or raise --max-outage'
 
 const [SERVED, REFUSED] = [{ f: 'write' }, { f: 'write', type: 'fail', afterMs: 600 }] as const
@@ -30,7 +40,7 @@ export const availability: Checker = {
       samples: [
         {
           invalid: [SERVED, REFUSED, REFUSED, REFUSED, SERVED],
-          valid: [SERVED, REFUSED, REFUSED, SERVED, REFUSED],
+          valid: [SERVED, REFUSED, SERVED, REFUSED, SERVED],
           facts: { maxOutageMs: 1000, conditions: { majorities: [{ timeNs: 0, nodes: ['n1'] }], pauses: [] } },
         },
       ],
@@ -40,8 +50,8 @@ export const availability: Checker = {
   check(history, { maxOutageMs = Infinity, conditions }) {
     if (conditions === undefined) return unknown(NAME, 'the run did not record when a connected majority was reachable')
     const { startingUntilNs } = conditions
-    const outages = findOutages(history, conditions, startingUntilNs).filter(({ node }) => node === undefined)
-    const isLong = ({ node, majorityNs = 0 }: Outage) => node === undefined && majorityNs > maxOutageMs * 1e6
+    const outages = findOutages(history, conditions, startingUntilNs).filter(isOfStore)
+    const isLong = (outage: Outage) => isOfStore(outage) && (outage.majorityNs ?? 0) > maxOutageMs * 1e6
     const long = outages.filter(isLong)
     const pauses = conditions.pauses.filter(({ fromNs, toNs }) => toNs - fromNs >= HARMFUL_PAUSE_NS)
     // A pause of ordeal's own process does not excuse an outage if the limit was exceeded before the pause.
@@ -55,7 +65,7 @@ export const availability: Checker = {
     const anomalies = long
       .filter(isProven)
       .slice(0, MOST_ANOMALIES)
-      .map((outage) => anomalyOf(outage, maxOutageMs))
+      .map((outage) => anomalyOf(outage, maxOutageMs, conditions))
     const longestMs = Math.floor(outages.reduce((most, { majorityNs = 0 }) => Math.max(most, majorityNs), 0) / 1e6)
     const result = { checker: NAME, anomalies, stats: { limitMs: maxOutageMs, longestMs } }
     if (anomalies.length > 0) return { ...result, verdict: 'invalid' }
@@ -72,16 +82,45 @@ export const availability: Checker = {
       return unknown(NAME, IN_DOUBT)
     // A client that starts slowly looks the same as a store that hangs.
     if (findOutages(history, { ...conditions, majorities }).some(isLong)) return unknown(NAME, SILENT_CLIENTS)
-    const hasServed = history.columns.type.some((_, index) => isSuccess(history, index) && serviceAsked(history, index))
+    const doubt = longestDoubt(history, { ...conditions, majorities })
+    if (doubt !== undefined && doubt.countedNs > maxOutageMs * 1e6)
+      return { ...result, verdict: 'unknown', reason: undecidedText(doubt, maxOutageMs, conditions) }
+    const hasServed = history.columns.type.some(
+      (_, index) => isSuccess(history, index) && serviceAsked(history, index, conditions.rules),
+    )
     return hasServed ? { ...result, verdict: 'valid' } : unknown(NAME, 'no write and no read succeeded')
   },
   twin: recheckOutages,
 }
 
-function anomalyOf(outage: Outage, limitMs: number): KnownAnomaly {
+function isOfStore({ node, isSetUp }: Outage): boolean {
+  return node === undefined && !isSetUp
+}
+
+function undecidedText(doubt: Doubt, limitMs: number, conditions: Conditions): string {
+  const length = boundsText({ leastNs: 0, mostNs: doubt.countedNs })
+  return (
+    `the limit of ${formatDurationMs(limitMs)} is undecided: from ${(doubt.fromNs / 1e9).toFixed(1)} s, ${requestText(doubt, 's')} may have been ` +
+    `unavailable for ${length}. ${adviceOn(doubt, conditions)}`
+  )
+}
+
+function adviceOn(doubt: Doubt, conditions: Conditions): string {
+  if (conditions.pauses.some((pause) => overlapNs(pause, doubt) > 0))
+    return 'Ordeal’s own process stood still meanwhile, so run it again on a less busy machine'
+  if (doubt.isSetUp)
+    return 'The workload may still have been setting up its topics, queues or sessions. Raise --max-outage'
+  if (!isProbed(doubt, conditions))
+    return 'The run has no probes for these requests, so shorten --deadline or add clients'
+  if ((conditions.clientStartNs ?? 0) > doubt.countedNs / 10)
+    return 'A client’s start may hide a part of that time, so make the client start faster, or raise --max-outage'
+  return 'Choose a limit that is further from this length'
+}
+
+function anomalyOf(outage: Outage, limitMs: number, conditions: Conditions): KnownAnomaly {
   const { fromNs, majorityNs = 0, requests, ops, key } = outage
   const sentence =
     `From ${(fromNs / 1e9).toFixed(1)} s, no ${requestText(outage)} succeeded for ${boundsText(outage)}, although clients sent ${requests}. ` +
-    `A connected majority was reachable for at least ${Math.floor(majorityNs / 1e6) / 1e3} s of that, and the limit is ${formatDurationMs(limitMs)}.`
+    `A${majorityText(conditions, outage).slice(1)} for at least ${Math.floor(majorityNs / 1e6) / 1e3} s of that, and the limit is ${formatDurationMs(limitMs)}.`
   return { name: LONG_OUTAGE, sentence, ops, ...(key !== undefined && { key }) }
 }

@@ -5,21 +5,23 @@
 import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
-import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
+import { type Conditions, LONG_OUTAGE, overlapNs } from '../../harness/core/outages/outage.ts'
+import { isProbe } from '../../harness/core/outages/probes.ts'
 import {
   BLOCKED_NS,
   HELD_NS,
   IDLE_NS,
   isSuccess,
   ON_QUEUE,
+  PROBE_HELD_NS,
   RECEIVES,
+  sentByNs,
   serviceAsked,
 } from '../../harness/core/outages/requests.ts'
 
-/** Running totals at one op: the time that ordeal was not paused, the part of it with a connected majority, and the faults begun. */
+/** Running totals at one op: the time in which ordeal ran and a connected majority was reachable, and the faults begun. */
 type Reading = {
   readonly op: ClientOp
-  readonly awake: number
   readonly counted: number
   readonly faults: number
   readonly isAside: boolean
@@ -33,14 +35,17 @@ export function recheckOutages(
   const finalNs = [...history.ops()].find((op) => isPhaseOp(op) && op.value.phase === 'final')?.time ?? Infinity
   const onQueues = all.filter(({ op }) => op.key !== undefined && ON_QUEUE.has(op.f) && history.columns.keys.length > 1)
   return [[undefined, all] as const, ...Map.groupBy(onQueues, ({ op }) => op.key)].flatMap(([key, ofScope]) => {
-    const { write = [], read = [] } = Object.groupBy(ofScope, ({ op }) => serviceAsked(history, op.index) ?? 'neither')
-    const isLong = Math.max(longest(history, write, finalNs), longest(history, read, finalNs)) > maxOutageMs * 1e6
+    const { write = [], read = [] } = Object.groupBy(
+      ofScope,
+      ({ op }) => serviceAsked(history, op.index, conditions?.rules) ?? 'neither',
+    )
+    const isLong = [write, read].some((each) => longest(history, each, finalNs, conditions) > maxOutageMs * 1e6)
     return isLong ? [{ name: LONG_OUTAGE, ...(key !== undefined && { key }) }] : []
   })
 }
 
 function readings(history: History, conditions: RunFacts['conditions']): readonly Reading[] {
-  const { majorities = [], pauses = [], startingUntilNs = {} } = conditions ?? {}
+  const { majorities = [], pauses = [] } = conditions ?? {}
   const events = [
     ...majorities.map(({ timeNs, nodes }) => ({ time: timeNs, nodes })),
     ...pauses.flatMap(({ fromNs, toNs }) => [
@@ -50,9 +55,8 @@ function readings(history: History, conditions: RunFacts['conditions']): readonl
     ...history.ops(),
   ].sort((a, b) => a.time - b.time)
   const found: Reading[] = []
-  let [now, awake, counted, faults, paused, up] = [0, 0, 0, 0, 0, [] as readonly string[]]
+  let [now, counted, faults, paused, up] = [0, 0, 0, 0, [] as readonly string[]]
   for (const event of events) {
-    if (paused === 0) awake += event.time - now
     if (paused === 0 && up.length > 0) counted += event.time - now
     now = event.time
     if ('nodes' in event) up = event.nodes
@@ -61,28 +65,37 @@ function readings(history: History, conditions: RunFacts['conditions']): readonl
     else if (isClientOp(event))
       found.push({
         op: event,
-        awake,
         counted,
         faults,
-        isAside:
-          event.time < (startingUntilNs[event.process] ?? 0) ||
-          (up.length > 0 && event.node !== undefined && !up.includes(event.node)),
+        isAside: up.length > 0 && event.node !== undefined && !up.includes(event.node),
       })
   }
   return found
 }
 
-function longest(history: History, ofScope: readonly Reading[], finalNs: number): number {
+function longest(history: History, ofScope: readonly Reading[], finalNs: number, conditions?: Conditions): number {
+  const { pauses = [], startingUntilNs, rules } = conditions ?? {}
   const { pair, time } = history.columns
   const successes = ofScope.filter(({ op }) => isSuccess(history, op.index))
   let [most, sum, next, waiting, before] = [0, 0, 0, 0, undefined as Reading | undefined]
+  let provenNs = Infinity
   for (const reading of ofScope) {
-    const { op, awake, counted, faults, isAside } = reading
+    const { op, counted, faults, isAside } = reading
     if (reading === successes[next] && (time[pair[op.index] as number] as number) >= finalNs) break
-    if (reading === successes[next]) [sum, next, waiting, before] = [0, next + 1, 0, undefined]
+    if (reading === successes[next]) [sum, next, waiting, before, provenNs] = [0, next + 1, 0, undefined, Infinity]
+    if (rules?.hasSetUp && next === 0 && successes.length > 0) continue
     const answer = pair[op.index] as number
     if (op.type !== 'invoke' || isAside || answer === NO_PAIR) continue
-    if (isSuccess(history, answer) && (RECEIVES.has(op.f) || (successes[next]?.awake ?? 0) - awake < HELD_NS)) continue
+    const wait = {
+      fromNs: sentByNs(history, op.index, startingUntilNs),
+      toNs: successes[next]?.op.time ?? Number.MAX_VALUE,
+    }
+    if (wait.fromNs > wait.toNs) continue
+    const heldNs = pauses.reduce((rest, pause) => rest - overlapNs(wait, pause), wait.toNs - wait.fromNs)
+    const isPrompt = RECEIVES.has(op.f) || heldNs < (isProbe(op.process) ? PROBE_HELD_NS : HELD_NS)
+    if (isSuccess(history, answer) && isPrompt) continue
+    provenNs = Math.min(provenNs, wait.fromNs)
+    if (op.time < provenNs) continue
     if (before && op.time <= waiting + IDLE_NS && (faults === before.faults || op.time <= before.op.time + BLOCKED_NS))
       sum += counted - before.counted
     most = Math.max(most, sum)

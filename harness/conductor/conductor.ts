@@ -10,9 +10,10 @@
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, GeneratorStep, OpRequest, Worker } from '../contracts/generator.ts'
 import { HarnessError, invariant, PluginError } from '../core/errors.ts'
-import type { ClientOp, FaultOp, Op, OpError, PhaseOp } from '../core/history/op.ts'
+import type { ClientOp, FaultOp, Op, OpError, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
+import { FIRST_PROBE, isProbe } from '../core/outages/probes.ts'
 import { shortList } from '../core/short-list.ts'
 import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
 
@@ -35,6 +36,8 @@ export class Conductor {
   readonly #process: number[]
   /** The open invocation of each client worker. */
   readonly #open: (OpenInvocation | undefined)[] = []
+  #nextProbeProcess = FIRST_PROBE
+  #openProbes = 0
   #index = 0
   #timeNs = 0
   #wakeAtNs: number | undefined
@@ -117,25 +120,33 @@ export class Conductor {
       }
       if (!this.#begun) {
         this.#begun = true
-        const { phase } = this.#program.phases[
-          this.#program.phases.length - this.#generators.length
-        ] as Program['phases'][0]
-        this.#record<PhaseOp>({ process: 'nemesis', type: 'info', f: 'phase', value: { phase } })
+        this.#record<PhaseOp>({ process: 'nemesis', type: 'info', f: 'phase', value: { phase: this.#phase } })
       }
       const step = this.#ask(generator)
       if (step.type === 'done') {
-        if (this.#free.length < this.#workers.length) return
+        const isRecovery = this.#phase === 'recovery'
+        if (this.#free.length < this.#workers.length || (isRecovery && this.#program.prober?.isUndecided)) {
+          this.#wakeAt(this.#probe())
+          return
+        }
+        // The final reads must see what the probes wrote.
+        if (isRecovery && this.#openProbes > 0) return
         this.#generators.shift()
         this.#begun = false
         continue
       }
       this.#generators[0] = step.next
       if (step.type === 'pending') {
-        this.#wakeAt(step.wakeAtNs)
+        const probeNs = this.#probe()
+        this.#wakeAt(probeNs === undefined ? step.wakeAtNs : Math.min(probeNs, step.wakeAtNs ?? probeNs))
         return
       }
       this.#invoke(step.op)
     }
+  }
+
+  get #phase(): RunPhase {
+    return (this.#program.phases.at(-this.#generators.length) as Program['phases'][0]).phase
   }
 
   #ask(generator: Generator): GeneratorStep {
@@ -147,7 +158,7 @@ export class Conductor {
   }
 
   #invoke(request: OpRequest): void {
-    const { worker, f, value, key } = request
+    const { worker, value } = request
     const place = this.#free.indexOf(worker)
     if (place === -1) throw this.#generatorBreach(request, `worker ${worker} is not free`)
     this.#free = this.#free.toSpliced(place, 1)
@@ -156,24 +167,45 @@ export class Conductor {
       if (action === undefined) throw this.#generatorBreach(request, 'not an operation of the nemesis')
       this.#commands.push({ type: 'nemesis', action })
     } else {
-      const problem = schemaProblem(this.#program.schema, f, 'invoke', value)
-      if (problem !== undefined) throw this.#generatorBreach(request, problem)
-      const keyed = this.#program.schema[f]?.keyed === true
-      if (keyed !== (key !== undefined)) throw this.#generatorBreach(request, keyed ? 'lacks a key' : 'takes no key')
-      const process = this.#process[worker] as number
-      const node = this.#program.nodes[worker % this.#program.nodes.length] as string
-      this.#open[worker] = { process, request, node }
-      const index = this.#index++
-      const time = this.#timeNs
-      this.#recordClientOp(
-        key === undefined
-          ? { index, time, process, type: 'invoke', f, value, node }
-          : { index, time, process, type: 'invoke', f, value, node, key },
-      )
-      const clientRequest = key === undefined ? { f, value } : { f, value, key }
-      this.#commands.push({ type: 'invoke', worker, process, node, request: clientRequest })
+      this.#commands.push(this.#begin(worker, request))
     }
     this.#notify('invoke', request, value)
+  }
+
+  /** Sends the probes that are due, and returns when the next one will be. */
+  #probe(): number | undefined {
+    const { prober, nodes, concurrency } = this.#program
+    if (prober === undefined) return undefined
+    for (const { node, request, deadlineMs } of prober.next(this.#timeNs, this.#phase)) {
+      let worker = nodes.indexOf(node)
+      while (worker < concurrency || this.#open[worker] !== undefined) worker += nodes.length
+      this.#process[worker] ??= this.#nextProbeProcess++
+      this.#openProbes += 1
+      this.#commands.push({ ...this.#begin(worker, { ...request, worker }), deadlineMs })
+      this.#notify('invoke', { ...request, worker }, request.value, 1)
+    }
+    return prober.wakeAtNs
+  }
+
+  /** Records a client's invocation, and returns the command that sends it. */
+  #begin(worker: number, request: OpRequest): Command & { type: 'invoke' } {
+    const { f, value, key } = request
+    const problem = schemaProblem(this.#program.schema, f, 'invoke', value)
+    if (problem !== undefined) throw this.#generatorBreach(request, problem)
+    const keyed = this.#program.schema[f]?.keyed === true
+    if (keyed !== (key !== undefined)) throw this.#generatorBreach(request, keyed ? 'lacks a key' : 'takes no key')
+    const process = this.#process[worker] as number
+    const node = this.#program.nodes[worker % this.#program.nodes.length] as string
+    this.#open[worker] = { process, request, node }
+    const index = this.#index++
+    const time = this.#timeNs
+    this.#recordClientOp(
+      key === undefined
+        ? { index, time, process, type: 'invoke', f, value, node }
+        : { index, time, process, type: 'invoke', f, value, node, key },
+    )
+    const clientRequest = key === undefined ? { f, value } : { f, value, key }
+    return { type: 'invoke', worker, process, node, request: clientRequest }
   }
 
   #complete(worker: number, process: number, completion: Completion): void {
@@ -195,6 +227,12 @@ export class Conductor {
         ? { index, time, process, type, f, value, node }
         : { index, time, process, type, f, value, node, key }
     this.#recordClientOp(error === undefined ? op : { ...op, error })
+    if (isProbe(process)) {
+      if (type === 'info') this.#process[worker] = this.#nextProbeProcess++
+      this.#openProbes -= 1
+      this.#notify(type, request, value, 1)
+      return
+    }
     // After an unknown outcome the operation may still be in progress, so its process never acts again.
     if (type === 'info') this.#process[worker] = process + this.#program.concurrency
     this.#setFree(worker)
@@ -202,6 +240,7 @@ export class Conductor {
   }
 
   #recordClientOp(op: ClientOp): void {
+    this.#program.prober?.note(op)
     if (this.followsLeader) {
       const { node: _, ...withoutNode } = op
       this.#ops.push(withoutNode)
@@ -236,13 +275,13 @@ export class Conductor {
     this.#free = this.#free.toSpliced(before === -1 ? this.#free.length : before, 0, worker)
   }
 
-  /** The generators of later phases receive every event too, so that final reads know which keys were used. */
-  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
+  /** The generators of later phases receive every event too, so that final reads know which keys were used. Only they learn of probes (`first` is 1). */
+  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json, first = 0): void {
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }
     try {
-      for (let i = 0; i < this.#generators.length; i++)
+      for (let i = first; i < this.#generators.length; i++)
         this.#generators[i] = (this.#generators[i] as Generator).update(event)
     } catch (error) {
       throw generatorError(error)

@@ -4,7 +4,7 @@
  */
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import type { Generator } from '../contracts/generator.ts'
-import type { FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
+import type { ClientOp, FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 
 /** The phases of a run. A phase begins when the previous one has ended and every worker is free. */
@@ -17,6 +17,19 @@ export type Program = {
   readonly nodes: readonly string[]
   /** If true, a worker's client may call any node, so its ops are recorded without a node. */
   readonly followsLeader?: boolean
+  readonly prober?: Probing | undefined
+}
+
+export type Probe = { readonly node: string; readonly request: ClientRequest; readonly deadlineMs: number }
+
+/** A source of requests beside the generators. The conductor adds as many workers for them as they need. */
+export interface Probing {
+  note(op: ClientOp): void
+  /** Returns the probes that must be sent now. */
+  next(nowNs: number, phase: RunPhase): readonly Probe[]
+  readonly wakeAtNs: number | undefined
+  /** The recovery phase lasts while this is true, so that an outage at the end of a run is decided too. */
+  readonly isUndecided: boolean
 }
 
 /** `timeNs` is the current time, an integer that never decreases from one event to the next. */
@@ -51,6 +64,8 @@ export type Command =
       readonly process: number
       readonly node: string
       readonly request: ClientRequest
+      /** If set, this replaces the run's deadline. */
+      readonly deadlineMs?: number
     }
   | { readonly type: 'nemesis'; readonly action: NemesisAction }
   /** Asks for a tick at this time. A later `wake-at` replaces an earlier one. */

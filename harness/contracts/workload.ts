@@ -8,6 +8,7 @@ import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
 import type { CheckerName, ModelName } from '../core/shipped-names.generated.ts'
+import type { ClientRequest } from './client.ts'
 import { optionsOfSystem, type Placed } from './file-system.ts'
 import type { Generator } from './generator.ts'
 import type { OptionTable, Settings } from './options.ts'
@@ -79,6 +80,12 @@ export type Workload = {
    * that the broker still holds'. The progress line shows the newest answer.
    */
   awaited?(value: Json): string | undefined
+  /**
+   * Returns the requests with which `--max-outage` measures outages: a write and a read, or both for each of the `queues`, always in the
+   * same order. Each call gets a new `number`, from 1 000 000 000 on, and one of its requests is sent. The checkers and the final
+   * generator see probes like other operations, and many of them have an unknown outcome.
+   */
+  probes?(number: number, settings: Settings): readonly ClientRequest[]
   /** The names of all queues or streams that the workload may use. A system may need them declared before the run. */
   readonly queues?: readonly string[]
   /** If set, the workload has no read operation, so a run needs no final reads to count as complete. */

@@ -254,6 +254,9 @@ const VERDICT = group('Verdict and files:', RUNS, {
     field: 'maxOutageMs',
     common: true,
   }),
+  probes: option(SWITCH, 'measure outages closely with extra requests (default: when --max-outage needs them)', {
+    field: 'probes',
+  }),
   stopOnViolation: option(SWITCH, 'stop a run once linearizability or a Raft monitor fails', {
     in: [...OUTSIDE_SUITES, 'run cell'],
     field: 'stopOnViolation',

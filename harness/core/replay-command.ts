@@ -53,7 +53,7 @@ export function replayCommand(scenario: Scenario): string {
 const ORDER =
   `plugin system version upgradeTo image serverConfig topicConfig queueConfig clientConfig set workload nemesis
   intensity beyondPromises pace faultTime quietTime tolerance nodes attach compose env others servers port client before kill start
-  nodeMemory nodeProcesses nodeLog concurrency rate time deadline seed maxOutage stopOnViolation expect name`.split(
+  nodeMemory nodeProcesses nodeLog concurrency rate time deadline seed maxOutage probes stopOnViolation expect name`.split(
     /\s+/,
   )
 

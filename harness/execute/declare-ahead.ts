@@ -6,9 +6,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { Workload } from '../contracts/workload.ts'
+import { onlyReads } from '../core/history/only-reads.ts'
+import { FIRST_PROBE } from '../core/outages/probes.ts'
+import { nodesWithClients } from '../core/roles.ts'
 import { Clients } from '../run/drive/clients.ts'
+import type { Subject } from '../run/subject.ts'
 
 const DEADLINE_MS = 10_000
+const TOPIC_TRIES = 10
+const TOPIC_PAUSE_MS = 300
 
 type Listener = {
   readonly signal: AbortSignal
@@ -39,4 +45,27 @@ export async function declareAhead(
     })
   }
   await sleep(storesQueuesWithinMs, undefined, { signal }).catch(() => signal.throwIfAborted())
+}
+
+/** A broker creates a topic at its first request. That wait would leave a limit on outages undecided, so it comes before the run. */
+export async function awaitTopics(
+  cluster: AsyncCluster,
+  { scenario, workload }: Subject,
+  signal: AbortSignal,
+): Promise<void> {
+  const { maxOutageMs, settings, roles, deadlineMs } = scenario
+  if (maxOutageMs === undefined) return
+  const reads = workload.probes?.(FIRST_PROBE, settings).filter(onlyReads) ?? []
+  const node = nodesWithClients(cluster.nodes, roles)[0] as string
+  const clients = new Clients(cluster)
+  for (const request of reads.filter(({ key = '' }) => workload.queues?.includes(key))) {
+    let exists = false
+    for (let tries = 0; tries < TOPIC_TRIES && !exists; tries++) {
+      if (tries > 0) await sleep(TOPIC_PAUSE_MS)
+      signal.throwIfAborted()
+      await clients.call({ node, request, deadlineMs }, ({ type }) => {
+        exists = type === 'ok'
+      })
+    }
+  }
 }

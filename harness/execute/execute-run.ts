@@ -34,21 +34,39 @@ import { beginClientCheck } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { ClientObserver } from './clients/client-observer.ts'
 import { refuseForcedTunnel, withProducers } from './clients/producers.ts'
+import { awaitTopics } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import type { Observer } from './observer.ts'
 import { type ClusterNeeds, prepareCluster } from './prepare-cluster.ts'
-import { type Retry, retryMissed, retryWithoutClocks } from './retries.ts'
+import { losesFinding, type Retry, retryMissed, retryWithoutClocks, retryWithProbes } from './retries.ts'
 import { explainByLogs, type Simulation, startSimulation } from './trace-run.ts'
 import { ownVersions } from './version.ts'
 import { type RunProgress, trackProgress } from './waits.ts'
 
 /**
- * Executes the run in a new folder below `out`, and starts it again if `--nemesis all` needs other faults. The caller writes
+ * Executes the run in a new folder below `out`, and starts it again if it needs probes or other faults. The caller writes
  * the reports, since a suite discards most runs. Rejects as `runScenario` does.
  */
 export async function executeRun(prepared: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
+  const first = await runWithEveryFault(prepared, out, observer)
+  const retry = retryWithProbes(prepared, first)
+  if (retry === undefined) return first
+  const replace = ({ directory }: FinishedRun, next: Retry): Promise<FinishedRun> => {
+    observer.onMessage?.(`note: ${next.note}`)
+    rmSync(directory, { recursive: true, force: true })
+    return runWithEveryFault(next.prepared, out, observer)
+  }
+  const probed = await replace(first, retry)
+  if (!losesFinding(first.record, probed.record)) return probed
+  return replace(probed, {
+    prepared,
+    note: 'the run without probes found something that this one did not, so it is restored',
+  })
+}
+
+async function runWithEveryFault(prepared: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   let retry: Retry | undefined
   for (;;) {
     observer.signal?.throwIfAborted()
@@ -207,6 +225,7 @@ async function setUpWorkload(
   const { hasHolders } = leaderFactsIn(run)
   onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
   const cluster = await lookForLeader(started, run, { signal, onMessage })
+  await awaitTopics(cluster, run, signal)
   await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
   if (!hasHolders) return cluster
   return awaitFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, run.scenario.roles)))

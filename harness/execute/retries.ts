@@ -1,12 +1,15 @@
-/** Decides whether a run of `--nemesis all` must start again with other faults. */
+/** Decides whether a run must start again: with other faults for `--nemesis all`, or with probes for `--max-outage`. */
 
+import { availability } from '../../checkers/availability/availability.ts'
 import { stats } from '../../checkers/stats.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
 import { DEFAULT_BUDGET } from '../contracts/checker.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { HarnessError } from '../core/errors.ts'
+import { kindsOf } from '../core/results/expectation.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
+import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
 import { possibleFamilies } from '../scenario/possible-families.ts'
@@ -25,6 +28,22 @@ export function retryWithoutClocks(prepared: PreparedRun, error: unknown): Retry
   const again = typeof clocks === 'string' ? prepared.prepareWithout?.({ clocks }) : undefined
   if (again === undefined || clockFamilies(again).length > 0) return undefined
   return { prepared: again, note: `${clocks}, so the run starts again without ${clockFamilies(prepared).join(', ')}` }
+}
+
+/** A simulated seed keeps its history if that decides the limit on outages. Otherwise it runs again with probes. */
+export function retryWithProbes(prepared: PreparedRun, { record }: FinishedRun): Retry | undefined {
+  const { scenario, system, workload } = prepared
+  if (system.runtime !== 'sim' || scenario.probes || workload.probes === undefined) return undefined
+  if (!record.results.some(({ checker, verdict }) => checker === availability.name && verdict === 'unknown'))
+    return undefined
+  const note = `the history of seed ${scenario.seed} does not decide --max-outage, so the run starts again with --probes`
+  return { prepared: { ...prepared, scenario: { ...scenario, probes: true } }, note }
+}
+
+/** Probes change the history, and must not make a violation or a failed recovery disappear. */
+export function losesFinding(first: RunRecord, probed: RunRecord): boolean {
+  if (whyNotRecovered(first) !== undefined && probed.verdict === 'valid') return true
+  return kindsOf(first).some((kind) => !kindsOf(probed).includes(kind))
 }
 
 function clockFamilies({ scenario, families }: PreparedRun): readonly string[] {

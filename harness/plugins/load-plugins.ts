@@ -77,11 +77,12 @@ const KINDS: readonly Kind[] = [
     schema: v.looseObject({
       name,
       summary: nonEmpty,
-      schema: v.record(v.string(), v.looseObject({})),
+      schema: v.record(v.string(), v.looseObject({ service: v.optional(v.picklist(['write', 'read', 'none'])) })),
       options: v.optional(v.record(v.string(), option)),
       minWorkersPerNode: v.optional(func),
       generator: func,
       finalGenerator: func,
+      probes: v.optional(func),
       checkers: v.pipe(v.array(nonEmpty), v.minLength(1, 'name at least one checker')),
       model: v.optional(nonEmpty),
     }),

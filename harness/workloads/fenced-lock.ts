@@ -14,6 +14,7 @@ import * as v from 'valibot'
 import type { GeneratorEvent } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'
 import type { Json } from '../core/json.ts'
+import { EMPTY_KEY, probeKey } from '../core/outages/probes.ts'
 import type { Random } from '../core/random.ts'
 import { source } from '../generator/source.ts'
 import { finalReads } from './final-reads.ts'
@@ -41,8 +42,14 @@ export const fencedLock: Workload = {
       invoke: owner,
       ok: v.union([v.strictObject({ applied: v.literal(true), fence }), refusal]),
       keyed: true,
+      unchanged: { applied: false },
     },
-    release: { invoke: grant, ok: v.union([v.strictObject({ applied: v.literal(true) }), refusal]), keyed: true },
+    release: {
+      invoke: grant,
+      ok: v.union([v.strictObject({ applied: v.literal(true) }), refusal]),
+      keyed: true,
+      unchanged: { applied: false },
+    },
     holder: { invoke: v.null(), ok: v.nullable(grant), keyed: true },
   },
   plainValues: false,
@@ -51,6 +58,10 @@ export const fencedLock: Workload = {
     return source<State>({ random, state: { locks, next: locks.length }, draw, observe })
   },
   finalGenerator: () => finalReads('holder'),
+  probes: (number) => [
+    { f: 'acquire', value: 'probe', key: probeKey(number) },
+    { f: 'holder', value: null, key: EMPTY_KEY },
+  ],
   checkers: ['linearizability', 'stats'],
   model: 'fenced-lock',
 }

@@ -10,6 +10,7 @@
 import * as v from 'valibot'
 import type { GeneratorEvent } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'
+import { EMPTY_KEY, probeKey } from '../core/outages/probes.ts'
 import type { Random } from '../core/random.ts'
 import { source } from '../generator/source.ts'
 import { finalReads } from './final-reads.ts'
@@ -33,13 +34,17 @@ export const lease: Workload = {
   summary: 'creates keys with leases, keeps them alive for a while, and reads them until they expire',
   schema: {
     grant: { invoke: ttlMs, ok: ttlMs, keyed: true },
-    'keep-alive': { invoke: v.null(), ok: v.nullable(ttlMs), keyed: true },
+    'keep-alive': { invoke: v.null(), ok: v.nullable(ttlMs), keyed: true, unchanged: null },
     exists: { invoke: v.null(), ok: v.boolean(), keyed: true },
   },
   pace: { workersPerNode: 4, rate: 100 },
   generator: ({ random }) => source({ random, state: { leases: [], next: 0 }, draw, observe }),
   finalGenerator: () => finalReads('exists'),
   judgesEachNode: true,
+  probes: (number) => [
+    { f: 'grant', value: Math.min(...TTLS_MS), key: probeKey(number) },
+    { f: 'exists', value: null, key: EMPTY_KEY },
+  ],
   checkers: ['lease-expiry', 'stats'],
 }
 

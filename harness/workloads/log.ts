@@ -14,6 +14,7 @@ import { LOG_SCHEMA } from './log-schema.ts'
 import { keyName } from './numbered-keys.ts'
 
 const LOGS = 2
+const TOPICS = Array.from({ length: LOGS }, (_, number) => keyName(number))
 /** The numbers of polls, replays and crashes below are per this many operations. The remaining operations are sends. */
 const OUT_OF = 100
 const POLLS = 20
@@ -30,9 +31,14 @@ export const log: Workload = {
   summary:
     'sends integers to logs, polls them, replays them from the beginning, and at the end reads them whole by every client',
   schema: LOG_SCHEMA,
-  queues: Array.from({ length: LOGS }, (_, number) => keyName(number)),
+  queues: TOPICS,
   generator: ({ random }) => source({ random, state: 1, draw }),
   finalGenerator: () => clients(eachWorker(finalPolls())),
+  probes: (number) =>
+    TOPICS.flatMap((key) => [
+      { f: 'send', value: number, key },
+      { f: 'poll', value: 'next', key },
+    ]),
   checkers: ['log', 'stats'],
 }
 

@@ -31,5 +31,6 @@ export const REGISTER_SCHEMA = {
       v.strictObject({ applied: v.literal(false), seen: versionedOrUnwritten }),
     ]),
     keyed: true,
+    unchanged: { applied: false },
   },
 } satisfies OpSchema

@@ -5,6 +5,7 @@
  */
 
 import type { Workload } from '../contracts/workload.ts'
+import { EMPTY_KEY, probeKey } from '../core/outages/probes.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { clients } from '../generator/route.ts'
 import { sourceAcrossFaults } from './across-faults.ts'
@@ -23,6 +24,10 @@ export const register: Workload = {
     return sourceAcrossFaults({ random, state, draw: drawOperation, observe: observeCompletion }, context)
   },
   finalGenerator: () => clients(eachWorker(finalReads('read'))),
+  probes: (number) => [
+    { f: 'write', value: number, key: probeKey(number) },
+    { f: 'read', value: null, key: EMPTY_KEY },
+  ],
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],
   model: 'versioned-register',
 }

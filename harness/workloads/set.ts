@@ -27,6 +27,10 @@ export const set: Workload = {
   plainValues: false,
   generator: ({ random }) => source({ random, state: 1, draw }),
   finalGenerator: () => clients(eachWorker(finalReads('read-list'))),
+  probes: (number) => [
+    { f: 'append', value: number, key: keyName(0) },
+    { f: 'read-list', value: null, key: keyName(0) },
+  ],
   checkers: ['set-full', 'stats'],
 }
 

@@ -4,10 +4,12 @@ import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { seconds } from '../format.ts'
-import { faultsOfOutage } from '../outage-sentences.ts'
+import { exitNotes, faultsOfOutage } from '../outage-sentences.ts'
 import type { Cause } from './explaining-faults.ts'
 
 const MOST_FAULTS = 3
+/** The leader is sampled twice a second, and a sample may wait for a silent node. So an election is seen up to this much later. */
+const SEEN_WITHIN_NS = 2e9
 
 /** Names the faults of an outage that exceeded its limit, and says whether another node took over. */
 export function outageCause(record: RunRecord, history: History, { name, key, ops }: Anomaly): Cause | undefined {
@@ -18,9 +20,9 @@ export function outageCause(record: RunRecord, history: History, { name, key, op
   if (outage === undefined) return undefined
   const faults = faultsOfOutage(record, outage).slice(0, MOST_FAULTS)
   const [first, ...later] = record.leaders ?? []
-  const next = later.find(({ timeNs }) => timeNs > outage.fromNs && timeNs <= outage.toNs)
+  const next = later.find(({ timeNs }) => timeNs > outage.fromNs && timeNs <= outage.toNs + SEEN_WITHIN_NS)
   const election = next
-    ? `${next.leader} was seen to take over at ${seconds(next.timeNs)}.`
+    ? `${next.leader} was first seen as the new leader at ${seconds(next.timeNs)}.`
     : 'No new leader was seen during the outage.'
   // Elections are not mentioned for a topic's outage, since its leader may differ from the leader that the run tracks.
   const isLed = first !== undefined && key === undefined && !record.isLeaderInferred
@@ -29,6 +31,7 @@ export function outageCause(record: RunRecord, history: History, { name, key, op
   return {
     faults,
     sentences: [
+      ...exitNotes(record, outage.toNs).map((note) => `${note}.`),
       ...(isLed ? [election] : []),
       ...(code === undefined ? [] : [`Its last request ended with the error '${code}'.`]),
     ],

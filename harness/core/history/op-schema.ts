@@ -12,6 +12,8 @@ import type { Json } from '../json.ts'
  * - `outsideModel`: model-based checkers ignore the function's operations. An example is a read that one node answers
  *   from its own state.
  * - `optional`: a client may lack the function, and the workload then runs without it.
+ * - `service`: whether a success ends an outage of writes, of reads, or none. By default the function's name decides.
+ * - `unchanged`: the `ok` value of a write that changed nothing, such as `false`. It ends no outage. An object matches by its fields.
  */
 export type FunctionSchema = {
   readonly invoke: v.GenericSchema<Json>
@@ -19,6 +21,8 @@ export type FunctionSchema = {
   readonly keyed: boolean
   readonly outsideModel?: true
   readonly optional?: true
+  readonly service?: 'write' | 'read' | 'none'
+  readonly unchanged?: Json
 }
 
 export type OpSchema = { readonly [f: string]: FunctionSchema }

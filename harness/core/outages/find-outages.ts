@@ -6,41 +6,47 @@
 import { type History, NEMESIS, NO_NAME, NO_PAIR, OP_TYPES } from '../history/history.ts'
 import { isFaultOp, isPhaseOp } from '../history/op.ts'
 import { lowerBound } from '../lower-bound.ts'
-import { type Conditions, type Outage, overlapNs, type Period } from './outage.ts'
+import { type Conditions, isProbed, type Outage, overlapNs, type Period } from './outage.ts'
+import { isProbe } from './probes.ts'
 import {
   BLOCKED_NS,
   HELD_NS,
   IDLE_NS,
   isSuccess,
   ON_QUEUE,
+  PROBE_HELD_NS,
   RECEIVES,
   SHORTEST_OUTAGE_NS,
+  sentByNs,
   serviceAsked,
 } from './requests.ts'
 
 /** A possible outage. `asked` lists the requests since the last success. `servedNs` is when the newest successful request was sent. */
-type Gap = { readonly scope: Pick<Outage, 'of' | 'node' | 'key'>; readonly asked: number[]; servedNs: number }
+type Gap = { readonly scope: Pick<Outage, 'of' | 'node' | 'key'>; readonly asked: number[]; servedNs?: number }
 
 type Evidence = Conditions & {
   readonly history: History
   readonly changesNs: readonly number[]
+  readonly withMajorityNs: ReturnType<typeof majorityTimer>
   readonly faultsNs: number[]
 }
 
 /**
  * Returns the outages of the cluster, of each node and of each topic or queue, the longest first. A caller that blames the store for them
- * gives `startingUntilNs`, which leaves out the requests of clients that may have been starting.
+ * gives `startingUntilNs`, which leaves out the time that a client's start may explain.
  */
 export function findOutages(
   history: History,
-  { majorities, pauses }: Conditions = { majorities: [], pauses: [] },
+  conditions: Conditions = { majorities: [], pauses: [] },
   startingUntilNs?: Conditions['startingUntilNs'],
 ): readonly Outage[] {
   const { time, type, pair, process, f, node, key, functions, nodes, keys } = history.columns
+  const { majorities, pauses, rules } = conditions
   const evidence: Evidence = {
+    ...conditions,
     history,
-    majorities,
-    pauses,
+    startingUntilNs: startingUntilNs ?? {},
+    withMajorityNs: majorityTimer(conditions),
     changesNs: majorities.map(({ timeNs }) => timeNs),
     faultsNs: [],
   }
@@ -48,29 +54,28 @@ export function findOutages(
   const found: Outage[] = []
   let finalNs = Infinity
   const close = (gap: Gap, endNs: number): void => {
+    const { servedNs = 0 } = gap
     // After a successful final read, report only per-node outages: clients stop once served, so only a broken node's may be left.
-    const isOver = gap.scope.node === undefined && gap.servedNs >= finalNs
-    const outage = !isOver && endNs - gap.servedNs >= SHORTEST_OUTAGE_NS && outageOf(gap, endNs, evidence)
+    const isOver = gap.scope.node === undefined && servedNs >= finalNs
+    const outage = !isOver && endNs - servedNs >= SHORTEST_OUTAGE_NS && outageOf(gap, endNs, evidence)
     if (outage) found.push(outage)
     gap.asked.length = 0
   }
   const note = (index: number, id: number, scope: Gap['scope']): void => {
-    const gap = gaps[scope.of].get(id) ?? { scope, asked: [], servedNs: 0 }
+    const gap: Gap = gaps[scope.of].get(id) ?? { scope, asked: [] }
     gaps[scope.of].set(id, gap)
     if (OP_TYPES[type[index] as number] === 'invoke') gap.asked.push(index)
     else if (isSuccess(history, index)) {
       close(gap, time[index] as number)
-      gap.servedNs = Math.max(gap.servedNs, time[pair[index] as number] as number)
+      gap.servedNs = Math.max(gap.servedNs ?? 0, time[pair[index] as number] as number)
     }
   }
   for (let index = 0; index < history.length; index++) {
     const op = process[index] === NEMESIS && history.op(index)
     if (op && isFaultOp(op) && op.value.phase === 'planned') evidence.faultsNs.push(op.time)
     if (op && isPhaseOp(op) && op.value.phase === 'final') finalNs = op.time
-    const of = serviceAsked(history, index)
+    const of = serviceAsked(history, index, rules)
     if (of === undefined) continue
-    const isStarting = (time[index] as number) < (startingUntilNs?.[process[index] as number] ?? -Infinity)
-    if (isStarting && !isSuccess(history, index)) continue
     const [n, k] = [node[index] as number, key[index] as number]
     note(index, NO_NAME, { of })
     // With only one node or one queue, its outages equal the cluster's and are not listed separately.
@@ -81,15 +86,32 @@ export function findOutages(
   for (const gap of [...gaps.write.values(), ...gaps.read.values()]) close(gap, Infinity)
   // Rank by proven plus possible duration: if all clients block at once, they send nothing more, so the proven part is tiny.
   const size = (outage: Outage) => outage.leastNs + awakeNs(outage, pauses)
-  return found.sort((a, b) => size(b) - size(a))
+  return withoutEchoes(found, conditions).sort((a, b) => size(b) - size(a))
+}
+
+/**
+ * A queue without a probe seems to be down for as long as an outage of the cluster keeps its clients blocked. If the cluster has probes,
+ * such an outage is left out, unless it is proven to be longer than the cluster's.
+ */
+function withoutEchoes(outages: readonly Outage[], conditions: Conditions): Outage[] {
+  const ofCluster = outages.filter((each) => (each.node ?? each.key) === undefined && isProbed(each, conditions))
+  const isEcho = (own: Outage) =>
+    ofCluster.some(
+      ({ of, servedNs = 0, toNs, mostNs = Infinity }) =>
+        of === own.of && servedNs <= own.fromNs && own.fromNs <= toNs && own.leastNs <= mostNs,
+    )
+  return outages.filter((each) => each.key === undefined || isProbed(each, conditions) || !isEcho(each))
 }
 
 function outageOf({ scope, asked, servedNs }: Gap, endNs: number, evidence: Evidence): Outage | undefined {
-  const { history, faultsNs, pauses } = evidence
+  const { history, faultsNs, pauses, rules, startingUntilNs, withMajorityNs } = evidence
   const { time, pair } = history.columns
-  const unserved = asked.filter(
+  const failed = asked.filter(
     (index) => isUnserved(index, endNs, evidence) && (scope.node !== undefined || !missesMajority(index, evidence)),
   )
+  // A client that was starting may have sent its request late, so the outage is proven only from when one had certainly left.
+  const provenNs = failed.reduce((least, index) => Math.min(least, sentByNs(history, index, startingUntilNs)), Infinity)
+  const unserved = failed.filter((index) => (time[index] as number) >= provenNs)
   const [first, last] = [unserved[0], unserved.at(-1)]
   if (first === undefined || last === undefined) return undefined
   const fromNs = time[first] as number
@@ -101,7 +123,7 @@ function outageOf({ scope, asked, servedNs }: Gap, endNs: number, evidence: Evid
     if (sentNs - waitedUntilNs <= IDLE_NS && !mayHaveRecovered) {
       const between = { fromNs: previousNs, toNs: sentNs }
       leastNs += awakeNs(between, pauses)
-      majorityNs += withMajorityNs(between, scope.node, evidence)
+      majorityNs += withMajorityNs(between, scope.node)
     }
     previousNs = sentNs
     waitedUntilNs = Math.max(waitedUntilNs, time[pair[index] as number] as number)
@@ -112,21 +134,25 @@ function outageOf({ scope, asked, servedNs }: Gap, endNs: number, evidence: Evid
     ...scope,
     ...period,
     leastNs,
-    ...(endNs < Infinity && { mostNs: endNs - servedNs }),
+    ...(endNs < Infinity && { mostNs: endNs - (servedNs ?? 0) }),
+    ...(servedNs !== undefined && { servedNs }),
+    ...(rules?.hasSetUp && servedNs === undefined && endNs < Infinity && { isSetUp: true }),
     ...(evidence.majorities.length > 0 && { majorityNs }),
     requests: unserved.length,
     ops: [...new Set([first, last])],
   }
 }
 
-function isUnserved(index: number, endNs: number, { history, pauses }: Evidence): boolean {
-  const { time, pair, f, functions } = history.columns
+function isUnserved(index: number, endNs: number, { history, pauses, startingUntilNs }: Evidence): boolean {
+  const { process, pair, f, functions } = history.columns
   // A history that was cut off does not say what became of its last requests.
   if (pair[index] === NO_PAIR) return false
+  const fromNs = sentByNs(history, index, startingUntilNs)
+  if (fromNs === Infinity || fromNs > endNs) return false
   if (!isSuccess(history, pair[index] as number)) return true
   return (
     !RECEIVES.has(functions[f[index] as number] as string) &&
-    awakeNs({ fromNs: time[index] as number, toNs: endNs }, pauses) >= HELD_NS
+    awakeNs({ fromNs, toNs: endNs }, pauses) >= (isProbe(process[index] as number) ? PROBE_HELD_NS : HELD_NS)
   )
 }
 
@@ -137,16 +163,18 @@ function missesMajority(index: number, { history: { columns }, majorities, chang
   return node !== undefined && majority.length > 0 && !majority.includes(node)
 }
 
-function withMajorityNs(
-  { fromNs, toNs }: Period,
-  node: string | undefined,
-  { majorities, changesNs, pauses }: Evidence,
-): number {
-  const first = lowerBound(changesNs, fromNs + 1) - 1
-  return majorities.slice(first, lowerBound(changesNs, toNs)).reduce((sum, { timeNs, nodes }, i, all) => {
-    const counts = node === undefined ? nodes.length > 0 : nodes.includes(node)
-    return counts ? sum + awakeNs({ fromNs: Math.max(fromNs, timeNs), toNs: all[i + 1]?.timeNs ?? toNs }, pauses) : sum
-  }, 0)
+/** Returns a function that measures for how much of a period ordeal ran and a connected majority (with `node`, if given) was reachable. */
+export function majorityTimer({ majorities, pauses }: Conditions): (period: Period, node?: string) => number {
+  const changesNs = majorities.map(({ timeNs }) => timeNs)
+  return ({ fromNs, toNs }, node) => {
+    const first = lowerBound(changesNs, fromNs + 1) - 1
+    return majorities.slice(first, lowerBound(changesNs, toNs)).reduce((sum, { timeNs, nodes }, i, all) => {
+      const counts = node === undefined ? nodes.length > 0 : nodes.includes(node)
+      return counts
+        ? sum + awakeNs({ fromNs: Math.max(fromNs, timeNs), toNs: all[i + 1]?.timeNs ?? toNs }, pauses)
+        : sum
+    }, 0)
+  }
 }
 
 function awakeNs(period: Period, pauses: readonly Period[]): number {

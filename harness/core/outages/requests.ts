@@ -1,10 +1,14 @@
-/** Classifies operations for the detection of outages. It uses only the history, so that a stored run needs no plugin. */
-import { type History, NEMESIS, OP_TYPES } from '../history/history.ts'
+/** Classifies operations for the detection of outages. It uses only the history and the record, so that a stored run needs no plugin. */
+import { type History, NEMESIS, NO_PAIR, OP_TYPES } from '../history/history.ts'
 import { onlyReads } from '../history/only-reads.ts'
-import type { Outage } from './outage.ts'
+import type { OpError } from '../history/op.ts'
+import type { Json } from '../json.ts'
+import type { Conditions, Outage, ServiceRules } from './outage.ts'
 
 /** Setup and maintenance operations. Outage detection ignores them, since many succeed without a working cluster. */
 const NO_SERVICE = /^(declare|subscribe|assign|assign-from-beginning|crash|compact|defragment|watch-stream)$/
+/** Taking a message counts as a read, because it can succeed while the store accepts nothing new. */
+const READS = /^(consume|drain|dequeue|pop|peek|get|holder)$/
 /** These operations block until messages arrive, so a slow response does not indicate an outage. */
 export const RECEIVES: ReadonlySet<string> = new Set(['poll', 'consume', 'drain'])
 /** The op types (`f`) whose key names a topic or a queue. */
@@ -14,6 +18,8 @@ const SENT = ['UNCONFIRMED', 'UNACKNOWLEDGED']
 
 /** Even a request that finally succeeds counts towards an outage if no request succeeded for this long after it was sent. */
 export const HELD_NS = 500_000_000
+/** Probes are sent only when the service is already silent, so a shorter wait is enough. */
+export const PROBE_HELD_NS = 50_000_000
 /** Clients count as still asking for this long after their last request has ended. */
 export const IDLE_NS = 1_000_000_000
 /** A longer gap between requests may hide a recovery between two faults. The value exceeds the default request timeout. */
@@ -26,13 +32,69 @@ export function showsOutages(functions: readonly string[]): boolean {
   return !functions.includes('leads')
 }
 
-/** Classifies an op as a read or a write. Returns undefined for a fault, and for an op that only prepares or maintains. */
-export function serviceAsked({ columns }: History, index: number): Outage['of'] | undefined {
+type Call = { readonly f: string; readonly value: Json }
+type Declared = Pick<ServiceRules, 'functions'>
+
+/** Classifies a request as a read or a write. Returns undefined if it only prepares or maintains. */
+export function serviceOf(call: Call, rules?: Declared): Outage['of'] | undefined {
+  const declared = rules?.functions[call.f]?.service
+  if (declared !== undefined) return declared === 'none' ? undefined : declared
+  if (NO_SERVICE.test(call.f)) return undefined
+  return READS.test(call.f) || onlyReads(call) || sendsNothing(call) ? 'read' : 'write'
+}
+
+function sendsNothing({ f, value }: Call): boolean {
+  if (f !== 'txn' || !Array.isArray(value)) return false
+  const kinds = value.map((step) => Array.isArray(step) && step[0])
+  return kinds.includes('poll') && !kinds.includes('send')
+}
+
+/** Returns true for the answer of a write that changed nothing. A store with a full disk can still refuse a compare-and-set. */
+export function changedNothing({ f, value }: Call, rules?: Declared): boolean {
+  const unchanged = rules?.functions[f]?.unchanged
+  return unchanged !== undefined && matches(value, unchanged)
+}
+
+function matches(value: unknown, pattern: Json): boolean {
+  if (typeof pattern !== 'object' || pattern === null) return value === pattern
+  if (Array.isArray(pattern)) return JSON.stringify(value) === JSON.stringify(pattern)
+  return Object.entries(pattern).every(([name, field]) => matches(Object(value)[name], field))
+}
+
+/** Classifies an op like `serviceOf`. It also returns undefined for a fault, and for both ops of a write that changed nothing. */
+export function serviceAsked({ columns }: History, index: number, rules?: Declared): Outage['of'] | undefined {
+  const { process, pair, type, value } = columns
+  if (process[index] === NEMESIS) return undefined
   const f = columns.functions[columns.f[index] as number] as string
-  if (columns.process[index] === NEMESIS || NO_SERVICE.test(f)) return undefined
-  return RECEIVES.has(f) || f === 'holder' || onlyReads({ f, value: columns.value[index] ?? null }) ? 'read' : 'write'
+  const answer = pair[index] === NO_PAIR ? index : Math.max(index, pair[index] as number)
+  if (OP_TYPES[type[answer] as number] === 'ok' && changedNothing({ f, value: value[answer] ?? null }, rules))
+    return undefined
+  return serviceOf({ f, value: value[index] ?? null }, rules)
+}
+
+export function hasSucceeded({
+  type,
+  error,
+}: {
+  readonly type: unknown
+  readonly error?: OpError | undefined
+}): boolean {
+  return type === 'ok' || SENT.includes(error?.code ?? '')
 }
 
 export function isSuccess({ columns: { type, error } }: History, index: number): boolean {
-  return OP_TYPES[type[index] as number] === 'ok' || SENT.includes(error.get(index)?.code ?? '')
+  return hasSucceeded({ type: OP_TYPES[type[index] as number], error: error.get(index) })
+}
+
+/**
+ * Returns the time by which this request had left its client, which may have been starting when it got the request. It is Infinity if the
+ * request may never have left, because ordeal gave it up first.
+ */
+export function sentByNs({ columns }: History, index: number, startingUntilNs: Conditions['startingUntilNs']): number {
+  const { time, pair, process, error } = columns
+  const untilNs = startingUntilNs?.[process[index] as number] ?? 0
+  if (untilNs <= (time[index] as number)) return time[index] as number
+  const answer = pair[index] as number
+  const waitNs = error.get(answer)?.code === 'deadline' ? PROBE_HELD_NS : 0
+  return untilNs + waitNs <= (time[answer] ?? 0) ? untilNs : Infinity
 }

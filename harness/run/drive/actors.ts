@@ -20,6 +20,7 @@ import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
 import { LeaderLog } from './leader-log.ts'
 import { type LiveParts, runProgram } from './phases.ts'
+import { Prober, serviceRulesOf } from './prober.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { resolveTargets } from './resolve-targets.ts'
@@ -82,7 +83,9 @@ export function createActors(
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
   const live = { work, plans, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
-  const conductor = new Conductor(runProgram(parts, schedule, called, { ...live, awaitsClients: parts.awaitsClients }))
+  const program = runProgram(parts, schedule, called, { ...live, awaitsClients: parts.awaitsClients })
+  const { conditions, prober } = outageActors(parts, nodes, called)
+  const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(watch, () => conductor.endPhase())
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {
@@ -96,9 +99,10 @@ export function createActors(
   }
   const begin = (ofDriver: Host): void => {
     host.driver = ofDriver
+    if (scenario.maxOutageMs !== undefined)
+      host.watch?.({ on: 'exit' }, ({ node, agoNs = 0 }) => conditions.noteExit(node, host.nowNs() - agoNs))
     plans?.start(bodies, triggers)
   }
-  const conditions = new ConditionLog(nodes, scenario.roles)
   return { conductor, nemesis, plans, leaders, restarts: new Restarts(), conditions, progress, early, record, begin }
 }
 
@@ -106,6 +110,19 @@ export function createActors(
 function effectsWatchOf({ scenario, workload, runtime }: ActorParts): WorkWatch | undefined {
   if (runtime.kind === 'sim' || !workload.checkers.includes(EVENTUALLY)) return undefined
   return new WorkWatch(effectRulesOf(scenario.settings).consumers)
+}
+
+/** Probes would change the history of a seed, so the simulator sends them only when asked. See `retryWithProbes`. */
+function outageActors(
+  parts: ActorParts,
+  nodes: readonly string[],
+  called: readonly string[],
+): { readonly conditions: ConditionLog; readonly prober: Prober | undefined } {
+  const { roles, probes, maxOutageMs } = parts.scenario
+  const isReal = parts.runtime.kind !== 'sim'
+  const conditions = new ConditionLog(nodes, roles, serviceRulesOf(parts, isReal))
+  const sendsProbes = probes || (isReal && maxOutageMs !== undefined)
+  return { conditions, prober: sendsProbes ? new Prober(parts, called, conditions, isReal) : undefined }
 }
 
 function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: Host): PlanRunner {

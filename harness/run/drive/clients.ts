@@ -9,6 +9,7 @@ import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call } from '../../contracts/script-runtime.ts'
 import { messageOf, PluginError } from '../../core/errors.ts'
 import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
+import type { ClientStarts } from './client-starts.ts'
 
 /** A client gets this long past its deadline to report the timeout in its own words. */
 const GRACE_MS = 100
@@ -20,8 +21,7 @@ type ClientOptions = {
   readonly graceMs?: number
   /** If set, a worker keeps its client after an unknown outcome, because a new one would hide that the old one is broken. */
   readonly keepsClients?: true | undefined
-  /** This function learns that a call of the process may have waited for its client to start. */
-  readonly onStarting?: (process: number) => void
+  readonly starts?: ClientStarts | undefined
 }
 
 export class Clients {
@@ -29,8 +29,6 @@ export class Clients {
   readonly #options: ClientOptions
   /** The clients of a workload's processes, by worker. */
   readonly #sessions = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
-  /** The workers that have had an answer from a client. The clients of the others may still be starting. */
-  readonly #started = new Set<number>()
   /** The idle clients of each node, for calls that may use any client. The most recently used client is last. */
   readonly #idle = new Map<string, AsyncClient[]>()
   readonly #closing = new Set<Promise<void>>()
@@ -73,6 +71,7 @@ export class Clients {
     if (held !== undefined && (held.process === session.process || this.#options.keepsClients)) return held.client
     // As in Jepsen, an unknown outcome ends a process, and the worker's next process gets a new client.
     if (held !== undefined) void this.#discard(held.client)
+    this.#options.starts?.noteOpened(session.worker)
     const client = this.#open(call)
     this.#sessions.set(session.worker, { process: session.process, client })
     return client
@@ -94,10 +93,7 @@ export class Clients {
     signal?.addEventListener('abort', giveUp)
     try {
       const answer = await Promise.race([this.#invoke(client, call), late.promise])
-      if (session !== undefined && !this.#started.has(session.worker)) {
-        this.#options.onStarting?.(session.process)
-        if (answer !== 'late') this.#started.add(session.worker)
-      }
+      if (session !== undefined) this.#options.starts?.noteOutcome(session, answer !== 'late')
       if (answer !== 'late') return answer
       const message = `no answer within ${signal?.aborted ? 'the attempt' : `${deadlineMs} ms`}`
       return { type: 'info', value: request.value, error: { code: 'deadline', message } }
@@ -112,7 +108,8 @@ export class Clients {
     try {
       const answer = await client.invoke(request, deadlineMs)
       // This answer comes after the deadline, when the client is closed.
-      if (session !== undefined && answer?.error?.code === CLIENT_STARTING) this.#options.onStarting?.(session.process)
+      if (session !== undefined && answer?.error?.code === CLIENT_STARTING)
+        this.#options.starts?.noteNeverSent(session.process)
       return hideInError(answer)
     } catch (error) {
       if (probes === undefined) throw this.#blameClient(call, error)

@@ -4,7 +4,7 @@
  */
 import type { PortStep } from '../../contracts/ports.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
-import type { Conditions, Majority, Period } from '../../core/outages/outage.ts'
+import type { Conditions, Majority, Period, ServiceRules } from '../../core/outages/outage.ts'
 import { areNumberedAlike, nodesLedBy, nodesWithClients, nodesWithRole, type Roles } from '../../core/roles.ts'
 import type { LeaderLog } from './leader-log.ts'
 
@@ -23,23 +23,48 @@ type Change = { readonly id: string; readonly harm?: Harm | undefined }
 /** The run's timer fires ten times a second. A gap of this length means that ordeal's own process has stalled. */
 const PAUSE_NS = 250_000_000
 
+/** A server's exit may be reported this long after the fault that caused it was healed. */
+const LATE_EXIT_NS = 250_000_000
+
 export class ConditionLog {
   readonly #nodes: readonly string[]
   readonly #roles: Roles | undefined
   readonly #changes: (Change & { readonly timeNs: number })[] = []
   readonly #pauses: Period[] = []
   readonly #startingUntilNs: Record<number, number> = {}
+  readonly #exits: { readonly node: string; readonly timeNs: number }[] = []
+  readonly #rules: ServiceRules | undefined
+  /** The effects of the faults that are in force now. */
+  readonly #harms = new Map<string, Harm>()
+  #reachable: readonly string[] | undefined
   #awakeNs = 0
+  /** The time that a new client of a real cluster is allowed for its start. It is undefined until a client has answered. */
+  clientStartNs: number | undefined
 
-  constructor(nodes: readonly string[], roles: Roles | undefined) {
+  constructor(nodes: readonly string[], roles: Roles | undefined, rules?: ServiceRules) {
+    this.#rules = rules
     this.#nodes = nodes
     this.#roles = roles
   }
 
   /** A fault's effect lasts from the start of the action that injects it until the end of the action that undoes it. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
-    for (const change of changesOf(step, this.#nodes))
+    for (const change of changesOf(step, this.#nodes)) {
       this.#changes.push({ ...change, timeNs: change.harm ? beganNs : doneNs })
+      if (change.harm) this.#harms.set(change.id, change.harm)
+      else this.#harms.delete(change.id)
+      this.#reachable = undefined
+    }
+  }
+
+  /** The nodes that may be in a connected majority now. */
+  get reachable(): readonly string[] {
+    this.#reachable ??= this.#majority([...this.#harms.values()], false)
+    return this.#reachable
+  }
+
+  noteExit(node: string, timeNs: number): void {
+    this.#exits.push({ node, timeNs })
   }
 
   noteAwake(nowNs: number): void {
@@ -71,7 +96,16 @@ export class ConditionLog {
       if (nodes.join() !== last?.nodes.join() || possibly.join() !== (last.possibly ?? []).join())
         majorities.push({ timeNs, nodes, ...(possibly.length > 0 && { possibly }) })
     }
-    return { majorities, pauses: this.#pauses, notLeading, startingUntilNs: this.#startingUntilNs }
+    const exits = this.#exits.filter(({ node, timeNs }) => !wasBroughtDown(node, timeNs, changes))
+    return {
+      majorities,
+      pauses: this.#pauses,
+      notLeading,
+      startingUntilNs: this.#startingUntilNs,
+      ...(this.clientStartNs !== undefined && { clientStartNs: this.clientStartNs }),
+      ...(exits.length > 0 && { exits }),
+      ...(this.#rules && { rules: this.#rules }),
+    }
   }
 
   /** Returns the nodes in a connected majority. With `isStrict`, a blocked TCP port or a dead service that may be needed can break it. */
@@ -89,6 +123,18 @@ export class ConditionLog {
     const found = inMajority(nodes, groups, isStrict ? harms : harms.filter(({ isOnePort }) => !isOnePort))
     return nodesWithClients(nodes, roles).some((node) => found.includes(node)) ? found : []
   }
+}
+
+function wasBroughtDown(
+  node: string,
+  atNs: number,
+  changes: readonly (Change & { readonly timeNs: number })[],
+): boolean {
+  return changes.some(({ id, harm, timeNs }, i) => {
+    if (timeNs > atNs || id === `paused ${node}` || !(harm?.restartsOne || harm?.down?.includes(node))) return false
+    const healedNs = changes.find((later, k) => k > i && later.id === id && !later.harm)?.timeNs ?? Infinity
+    return atNs <= healedNs + LATE_EXIT_NS
+  })
 }
 
 function changesOf(step: PortStep, all: readonly string[]): readonly Change[] {

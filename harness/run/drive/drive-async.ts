@@ -11,6 +11,7 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Restarts } from '../judge/effort.ts'
 import { AsyncHost } from './async-host.ts'
+import { ClientStarts } from './client-starts.ts'
 import { Clients } from './clients.ts'
 import type { ConditionLog } from './conditions.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
@@ -83,7 +84,7 @@ class AsyncDriver {
     this.#clients = new Clients(drive.cluster, {
       followsLeader: drive.conductor.followsLeader,
       keepsClients: drive.keepsClients,
-      onStarting: (process) => drive.conditions?.noteStarting(process, drive.nowNs()),
+      starts: drive.conditions && new ClientStarts(drive.conditions, drive.nowNs),
     })
     this.#host = new AsyncHost({
       cluster: drive.cluster,
@@ -162,8 +163,8 @@ class AsyncDriver {
     }
   }
 
-  #invoke({ worker, process, node, request }: Command & { type: 'invoke' }): void {
-    const call = { node, request, deadlineMs: this.#drive.deadlineMs, session: { worker, process } }
+  #invoke({ worker, process, node, request, deadlineMs = this.#drive.deadlineMs }: Command & { type: 'invoke' }): void {
+    const call = { node, request, deadlineMs, session: { worker, process } }
     this.#clients
       .call(call, (completion) => this.#dispatch({ type: 'completed', worker, process, completion }))
       .catch((error: unknown) => this.#end(error))

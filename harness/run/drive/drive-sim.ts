@@ -82,7 +82,7 @@ class SimDriver {
     const { cluster, deadlineMs } = this.#drive
     if (command.type === 'invoke') {
       const { worker, process, node, request } = command
-      cluster.invoke(node, request, deadlineMs, (completion) =>
+      cluster.invoke(node, request, command.deadlineMs ?? deadlineMs, (completion) =>
         this.dispatch({ type: 'completed', timeNs: cluster.nowNs(), worker, process, completion }),
       )
     } else if (command.type === 'nemesis') {

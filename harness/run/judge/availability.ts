@@ -4,6 +4,7 @@ import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { findOutages } from '../../core/outages/find-outages.ts'
 import { type Conditions, type Outage, overlapNs, type Service } from '../../core/outages/outage.ts'
+import { isProbe } from '../../core/outages/probes.ts'
 import { isSuccess, serviceAsked, showsOutages } from '../../core/outages/requests.ts'
 import type { ErrorClass, FaultAvailability, Served } from '../../core/results/availability.ts'
 import type { FaultSummary, RunRecord } from '../../core/results/record.ts'
@@ -32,16 +33,19 @@ export function serviceFields(
   const isMeasured = durationNs > 0 && functions.includes('phase') && showsOutages(functions)
   return {
     ...(isMeasured && {
-      service: { outages: all.filter((each) => kept.has(each)), successes: successesOf(history, durationNs) },
+      service: {
+        outages: all.filter((each) => kept.has(each)),
+        successes: successesOf(history, durationNs, conditions),
+      },
     }),
     ...(availability.length > 0 && { availability }),
   }
 }
 
-function successesOf(history: History, endNs: number): Service['successes'] {
+function successesOf(history: History, endNs: number, conditions?: Conditions): Service['successes'] {
   const bins = { write: new Array(BINS).fill(0), read: new Array(BINS).fill(0) }
   history.columns.time.forEach((timeNs, index) => {
-    const of = isSuccess(history, index) && serviceAsked(history, index)
+    const of = isSuccess(history, index) && serviceAsked(history, index, conditions?.rules)
     if (of) bins[of][Math.min(BINS - 1, Math.floor((BINS * timeNs) / endNs))] += 1
   })
   return bins
@@ -90,7 +94,7 @@ function served({ columns }: History, from: number, to: number): { readonly [f: 
   const { process, type, pair, f, functions } = columns
   const counts = new Map<string, { ok: number; all: number }>()
   for (let index = from; index < to; index++) {
-    if (process[index] === NEMESIS || type[index] !== INVOKE) continue
+    if (process[index] === NEMESIS || type[index] !== INVOKE || isProbe(process[index] as number)) continue
     const name = functions[f[index] as number] as string
     const count = counts.get(name) ?? { ok: 0, all: 0 }
     counts.set(name, count)
@@ -105,7 +109,7 @@ function recoveries({ columns, length }: History, from: number, healedNs: number
   const first: (number | null)[] = Array.from({ length: clients }, () => null)
   let waiting = clients
   for (let index = from; index < length && waiting > 0; index++) {
-    if (process[index] === NEMESIS || type[index] !== OK) continue
+    if (process[index] === NEMESIS || type[index] !== OK || isProbe(process[index] as number)) continue
     const client = (process[index] as number) % clients
     if (first[client] !== null) continue
     first[client] = (time[index] as number) - healedNs

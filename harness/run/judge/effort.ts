@@ -13,6 +13,7 @@ import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
+import { isProbe } from '../../core/outages/probes.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import type { Scenario } from '../../core/scenario.ts'
@@ -133,7 +134,11 @@ function successesOf(history: History): readonly Success[] {
   const final = process.findIndex((each, index) => each === NEMESIS && isFinal(history.op(index)))
   const successes: Success[] = []
   for (const { invocation, completion, outcome } of history.operations()) {
-    if (outcome === 'ok' && (final === -1 || invocation < final))
+    if (
+      outcome === 'ok' &&
+      !isProbe(history.columns.process[invocation] as number) &&
+      (final === -1 || invocation < final)
+    )
       successes.push([time[invocation] as number, time[completion as number] as number])
   }
   return successes

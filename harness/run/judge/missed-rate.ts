@@ -1,6 +1,7 @@
 import { EVENTUALLY } from '../../core/eventually.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
+import { isProbe } from '../../core/outages/probes.ts'
 import type { Scenario } from '../../core/scenario.ts'
 
 /** A run that reaches this share of the requested rate gets no warning, since faults always cost some of the rate. */
@@ -17,7 +18,7 @@ export function missedRate({ rate, concurrency, workload }: Scenario, history: H
   let begun = 0
   let index = 0
   for (; index < history.length; index++) {
-    if (process[index] !== NEMESIS) begun += type[index] === 0 ? 1 : 0
+    if (process[index] !== NEMESIS) begun += type[index] === 0 && !isProbe(process[index] as number) ? 1 : 0
     else if (isEndOfMain(history, index)) break
   }
   const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9

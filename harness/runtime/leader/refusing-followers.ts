@@ -7,11 +7,19 @@ import type { ContainerSystem, NodeAddress } from '../../contracts/container-sys
 import { ReadRefused } from '../../core/read-refused.ts'
 
 /** Matches the usual wording of a follower's refusal, and the HTTP codes of a redirect and of a misdirected request. */
-const FOLLOWS =
-  /no[nt].{0,10}(leader|primary|master)|leader is|wrong.?leader|follower|redirect|\bmoved|(?<![\d.:])(30[1278]|421)(?!\d)/i
-/** Matches the errors of a node that is not up, and of a client that got no answer. */
-const NOT_UP =
-  /timed?.?out|deadline|no answer|connect|ECONN|EPIPE|EOF|hang up|unreach|exit code|loading|starting|initiali|recover|syncing|not.?ready|no.?leader/i
+const FOLLOWS = [
+  /\b(not|non|isn.t)(\b.{0,13})?(leader|primary|master)/i,
+  /\bleader is\b|wrong.?leader|\bfollowers?\b(?![-.:]?\w)|redirect|\bmoved/i,
+  /(?<![\w.:-])(30[1278]|421)\b(?! ?ms)/,
+]
+/** Matches the errors of a client that got no answer, and of a node that has lost its leader. They overrule a follower's wording. */
+const STUCK = [
+  /timed?.?out|deadline|no answer|ECONN|EPIPE|\bEOF|hang up|unreach|exit code|broken pipe/i,
+  /connection (was )?(refused|reset|closed|lost)|(not|n.t|unable to|failed to) (be )?(reach|connect|contact|find)/i,
+  /\bno.?(known )?leader|leader (is )?(unknown|unavailable|down|lost|not (known|available))/i,
+]
+/** Matches the other errors of a node that is not up. A follower may use these words too, as in 'not the leader, connect to n1'. */
+const NOT_UP = /connect|loading|starting|initiali|recover|syncing|not.?ready/i
 /** How long exactly one node must serve before its peers count as refusing followers. Any follower may refuse until it knows the leader. */
 const STEADY_MS = { ifSaid: 1_500, otherwise: 10_000 }
 
@@ -33,7 +41,7 @@ export function acceptingFollowers(
   function learn(): void {
     const { serving, refusals } = probes
     const [leader] = serving
-    const isSaid = refusals.every((why) => FOLLOWS.test(why))
+    const isSaid = refusals.every((why) => says(why, FOLLOWS))
     if (leader === undefined || refusals.length !== size - 1 || (!isSaid && size < 3)) {
       steady = undefined
       return
@@ -55,7 +63,7 @@ export function acceptingFollowers(
       // Asking the peers gets only half of the remaining time, so that a silent peer does not time out this node's readiness check.
       const isLed = why !== undefined && (await probes.servesBeside(node, (endMs - nowMs()) / 2))
       if (usual === undefined) learn()
-      if (!isLed || usual === undefined || !(FOLLOWS.test(why) || usual.includes(kindOf(why)))) throw error
+      if (!isLed || usual === undefined || !(says(why, FOLLOWS) || usual.includes(kindOf(why)))) throw error
     }
   }
 }
@@ -109,8 +117,14 @@ class Probes {
 
 /** Returns the node's error message if it may be a follower's refusal. */
 function refusalIn(error: unknown): string | undefined {
-  if (!(error instanceof ReadRefused)) return undefined
-  return FOLLOWS.test(error.why) || !NOT_UP.test(error.why) ? error.why : undefined
+  if (!(error instanceof ReadRefused) || says(error.why, STUCK)) return undefined
+  return says(error.why, FOLLOWS) || !NOT_UP.test(error.why) ? error.why : undefined
+}
+
+/** Names such as NotLeaderError and ERR_NOT_LEADER are split into words first. */
+function says(why: string, patterns: readonly RegExp[]): boolean {
+  const words = why.replace(/(?<=[a-z])(?=[A-Z])|_/g, ' ')
+  return patterns.some((pattern) => pattern.test(words))
 }
 
 /** Drops the names and addresses in a refusal, which change with the leader. A status code stays. */

@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import type { GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
+import { probeKey } from '../../core/outages/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
@@ -30,7 +31,7 @@ export const lock: Workload = {
   name: 'lock',
   summary: 'acquires locks and releases them again',
   schema: {
-    acquire: { invoke: v.null(), ok: v.nullable(v.boolean()), keyed: true },
+    acquire: { invoke: v.null(), ok: v.nullable(v.boolean()), keyed: true, unchanged: false },
     release: { invoke: v.null(), ok: v.nullable(v.literal(true)), keyed: true },
   },
   plainValues: true,
@@ -41,6 +42,7 @@ export const lock: Workload = {
   },
   finalGenerator: () => sequence(),
   hasNoReads: true,
+  probes: (number) => [{ f: 'acquire', value: null, key: probeKey(number) }],
   checkers: ['linearizability', 'stats'],
   model: 'owner-mutex',
 }

@@ -6,11 +6,12 @@
 import * as v from 'valibot'
 import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
+import { EMPTY_KEY, probeKey } from '../../core/outages/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { eachWorker } from '../../generator/each-worker.ts'
 import { clients } from '../../generator/route.ts'
 import { finalReads, finalTakes } from '../final-reads.ts'
-import { type KnownObject, keyedObjects, type ObjectRules } from './keyed-objects.ts'
+import { type KnownObject, keyedObjects, type ObjectRules, type Operation } from './keyed-objects.ts'
 import { lock } from './lock.ts'
 
 // Builds the message for a value of the wrong type. A number that arrives as a string is rejected with a hint, because
@@ -51,6 +52,9 @@ export const PLAIN_QUEUE_SCHEMA: Workload['schema'] = {
   dequeue: { invoke: v.null(), ok: elementOrNull, keyed: true },
 }
 
+/** Few probes share an object, so that it stays easy to check even if all their outcomes are unknown. */
+const PROBES_PER_KEY = 8
+
 const CHECK: OptionTable = {
   check: {
     summary: 'what is checked: durability asks only whether an acknowledged write was lost',
@@ -68,18 +72,21 @@ type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema' | 'options'> &
      * final phase uses `read`.
      */
     readonly takes?: string
+    /** Returns the write of a probe. */
+    put(value: number): Operation
   }
 
 const OBJECTS: readonly PlainObject[] = [
   {
     name: 'plain-register',
     summary: 'reads, writes and, where the client can, compare-and-sets of plain values',
+    put: (value) => ({ f: 'write', value }),
     model: 'cas-register',
     options: CHECK,
     schema: {
       read: { invoke: v.null(), ok: elementOrNull, keyed: true },
       write: { invoke: element, ok: elementOrNull, keyed: true },
-      cas: { invoke: v.tuple([element, element]), ok: v.boolean(), keyed: true, optional: true },
+      cas: { invoke: v.tuple([element, element]), ok: v.boolean(), keyed: true, optional: true, unchanged: false },
     },
     operationsPerKey: 200,
     draw(known, random, has) {
@@ -92,6 +99,7 @@ const OBJECTS: readonly PlainObject[] = [
   {
     name: 'counter',
     summary: 'adds to counters and reads them',
+    put: () => ({ f: 'add', value: 1 }),
     model: 'counter',
     schema: {
       add: { invoke: amount, ok: v.nullable(count), keyed: true },
@@ -104,11 +112,18 @@ const OBJECTS: readonly PlainObject[] = [
   {
     name: 'plain-set',
     summary: 'adds elements to sets, removes some where the client can, and reads whole sets',
+    put: (value) => ({ f: 'add', value }),
     model: 'set',
     options: CHECK,
     schema: {
       add: { invoke: element, ok: v.nullable(v.union([element, v.boolean()])), keyed: true },
-      remove: { invoke: element, ok: v.nullable(v.union([element, v.boolean()])), keyed: true, optional: true },
+      remove: {
+        invoke: element,
+        ok: v.nullable(v.union([element, v.boolean()])),
+        keyed: true,
+        optional: true,
+        unchanged: false,
+      },
       read: { invoke: v.null(), ok: elements, keyed: true },
     },
     operationsPerKey: 100,
@@ -124,6 +139,7 @@ const OBJECTS: readonly PlainObject[] = [
   {
     name: 'plain-queue',
     summary: 'enqueues to first-in-first-out queues, dequeues, and at the end empties them',
+    put: (value) => ({ f: 'enqueue', value }),
     model: 'fifo-queue',
     schema: PLAIN_QUEUE_SCHEMA,
     operationsPerKey: 100,
@@ -133,6 +149,7 @@ const OBJECTS: readonly PlainObject[] = [
   {
     name: 'stack',
     summary: 'pushes to stacks, pops, and at the end empties them',
+    put: (value) => ({ f: 'push', value }),
     model: 'stack',
     schema: {
       push: { invoke: element, ok: elementOrNull, keyed: true },
@@ -145,6 +162,7 @@ const OBJECTS: readonly PlainObject[] = [
   {
     name: 'list',
     summary: 'appends to lists and reads whole lists',
+    put: (value) => ({ f: 'append', value }),
     model: 'list-append',
     options: CHECK,
     schema: {
@@ -169,12 +187,16 @@ function putOrTake(put: string, take: string): ObjectRules['draw'] {
   return ({ fresh }, random) => (random.integer(1, 2) === 1 ? { f: put, value: fresh } : { f: take, value: null })
 }
 
-function plainWorkload({ operationsPerKey, draw, takes, ...object }: PlainObject): Workload {
+function plainWorkload({ operationsPerKey, draw, takes, put, ...object }: PlainObject): Workload {
   return {
     ...object,
     plainValues: true,
     generator: (context) => keyedObjects({ operationsPerKey, draw }, context, takes === undefined),
     finalGenerator: () => clients(eachWorker(takes === undefined ? finalReads('read') : finalTakes(takes))),
+    probes: (number) => [
+      { ...put(number), key: probeKey(number, PROBES_PER_KEY) },
+      { f: takes ?? 'read', value: null, key: EMPTY_KEY },
+    ],
     checkers: ['linearizability', 'stats'],
   }
 }

@@ -14,7 +14,7 @@ import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
 import { drainUntilEmpty, heldMessages } from '../queue/drain-until-empty.ts'
-import { drawConsumption } from '../queue/queue.ts'
+import { drawConsumption, TAKE_ONE } from '../queue/queue.ts'
 import { PUBSUB_SCHEMA } from './schema.ts'
 
 type Subscription = { readonly queue: string; readonly exchange: 'fanout' | 'topic'; readonly pattern: string }
@@ -67,6 +67,10 @@ export const pubsub: Workload = {
       ),
     ),
   awaited: heldMessages,
+  probes: (event) => [
+    { f: 'emit', value: { event, exchange: 'topic', route: 'order.eu.created' } },
+    ...queues(SUBSCRIPTIONS).map((key) => ({ f: 'consume', value: TAKE_ONE, key })),
+  ],
   checkers: ['pubsub', 'stats'],
 }
 

@@ -27,6 +27,8 @@ const CONSUMES_PER_CRASH = 4
 const CREDITS: readonly number[] = [1, 10, 100]
 const TAKE_MAX = 100
 const IDLE_MS = 200
+/** A probe consumes with these arguments. */
+export const TAKE_ONE = { credit: 1, take: 1, idleMs: IDLE_MS, crash: false }
 
 export const queue: Workload = {
   name: 'queue',
@@ -44,6 +46,10 @@ export const queue: Workload = {
     ),
   finalGenerator: () => clients(eachWorker(drainUntilEmpty(QUEUE))),
   awaited: heldMessages,
+  probes: (number) => [
+    { f: 'publish', value: number, key: QUEUE },
+    { f: 'consume', value: TAKE_ONE, key: QUEUE },
+  ],
   checkers: ['total-queue', 'queue-order', 'stats'],
 }
 

@@ -6,6 +6,7 @@ import type { Generator, OpRequest } from '../../contracts/generator.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
 import { ISOLATION_NAMES, type Statement, TRANSACTION } from '../../core/isolation.ts'
+import { FIRST_PROBE } from '../../core/outages/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { limit } from '../../generator/limit.ts'
 import { map } from '../../generator/map.ts'
@@ -75,6 +76,10 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
         (worker) => context.onlyReads?.(worker as number) !== true,
         readAllKeys(context, Math.min(FINAL_READS_MAX, Number(settingsOf(context)['keys'])), 0),
       ),
+    probes: (key) => [
+      { f: TRANSACTION, value: [[writes, key, key]] },
+      { f: TRANSACTION, value: readsOf(key, 1) },
+    ],
     checkers: ['isolation', 'stats'],
   }
 }
@@ -104,7 +109,7 @@ function readAllKeys(run: WorkloadContext, batch: number, highest: number): Gene
     update({ f, type, value }) {
       if (f !== TRANSACTION || type !== 'invoke') return this
       const key = Math.max(...(value as readonly Statement[]).map((statement) => statement[1]))
-      return key > highest ? readAllKeys(run, batch, key) : this
+      return key > highest && key < FIRST_PROBE ? readAllKeys(run, batch, key) : this
     },
   }
 }

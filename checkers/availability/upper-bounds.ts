@@ -1,0 +1,78 @@
+/** Finds the periods in which the history does not show that the store served. A limit is kept only if all of them are short enough. */
+import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { isPhaseOp, type RunPhase } from '../../harness/core/history/op.ts'
+import { findOutages, majorityTimer } from '../../harness/core/outages/find-outages.ts'
+import { type Conditions, isProbed, type Period, type Scope } from '../../harness/core/outages/outage.ts'
+import { IDLE_NS, isSuccess, RECEIVES, serviceAsked } from '../../harness/core/outages/requests.ts'
+
+/** `countedNs` is the part of the period in which a connected majority was reachable. */
+export type Doubt = Scope & Period & { readonly countedNs: number; readonly isSetUp?: true }
+
+export function longestDoubt(history: History, conditions: Conditions): Doubt | undefined {
+  const scopes: readonly Scope[] = [
+    { of: 'write' },
+    { of: 'read' },
+    ...(conditions.rules?.probed.filter(({ key }) => key !== undefined) ?? []),
+  ]
+  const doubts = [
+    ...aroundOutages(history, conditions),
+    ...scopes.flatMap((scope) => longestSilence(history, conditions, scope) ?? []),
+  ]
+  return doubts.sort((a, b) => b.countedNs - a.countedNs)[0]
+}
+
+/** An outage may have begun before the first request failed, and may have lasted through a pause of ordeal's own process. */
+function aroundOutages(history: History, conditions: Conditions): readonly Doubt[] {
+  const count = majorityTimer({ ...conditions, pauses: [] })
+  const finalNs = startOf(history, 'final')
+  return findOutages(history, conditions).flatMap((outage) => {
+    const { node, key, fromNs, toNs, mostNs, servedNs = 0 } = outage
+    if (node !== undefined) return []
+    // Nobody asks a retired queue again, so its lack of successes means nothing.
+    if (key !== undefined && !isProbed(outage, conditions)) return { ...outage, countedNs: count(outage) }
+    const endNs = mostNs === undefined ? Math.max(toNs, finalNs) : servedNs + mostNs
+    // Clients send nothing during the recovery, so that time does not belong to an outage of the final reads.
+    const period = { fromNs: Math.max(servedNs, fromNs >= finalNs ? finalNs : fromNs - IDLE_NS), toNs: endNs }
+    return { ...outage, ...period, countedNs: count(period) }
+  })
+}
+
+/**
+ * Returns the longest time between two successes of the main phase, even if no request failed in it. Where the workload has no probe, its
+ * clients may rest for any time, so only the time counts in which a request waited.
+ */
+function longestSilence(history: History, conditions: Conditions, scope: Scope): Doubt | undefined {
+  const { time, pair, key, keys, f, functions } = history.columns
+  const count = majorityTimer(conditions)
+  const hasProbe = isProbed(scope, conditions)
+  const endNs = startOf(history, 'recovery')
+  let longest: Doubt | undefined
+  const note = (period: Period): void => {
+    const countedNs = count(period)
+    if (countedNs > (longest?.countedNs ?? 0)) longest = { ...scope, ...period, countedNs }
+  }
+  let sinceNs: number | undefined
+  for (let index = 0; index < history.length && (time[index] as number) <= endNs; index++) {
+    const of = serviceAsked(history, index, conditions.rules)
+    if (of === undefined || (scope.key !== undefined && keys[key[index] as number] !== scope.key)) continue
+    const toNs = time[index] as number
+    sinceNs ??= toNs
+    if (of !== scope.of || !isSuccess(history, index)) continue
+    if (hasProbe) note({ fromNs: sinceNs, toNs })
+    else if (!RECEIVES.has(functions[f[index] as number] as string))
+      note({ fromNs: Math.max(sinceNs, time[pair[index] as number] as number), toNs })
+    sinceNs = toNs
+  }
+  if (hasProbe && sinceNs !== undefined) note({ fromNs: sinceNs, toNs: endNs })
+  return longest
+}
+
+/** Returns the time at which the phase began, or the end of a history that never reached it. */
+function startOf(history: History, phase: RunPhase): number {
+  const { process, time } = history.columns
+  for (let index = history.length - 1; index >= 0; index--) {
+    const op = process[index] === NEMESIS && history.op(index)
+    if (op && isPhaseOp(op) && op.value.phase === phase) return op.time
+  }
+  return time.at(-1) ?? 0
+}
