@@ -98,7 +98,7 @@ function isOfStore({ node, isSetUp }: Outage): boolean {
 }
 
 function undecidedText(doubt: Doubt, limitMs: number, conditions: Conditions): string {
-  const length = boundsText({ leastNs: 0, mostNs: doubt.countedNs })
+  const length = boundsText({ leastNs: 0, ...(doubt.countedNs < Infinity && { mostNs: doubt.countedNs }) })
   return (
     `the limit of ${formatDurationMs(limitMs)} is undecided: from ${(doubt.fromNs / 1e9).toFixed(1)} s, ${requestText(doubt, 's')} may have been ` +
     `unavailable for ${length}. ${adviceOn(doubt, conditions)}`
@@ -108,6 +108,7 @@ function undecidedText(doubt: Doubt, limitMs: number, conditions: Conditions): s
 function adviceOn(doubt: Doubt, conditions: Conditions): string {
   if (conditions.pauses.some((pause) => overlapNs(pause, doubt) > 0))
     return 'Ordeal’s own process stood still meanwhile, so run it again on a less busy machine'
+  if (doubt.countedNs === Infinity) return 'The run ended before any of them succeeded again'
   if (doubt.isSetUp)
     return 'The workload may still have been setting up its topics, queues or sessions. Raise --max-outage'
   if (!isProbed(doubt, conditions))

@@ -24,12 +24,16 @@ export function longestDoubt(history: History, conditions: Conditions): Doubt | 
 /** An outage may have begun before the first request failed, and may have lasted through a pause of ordeal's own process. */
 function aroundOutages(history: History, conditions: Conditions): readonly Doubt[] {
   const count = majorityTimer({ ...conditions, pauses: [] })
+  const recoveryNs = startOf(history, 'recovery')
   const finalNs = startOf(history, 'final')
   return findOutages(history, conditions).flatMap((outage) => {
     const { node, key, fromNs, toNs, mostNs, servedNs = 0 } = outage
     if (node !== undefined) return []
     // Nobody asks a retired queue again, so its lack of successes means nothing.
     if (key !== undefined && !isProbed(outage, conditions)) return { ...outage, countedNs: count(outage) }
+    // Probes would have waited for the end of an outage of the main phase, so without that end it has no upper bound.
+    if (mostNs === undefined && fromNs < recoveryNs && isProbed(outage, conditions))
+      return { ...outage, countedNs: Infinity }
     const endNs = mostNs === undefined ? Math.max(toNs, finalNs) : servedNs + mostNs
     // Clients send nothing during the recovery, so that time does not belong to an outage of the final reads.
     const period = { fromNs: Math.max(servedNs, fromNs >= finalNs ? finalNs : fromNs - IDLE_NS), toNs: endNs }

@@ -47,18 +47,21 @@ describe('the limit on outages', () => {
     ['the refusals of a dead node', 0, down(), conditionsOf({ 950: ['n2', 'n3'] })],
     ['an outage that lacks a majority for a while', 3950, down(), conditionsOf({ 2000: [], 4050: NODES })],
     ['an outage in which ordeal stood still briefly', 5500, down(), conditionsOf({}, [[2000, 2500]])],
-  ])('counts %s as %i ms, and so does the recheck', (_, ms, requests, conditions = conditionsOf(), faults = []) => {
-    const history = timedHistory(requests, faults)
-    const judged = (maxOutageMs) => [
-      availability.check(history, { maxOutageMs, conditions }).verdict,
-      availability.twin(history, { maxOutageMs, conditions }).length,
-    ]
-    expect(judged(ms)).toEqual(['valid', 0])
-    if (ms > 0) expect(judged(ms - 1)).toEqual(['invalid', 1])
-  })
+  ])(
+    'counts %s as at least %i ms, and so does the recheck',
+    (_, ms, requests, conditions = conditionsOf(), faults = []) => {
+      const history = timedHistory(requests, faults)
+      const judged = (maxOutageMs) => [
+        availability.check(history, { maxOutageMs, conditions }).verdict,
+        availability.twin(history, { maxOutageMs, conditions }).length,
+      ]
+      expect(judged(ms)).toEqual([expect.stringMatching(/^(valid|unknown)/), 0])
+      if (ms > 0) expect(judged(ms - 1)).toEqual(['invalid', 1])
+    },
+  )
 
   it.each([
-    ['valid', 'fills most of the outage', [1500, 6500]],
+    ['unknown', 'fills most of the outage', [1500, 6500]],
     ['unknown', 'came before the limit was reached', [1500, 2600]],
     ['invalid', 'came after the limit was exceeded', [5500, 6600]],
     ['invalid', 'came after the outage', [7200, 9000]],
@@ -69,7 +72,7 @@ describe('the limit on outages', () => {
 
   it.each([
     [5999, 'unknown'],
-    [6000, 'valid'],
+    [6210, 'valid'],
   ])('of %i ms is %s for an outage of 6 s that possibly had a majority', (maxOutageMs, verdict) => {
     const conditions = { majorities: [{ timeNs: 0, nodes: [], possibly: NODES }], pauses: [] }
     expect(availability.check(timedHistory(down()), { maxOutageMs, conditions }).verdict).toBe(verdict)
@@ -87,6 +90,26 @@ describe('the limit on outages', () => {
     expect(availability.check(history, { maxOutageMs: 1000, conditions }).verdict).toBe('unknown')
   })
 
+  it.each([
+    ['refused writes', 6210, down()],
+    ['one lost request', 6210, around([[1000, 6000, 'info']])],
+    ['one request that is held briefly', 400, around([[1000, 400, 'ok']])],
+    ['one node beside a working one', 10, [...down({ node: 'n2' }), ...up()]],
+    ['an outage that lacks a majority for a while', 4160, down(), conditionsOf({ 2000: [], 4050: NODES })],
+    ['the set-up of a topic', 7110, down().slice(1), { rules: { functions: {}, probed: [], hasSetUp: true } }],
+    ['a time in which nobody asked', 52_890, around([]), { rules: { functions: {}, probed: [{ of: 'write' }] } }],
+  ])('is kept by %s only from %i ms on, and is undecided just below', (_, ms, requests, given) => {
+    const conditions = { ...conditionsOf(), ...given }
+    const verdict = (maxOutageMs) => availability.check(timedHistory(requests), { maxOutageMs, conditions }).verdict
+    expect([verdict(ms - 1), verdict(ms)]).toEqual(['unknown', 'valid'])
+  })
+
+  it('does not blame the store for the set-up of a topic', () => {
+    const conditions = { ...conditionsOf(), rules: { functions: {}, probed: [], hasSetUp: true } }
+    const given = [timedHistory(down().slice(1)), { maxOutageMs: 1000, conditions }]
+    expect([availability.check(...given).verdict, availability.twin(...given)]).toEqual(['unknown', []])
+  })
+
   it('is unknown if nothing says when a majority was running', () => {
     expect(availability.check(timedHistory(down()), { maxOutageMs: 1000 }).verdict).toBe('unknown')
   })
@@ -100,8 +123,9 @@ describe('the limit on outages', () => {
     const changes = fc.array(fc.tuple(fc.nat(20_000), one([], NODES, ['n1', 'n2'])), { maxLength: 4 })
     const agree = (given, changed, faults, pauseMs) => {
       const history = timedHistory(given, faults)
-      const conditions = conditionsOf(Object.fromEntries(changed), [[pauseMs, pauseMs + 600]])
-      const { longestMs } = availability.check(history, { maxOutageMs: 100, conditions }).stats
+      const startingUntilNs = given.map(([ms], process) => (process % 3 === 0 ? (ms + 300) * MS : 0))
+      const conditions = { ...conditionsOf(Object.fromEntries(changed), [[pauseMs, pauseMs + 600]]), startingUntilNs }
+      const { longestMs } = availability.check(history, { maxOutageMs: 100, conditions }).stats ?? {}
       fc.pre(longestMs > 100)
       expect(availability.twin(history, { maxOutageMs: longestMs, conditions })).toEqual([])
       const facts = { maxOutageMs: longestMs - 1, conditions }

@@ -98,7 +98,7 @@ function withoutEchoes(outages: readonly Outage[], conditions: Conditions): Outa
   const isEcho = (own: Outage) =>
     ofCluster.some(
       ({ of, servedNs = 0, toNs, mostNs = Infinity }) =>
-        of === own.of && servedNs <= own.fromNs && own.fromNs <= toNs && own.leastNs <= mostNs,
+        of === own.of && servedNs - HELD_NS <= own.fromNs && own.fromNs <= toNs && own.leastNs <= mostNs,
     )
   return outages.filter((each) => each.key === undefined || isProbed(each, conditions) || !isEcho(each))
 }

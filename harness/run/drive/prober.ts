@@ -4,6 +4,7 @@
  */
 import type { Probe, Probing } from '../../conductor/protocol.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
+import { onlyReads } from '../../core/history/only-reads.ts'
 import type { ClientOp, RunPhase } from '../../core/history/op.ts'
 import { LONG_NS, type Scope, type ServiceRules } from '../../core/outages/outage.ts'
 import { FIRST_PROBE, isProbe } from '../../core/outages/probes.ts'
@@ -29,6 +30,7 @@ type Target = Scope & {
   /** The time since the last success in which a majority was reachable. */
   silentNs: number
   isRecovered: boolean
+  readonly takesMessages: boolean
   /** The nodes that this round has not asked yet. A refusal passes the probe on at once, since only the leader may serve. */
   untried: string[]
   isRefused: boolean
@@ -74,7 +76,11 @@ export class Prober implements Probing {
     this.#limitNs = (subject.scenario.maxOutageMs ?? LONG_NS / 1e6) * 1e6
     this.#intervalNs = isReal && this.#limitNs >= 1e9 ? REAL_INTERVAL_NS : INTERVAL_NS
     const fresh = { isInUse: false, lastNs: 0, silentNs: 0, isRecovered: false, isRefused: false, rounds: 0 }
-    this.#targets = this.#rules.probed.map((scope) => ({ ...scope, ...fresh, untried: [] }))
+    this.#targets = probesOf(subject, FIRST_PROBE).map((request, i) => {
+      const scope = this.#rules.probed[i] as Scope
+      const takesMessages = scope.of === 'read' && scope.key !== undefined && !onlyReads(request)
+      return { ...scope, ...fresh, takesMessages, untried: [] }
+    })
   }
 
   note(op: ClientOp): void {
@@ -143,7 +149,10 @@ export class Prober implements Probing {
   }
 
   /** The failure of a node outside the connected majority would prove nothing. */
-  #nodesFor({ of }: Target): readonly string[] {
+  #nodesFor({ of, takesMessages }: Target): readonly string[] {
+    // Each abandoned consumer may use up one of a message's deliveries, so none is sent while the writes already show the outage.
+    if (takesMessages && this.#targets.some((each) => each.of === 'write' && each.silentNs > 2 * this.#intervalNs))
+      return []
     const { reachable } = this.#conditions
     const serves = (node: string) => of === 'read' || this.#subject.system?.onlyReads?.(node) !== true
     return this.#nodes.filter((node) => reachable.includes(node) && serves(node))

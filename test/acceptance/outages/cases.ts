@@ -1,6 +1,7 @@
 /** Checks the measure of outages against known lengths and independent counts, and the limit on healthy and unhealthy clusters. */
 import { rmSync } from 'node:fs'
 import { run } from '../../../harness/run-from-code.ts'
+import { verdictsAround } from '../../support/known-outage.ts'
 import { anomalyNames, bySeed, resultOf } from '../support/records.ts'
 import { recount } from './recount.ts'
 
@@ -31,6 +32,15 @@ async function knownLengths(out) {
     widthsMs[deadline] = Math.max(widthsMs[deadline] ?? 0, Math.ceil((mostNs - leastNs) / 1e6))
   }
   return { figures: { runs: SEEDS.length, outside, widestMsByDeadline: widthsMs }, met: outside.length === 0 }
+}
+
+async function decidedLimits(out) {
+  const wrong = []
+  for (const seed of SEEDS) {
+    const verdicts = await verdictsAround(seed, out)
+    if (verdicts.join() !== 'invalid,valid') wrong.push({ seed, verdicts })
+  }
+  return { figures: { outages: SEEDS.length, wrong }, met: wrong.length === 0 }
 }
 
 async function healthy(out) {
@@ -67,6 +77,7 @@ const OVERLAPPING = { nemesis: 'kill,partition,wall-jump', time: '20s', seed: 8 
 
 export const CASES = {
   'outage-known-lengths': knownLengths,
+  'outage-decided-limits': decidedLimits,
   'outage-healthy': healthy,
   'outage-etcd-kills': recounted({ system: 'etcd', ...OVERLAPPING }),
   'outage-etcd-link': recounted({

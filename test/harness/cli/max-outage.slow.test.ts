@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { run } from '../../../harness/run-from-code.ts'
 import { textReport } from '../../../reports/text/run.ts'
+import { verdictsAround } from '../../support/known-outage.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { argsOf, ran } from '../../support/plan-runs.ts'
 
@@ -59,15 +60,26 @@ describe('--max-outage', () => {
   it.each([
     ['a leader that steps down', { settings: {}, nemesis: [{ ...DEAF, for: '12s' }] }, /outage from/],
     ['a dead majority', { nemesis: [{ at: '1s', kill: 'majority', for: '12s' }] }, /outage from .* for 1\d\.\d to/],
-    [
-      'blocked clients, and says what it cannot know',
-      { deadline: '60s', nemesis: [{ ...DEAF, for: '6s' }] },
-      /may have exceeded the limit of 5s/,
-    ],
   ])('passes %s', async (_, options, text) => {
     const ended = await deaf({ ...options, maxOutage: '5s' })
     expect(ended.record.results.find(({ checker }) => checker === 'availability').verdict).toBe('valid')
     expect(terminal(ended)).toMatch(text)
+  })
+
+  it.each([1, 3, 4, 5])('is decided 0.3 s below and above a known outage, with seed %i', async (seed) => {
+    expect(await verdictsAround(seed, temporaryFolder())).toEqual(['invalid', 'valid'])
+  })
+
+  it('stores a run with probes if all clients are blocked, names the new leader, and repeats that run', async () => {
+    const nemesis = [{ at: '3s', pause: 'leader', for: '12s' }]
+    const ended = await deaf({ settings: { elections: 'slow' }, nemesis, deadline: '10s', maxOutage: '2s' })
+    expect(ended.record.scenario.probes).toBe(true)
+    expect(terminal(ended)).toMatch(/INVALID An outage.*seen as the new leader/)
+    expect((await ordealHere(['check', ended.directory])).exitCode).toBe(1)
+    const out = temporaryFolder()
+    const historyIn = (folder) => readFileSync(join(folder, 'history.jsonl'), 'utf8')
+    await ordealHere(['run', ended.directory, '--out', out])
+    expect(historyIn(join(out, 'latest'))).toBe(historyIn(ended.directory))
   })
 
   it.each(['--max-outage 5', '--max-outage 10ms', '--system raft-election --max-outage 5s'])(

@@ -87,7 +87,7 @@ describe('the driver of asynchronous clusters', () => {
     expect(opened).toEqual(['n1', 'n1'])
   })
 
-  it('notes that a client may be starting until its worker’s first answer, and later only if it says so', async () => {
+  it('notes that each new client may be starting, but not one that has answered', async () => {
     const conditions = new ConditionLog(['n1'], undefined)
     const held = Promise.withResolvers<Completion>()
     const invoke = async (value: number): Promise<Completion> => {
@@ -98,7 +98,7 @@ describe('the driver of asynchronous clusters', () => {
     const { drive, ops } = setUp(puts(6), invoke, { conditions })
     const { startingUntilNs = {} } = conditions.conclude(await driveAsync(drive), 0)
     const early = ops.filter((op) => op.type === 'invoke' && op.time < (startingUntilNs[op.process] ?? 0))
-    expect(early.map(({ value }) => value)).toEqual([1, 2, 5])
+    expect(early.map(({ value }) => value)).toEqual([1, 2, 4, 5, 6])
   })
 
   it('ignores an answer that arrives after the deadline', async () => {

@@ -30,6 +30,8 @@ const NO = 'node is not the leader'
 describe('a follower that refuses reads', () => {
   it.each([
     [NO, 2],
+    ['NotLeaderException', 2],
+    ['ERR_NOT_LEADER: connect to n2', 2],
     ["OSError('status 307')", 2],
     ["OSError('status 503')", 10],
   ])('with "%s" is ready after %d s, with one note', async (why, seconds) => {
@@ -55,6 +57,20 @@ describe('a follower that refuses reads', () => {
     ],
   ])('is not made up from the answers %j', async (answers, left) => {
     expect(await cluster().unready(answers, 30)).toEqual(left)
+  })
+
+  it.each([
+    'timeout: cannot reach leader',
+    'cannot reach leader',
+    'connect ECONNREFUSED follower-2:7000',
+    'timed out after 301 ms',
+    'redirect failed: connection refused',
+    'follower-2 is loading',
+  ])('is stuck if it answers "%s", at the start and after faults', async (why) => {
+    const { unready } = cluster()
+    expect(await unready(['ok', why, why], 30)).toEqual([1, 2])
+    expect(await unready(['ok', NO, NO], 2)).toEqual([])
+    expect(await unready(['ok', why, NO], 30)).toEqual([1])
   })
 
   it('is stuck if every node served at the start', async () => {

@@ -1,0 +1,108 @@
+/** Drives the conductor and its prober against a store in memory, on a virtual clock. */
+import { describe, expect, it } from 'vitest'
+import { availability } from '../../../../checkers/availability/availability.ts'
+import { compose } from '../../../../checkers/compose.ts'
+import { Conductor } from '../../../../harness/conductor/conductor.ts'
+import { ClientStarts } from '../../../../harness/run/drive/client-starts.ts'
+import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
+import { LeaderLog } from '../../../../harness/run/drive/leader-log.ts'
+import { runProgram } from '../../../../harness/run/drive/phases.ts'
+import { Prober, serviceRulesOf } from '../../../../harness/run/drive/prober.ts'
+import { factsOfRun } from '../../../../harness/run/judge/run-facts.ts'
+import { historyFrom } from '../../../../harness/vitest/given-ops.ts'
+import { workloadNamed } from '../../../../harness/workloads/index.ts'
+import { MS, NODES } from '../../../support/timed-requests.ts'
+
+function apply(items, { f, value }, from) {
+  if (f === 'dequeue') return items.shift() ?? null
+  if (f === 'read') return items.at(-1) ?? null
+  if (f === 'cas') return items.at(-1) === value[0] && items.push(value[1]) > 0
+  if (f === 'poll') return { from, next: items.length, records: [...items.entries()].slice(from) }
+  items.push(value)
+  return f === 'send' ? [items.length - 1, value] : value
+}
+
+/** From 1 s to 4 s, `harm` may refuse a request ('fail') or lose it ('info'). Returns the verdicts of the limit and of the safety checks. */
+function judge(name, harm, maxOutageMs, { timeMs = 5000, leader } = {}) {
+  const scenario = {
+    concurrency: 3,
+    rate: 30,
+    seed: 1,
+    settings: {},
+    nemeses: [],
+    timeMs,
+    deadlineMs: 10_000,
+    maxOutageMs,
+  }
+  const subject = { scenario, workload: workloadNamed(name) }
+  const log = new ConditionLog(NODES, undefined, serviceRulesOf(subject, false))
+  const conductor = new Conductor({ ...runProgram(subject, [], NODES), prober: new Prober(subject, NODES, log, false) })
+  const [ops, objects, positions] = [[], {}, {}]
+  const answer = ({ request, node, worker, process, deadlineMs = scenario.deadlineMs }, nowNs) => {
+    objects[request.key] ??= []
+    const items = objects[request.key]
+    const type = node !== (leader ?? node) ? 'fail' : (nowNs >= 1e9 && nowNs < 4e9 && harm(request, items)) || 'ok'
+    const place = `${process} ${request.key}`
+    if (request.f === 'poll' && request.value !== 'next') positions[place] = 0
+    const value = type === 'ok' ? apply(items, request, positions[place] ?? 0) : request.value
+    positions[place] = value?.next ?? positions[place]
+    const timeNs = nowNs + (type === 'info' ? deadlineMs : 2) * MS
+    return { type: 'completed', timeNs, worker, process, completion: { type, value } }
+  }
+  let events = [{ type: 'tick', timeNs: 0 }]
+  while (!conductor.finished) {
+    const event = events.sort((a, b) => a.timeNs - b.timeNs).shift()
+    const reaction = conductor.handle(event)
+    ops.push(...reaction.ops)
+    for (const command of reaction.commands) {
+      if (command.type === 'invoke') events.push(answer(command, event.timeNs))
+      if (command.type === 'nemesis') events.push({ type: 'nemesis-done', timeNs: event.timeNs })
+      if (command.type === 'wake-at')
+        events = [...events.filter(({ type }) => type !== 'tick'), { ...command, type: 'tick' }]
+    }
+  }
+  const [history, facts] = [historyFrom(ops), { ...factsOfRun(subject), conditions: log.conclude(new LeaderLog(), 0) }]
+  const { verdict } = availability.check(history, facts)
+  expect(availability.twin(history, facts).length > 0).toBe(verdict === 'invalid')
+  return [
+    verdict,
+    ...compose(subject.workload.checkers, history, facts).map((result) => result.reason ?? result.verdict),
+  ]
+}
+
+describe('probes decide an outage of 3 s to within 0.3 s, and leave the safety checks valid,', () => {
+  const changes = ({ f, value }, items) => f === 'write' || (f === 'cas' && value[0] === items.at(-1))
+  it.each([
+    ['if every request is lost', 'plain-queue', () => 'info'],
+    ['if only dequeues succeed', 'plain-queue', ({ f }) => f === 'enqueue' && 'fail'],
+    ['if only reads and refused compare-and-sets succeed', 'plain-register', (...given) => changes(...given) && 'fail'],
+    ['if one topic loses its sends', 'log', ({ f, key }) => f === 'send' && key === 'k1' && 'info'],
+    ['if one topic loses its polls', 'log', ({ f, key }) => f === 'poll' && key === 'k1' && 'info'],
+    ['if the outage outlasts the main phase', 'plain-register', () => 'fail', { timeMs: 1500 }],
+    ['if followers always refuse', 'plain-register', () => 'info', { leader: 'n2' }],
+  ])('%s', (_, workload, harm, options) => {
+    expect(judge(workload, harm, 2700, options)[0]).toBe('invalid')
+    expect(judge(workload, harm, 3300, options)).toEqual(['valid', 'valid', 'valid'])
+  })
+})
+
+it('a replaced client is allowed the measured time of a start', () => {
+  const log = new ConditionLog(NODES, undefined)
+  let nowMs = 0
+  const starts = new ClientStarts(log, () => nowMs * MS)
+  for (const [process, tookMs] of [2000, 9000, 100].entries()) {
+    starts.noteOpened(0)
+    nowMs += tookMs
+    starts.noteOutcome({ worker: 0, process }, true)
+  }
+  expect(log.conclude(new LeaderLog(), 0).startingUntilNs).toEqual({ 0: 2000 * MS, 1: 4500 * MS, 2: 11_100 * MS })
+})
+
+it('only an exit that no fault explains is recorded, and it excuses nothing', () => {
+  const log = new ConditionLog(NODES, undefined)
+  log.note({ port: 'process', do: 'kill', nodes: ['n1'] }, 1e9, 2e9)
+  for (const node of NODES) log.noteExit(node, 1.5e9)
+  const { exits, majorities } = log.conclude(new LeaderLog(), 9e9)
+  expect(exits.map(({ node }) => node)).toEqual(['n2', 'n3'])
+  expect(majorities.at(-1).nodes).toEqual(['n2', 'n3'])
+})
