@@ -182,7 +182,7 @@ export class Conductor {
       this.#process[worker] ??= this.#nextProbeProcess++
       this.#openProbes += 1
       this.#commands.push({ ...this.#begin(worker, { ...request, worker }), deadlineMs })
-      this.#notify('invoke', { ...request, worker }, request.value, 1)
+      this.#notify('invoke', { ...request, worker }, request.value)
     }
     return prober.wakeAtNs
   }
@@ -227,15 +227,11 @@ export class Conductor {
         ? { index, time, process, type, f, value, node }
         : { index, time, process, type, f, value, node, key }
     this.#recordClientOp(error === undefined ? op : { ...op, error })
-    if (isProbe(process)) {
-      if (type === 'info') this.#process[worker] = this.#nextProbeProcess++
-      this.#openProbes -= 1
-      this.#notify(type, request, value, 1)
-      return
-    }
     // After an unknown outcome the operation may still be in progress, so its process never acts again.
-    if (type === 'info') this.#process[worker] = process + this.#program.concurrency
-    this.#setFree(worker)
+    if (type === 'info')
+      this.#process[worker] = isProbe(process) ? this.#nextProbeProcess++ : process + this.#program.concurrency
+    if (isProbe(process)) this.#openProbes -= 1
+    else this.#setFree(worker)
     this.#notify(type, request, value)
   }
 
@@ -275,8 +271,9 @@ export class Conductor {
     this.#free = this.#free.toSpliced(before === -1 ? this.#free.length : before, 0, worker)
   }
 
-  /** The generators of later phases receive every event too, so that final reads know which keys were used. Only they learn of probes (`first` is 1). */
-  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json, first = 0): void {
+  /** The generators of later phases receive every event too, so that final reads know which keys were used. Only the last one learns of probes. */
+  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
+    const first = worker !== 'nemesis' && worker >= this.#program.concurrency ? this.#generators.length - 1 : 0
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }

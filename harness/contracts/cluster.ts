@@ -29,8 +29,8 @@ export interface AsyncCluster {
    * error.
    */
   readonly lost?: AbortSignal
-  /** Opens a new client that is pinned to the node. */
-  open(node: string): AsyncClient
+  /** Opens a new client that is pinned to the node. A probe's client is not among those that a run keeps alive and judges. */
+  open(node: string, purpose?: 'probe'): AsyncClient
   /**
    * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline, which
    * moves while the nodes' logs show progress (but not past `limitMs`), and with NODE_DIED if a node has crashed.

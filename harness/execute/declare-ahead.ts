@@ -6,15 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { Workload } from '../contracts/workload.ts'
-import { onlyReads } from '../core/history/only-reads.ts'
-import { FIRST_PROBE } from '../core/outages/probes.ts'
-import { nodesWithClients } from '../core/roles.ts'
 import { Clients } from '../run/drive/clients.ts'
-import type { Subject } from '../run/subject.ts'
 
 const DEADLINE_MS = 10_000
-const TOPIC_TRIES = 10
-const TOPIC_PAUSE_MS = 300
+const CREATE = { tries: 20, deadlineMs: 5_000, pauseMs: 250 }
 
 type Listener = {
   readonly signal: AbortSignal
@@ -47,25 +42,19 @@ export async function declareAhead(
   await sleep(storesQueuesWithinMs, undefined, { signal }).catch(() => signal.throwIfAborted())
 }
 
-/** A broker creates a topic at its first request. That wait would leave a limit on outages undecided, so it comes before the run. */
-export async function awaitTopics(
+/** Many libraries create no topic, whereas a poll of ordeal's client does. If that fails, the history shows the broker's answers. */
+export async function createLog(
   cluster: AsyncCluster,
-  { scenario, workload }: Subject,
-  signal: AbortSignal,
+  key: string,
+  signal: AbortSignal | undefined,
+  node = cluster.nodes[0] as string,
 ): Promise<void> {
-  const { maxOutageMs, settings, roles, deadlineMs } = scenario
-  if (maxOutageMs === undefined) return
-  const reads = workload.probes?.(FIRST_PROBE, settings).filter(onlyReads) ?? []
-  const node = nodesWithClients(cluster.nodes, roles)[0] as string
-  const clients = new Clients(cluster)
-  for (const request of reads.filter(({ key = '' }) => workload.queues?.includes(key))) {
-    let exists = false
-    for (let tries = 0; tries < TOPIC_TRIES && !exists; tries++) {
-      if (tries > 0) await sleep(TOPIC_PAUSE_MS)
-      signal.throwIfAborted()
-      await clients.call({ node, request, deadlineMs }, ({ type }) => {
-        exists = type === 'ok'
-      })
-    }
+  const request = { f: 'poll', key, value: 'beginning' }
+  const call = { node, request, deadlineMs: CREATE.deadlineMs }
+  let exists = false
+  for (let i = 0; i < CREATE.tries && !exists; i++) {
+    if (i > 0) await sleep(CREATE.pauseMs)
+    signal?.throwIfAborted()
+    await new Clients(cluster).call(call, ({ type }) => (exists = type === 'ok'), signal)
   }
 }

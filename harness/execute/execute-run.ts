@@ -30,11 +30,12 @@ import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
 import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
+import { LOG_SCHEMA } from '../workloads/log-schema.ts'
 import { beginClientCheck } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { ClientObserver } from './clients/client-observer.ts'
 import { refuseForcedTunnel, withProducers } from './clients/producers.ts'
-import { awaitTopics } from './declare-ahead.ts'
+import { createLog } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
 import { lookForLeader } from './look-for-leader.ts'
@@ -225,8 +226,12 @@ async function setUpWorkload(
   const { hasHolders } = leaderFactsIn(run)
   onWait(hasHolders ? 'waiting for a client to become the first leader' : 'preparing the clients')
   const cluster = await lookForLeader(started, run, { signal, onMessage })
-  await awaitTopics(cluster, run, signal)
+  const { scenario, workload } = run
+  const called = nodesWithClients(cluster.nodes, scenario.roles)
+  // A broker creates a topic at its first request. During the run, that wait could leave a limit on outages undecided.
+  if (scenario.maxOutageMs !== undefined && workload.schema['poll'] === LOG_SCHEMA.poll)
+    await Promise.all((workload.queues ?? []).map((key) => createLog(cluster, key, signal, called[0])))
   await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
   if (!hasHolders) return cluster
-  return awaitFirstHolder(withHolders(cluster, nodesWithClients(cluster.nodes, run.scenario.roles)))
+  return awaitFirstHolder(withHolders(cluster, called))
 }

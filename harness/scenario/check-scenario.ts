@@ -162,6 +162,8 @@ function checkWorkload(run: ResolvedScenario): void {
         hint: 'Leave it out. The report of an election gives the time without a leader.',
       },
     )
+  if (scenario.probes && workload.probes === undefined)
+    throw new UsageError('BAD_OPTION', `the workload '${workload.name}' has no probes`, { hint: 'Leave out --probes.' })
   if ((scenario.maxOutageMs ?? Infinity) * 1e6 < SHORTEST_OUTAGE_NS)
     throw new UsageError(
       'BAD_OPTION',

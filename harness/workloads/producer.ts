@@ -50,10 +50,15 @@ const KINDS: readonly Kind[] = [
   {
     name: 'log',
     send: 'send',
-    schema: { ...LOG_SCHEMA, [CONTROL]: LOG_SCHEMA.send },
+    schema: { ...LOG_SCHEMA, [CONTROL]: { ...LOG_SCHEMA.send, service: 'none' } },
     read: (key: string) => pollsUpToControl(key, finalPolls()),
   },
-  { name: 'queue', send: 'publish', schema: { publish, drain, [CONTROL]: publish }, read: drainUntilEmpty },
+  {
+    name: 'queue',
+    send: 'publish',
+    schema: { publish, drain, [CONTROL]: { ...publish, service: 'none' } },
+    read: drainUntilEmpty,
+  },
 ]
 
 export const PRODUCER_WORKLOADS: readonly Workload[] = KINDS.map((kind) => workloadOf(kind, 1))
@@ -76,7 +81,10 @@ function workloadOf(kind: Kind, producers: number): Workload {
   return {
     name: `producer-${kind.name}`,
     summary: `lets your program (--client) send to a ${kind.name}, which ordeal's own client reads at the end`,
-    schema: { ...kind.schema, [LATE_ACKS]: { invoke: v.null(), ok: v.array(LOG_SCHEMA.send.ok), keyed: true } },
+    schema: {
+      ...kind.schema,
+      [LATE_ACKS]: { invoke: v.null(), ok: v.array(LOG_SCHEMA.send.ok), keyed: true, service: 'none' },
+    },
     options: OPTIONS,
     plainValues: false,
     pace: { workersPerNode: WORKERS * producers, rate: RATE * producers },
@@ -84,6 +92,7 @@ function workloadOf(kind: Kind, producers: number): Workload {
     generator: ({ random }) => source({ random, state: 1, draw }),
     finalGenerator: ({ random }) =>
       any(...keys.map((key, i) => onWorkers((worker) => worker === i, finalRead(kind, key, random)))),
+    probes: (value) => keys.map((key) => ({ f: kind.send, value, key })),
     checkers: ['producer', 'stats'],
   }
 }

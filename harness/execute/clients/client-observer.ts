@@ -44,9 +44,10 @@ export class ClientObserver implements ObserverOfClients {
 
   /** Returns the cluster with clients that this object observes. */
   observe(cluster: AsyncCluster): AsyncCluster {
-    const open = (node: string): AsyncClient => {
-      const client = this.log.follow(node, cluster.open(node))
+    const open = (node: string, purpose?: 'probe'): AsyncClient => {
       const openControl = () => this.log.follow(node, cluster.open(node), true)
+      if (purpose === 'probe') return openControl()
+      const client = this.log.follow(node, cluster.open(node))
       return this.#run.scenario.keepsClients ? this.keep(node, client, openControl) : client
     }
     return { ...cluster, open }

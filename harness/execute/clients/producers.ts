@@ -1,5 +1,4 @@
 /** Starts the user's producers on a broker. Each gets all sends to one topic or queue, and ordeal's own clients do the rest. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { CommandClient, SEEDS_VARIABLE } from '../../command-client/command-client.ts'
 import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
@@ -8,14 +7,12 @@ import { invariant, UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
 import { CONTROL, LATE_ACKS } from '../../core/producers.ts'
 import { restoreSecrets } from '../../core/secrets.ts'
-import { Clients } from '../../run/drive/clients.ts'
 import type { BegunRun } from '../../run/run-scenario.ts'
 import { routeTo } from '../../runtime/route-table.ts'
 import type { ResolvedScenario } from '../../scenario/parts.ts'
 import { keyName } from '../../workloads/numbered-keys.ts'
+import { createLog } from '../declare-ahead.ts'
 import type { ClientObserver } from './client-observer.ts'
-
-const CREATE = { tries: 20, deadlineMs: 5_000, pauseMs: 250 }
 
 /** Returns the cluster with clients that pass their sends to the producers. Stopping it ends the producers too. */
 export async function withProducers(
@@ -84,18 +81,6 @@ function tunnelRefusal(system: string): UsageError {
   return new UsageError('NOT_TOGETHER', message, {
     hint: 'Run ordeal on the Linux host of an engine that runs as root, and without ORDEAL_TUNNEL=always.',
   })
-}
-
-/** Many libraries create no topic, whereas a poll of ordeal's client does. If that fails, the history shows the broker's answers. */
-async function createLog(cluster: AsyncCluster, key: string, signal: AbortSignal | undefined): Promise<void> {
-  const request = { f: 'poll', key, value: 'beginning' }
-  const call = { node: cluster.nodes[0] as string, request, deadlineMs: CREATE.deadlineMs }
-  let exists = false
-  for (let i = 0; i < CREATE.tries && !exists; i++) {
-    if (i > 0) await sleep(CREATE.pauseMs)
-    signal?.throwIfAborted()
-    await new Clients(cluster).call(call, ({ type }) => (exists = type === 'ok'), signal)
-  }
 }
 
 class Producer implements AsyncClient {

@@ -9,6 +9,7 @@ import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call } from '../../contracts/script-runtime.ts'
 import { messageOf, PluginError } from '../../core/errors.ts'
 import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
+import { isProbe } from '../../core/outages/probes.ts'
 import type { ClientStarts } from './client-starts.ts'
 
 /** A client gets this long past its deadline to report the timeout in its own words. */
@@ -68,7 +69,8 @@ export class Clients {
     if (call.client === ANY_CLIENT) return this.#idle.get(node)?.pop() ?? this.#open(call)
     if (session === undefined) return this.#open(call)
     const held = this.#sessions.get(session.worker)
-    if (held !== undefined && (held.process === session.process || this.#options.keepsClients)) return held.client
+    const isKept = this.#options.keepsClients && !isProbe(session.process)
+    if (held !== undefined && (held.process === session.process || isKept)) return held.client
     // As in Jepsen, an unknown outcome ends a process, and the worker's next process gets a new client.
     if (held !== undefined) void this.#discard(held.client)
     this.#options.starts?.noteOpened(session.worker)
@@ -79,7 +81,7 @@ export class Clients {
 
   #open(call: Call): AsyncClient {
     try {
-      return this.#cluster.open(call.node)
+      return this.#cluster.open(call.node, isProbe(call.session?.process ?? 0) ? 'probe' : undefined)
     } catch (error) {
       throw this.#blameClient(call, error)
     }

@@ -96,7 +96,8 @@ export class ConditionLog {
       if (nodes.join() !== last?.nodes.join() || possibly.join() !== (last.possibly ?? []).join())
         majorities.push({ timeNs, nodes, ...(possibly.length > 0 && { possibly }) })
     }
-    const exits = this.#exits.filter(({ node, timeNs }) => !wasBroughtDown(node, timeNs, changes))
+    // After the run's end, ordeal kills the servers to copy their logs.
+    const exits = this.#exits.filter(({ node, timeNs }) => timeNs <= endNs && !wasBroughtDown(node, timeNs, changes))
     return {
       majorities,
       pauses: this.#pauses,

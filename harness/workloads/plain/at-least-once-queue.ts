@@ -40,6 +40,8 @@ export const atLeastOnceQueue: Workload = {
     const quietNs = (parseDurationMs(settings?.['quiet'] ?? QUIET) ?? 0) * 1e6
     return clients(timeLimit(DRAIN_MAX_NS + quietNs, eachWorker(dequeueUntilQuiet(Math.ceil(quietNs / PAUSE_NS)))))
   },
+  // A dequeue of unknown outcome could excuse a lost message, so probes only enqueue.
+  probes: (value) => [{ f: 'enqueue', value, key }],
   checkers: ['total-queue', 'stats'],
 }
 

@@ -10,7 +10,7 @@ function gapsOf(ops, { of, node, key }) {
   for (const op of ops) {
     if (!KINDS[of].includes(op.f) || (node && op.node !== node) || (key && op.key !== key)) continue
     if (op.type === 'invoke') gaps.at(-1).sent.push(op)
-    if (op.type !== 'ok') continue
+    if (op.type !== 'ok' || op.value?.applied === false) continue
     gaps.at(-1).toNs = op.time
     gaps.push({ fromNs: op.time, toNs: Infinity, sent: [] })
   }
