@@ -15,7 +15,7 @@ import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
 import { type CheckResult, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 import { unknownIfRecheckDisagrees } from './checker-recheck.ts'
-import { checkerNamed } from './index.ts'
+import { CHECKERS, checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
 import { stats } from './stats.ts'
 
@@ -54,6 +54,8 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   ownFamilies: 1,
   expectsFinalPhase: 1,
   readsMayBeOld: 1,
+  finalReadsMayBeOld: 1,
+  hasGlobalRevisions: 1,
   bindingsMayLag: 1,
   isolation: 1,
   election: 1,
@@ -82,6 +84,23 @@ export function runCheckers(
   refuseUnknown('what checkers may know', run, FACTS)
   refuseUnknown("a checker's budget", budget, BUDGET)
   return unknownIfOnlyStats(checkers.map((checker) => runGuarded(checker, history, run, budget)))
+}
+
+/** Adds one anomaly of each name that the reported ones hide. It loads the history only if a checker has to look. */
+export function withHiddenAnomalies<Judged extends { readonly results: readonly CheckResult[] }>(
+  judged: Judged,
+  run: RunFacts,
+  history: () => History,
+): Judged {
+  const results = judged.results.map((result) => {
+    const checker = CHECKERS.find(({ name }) => name === result.checker)
+    if (result.verdict !== 'invalid' || checker?.findHidden === undefined) return result
+    const { anomalies: hidden, doubt } = checker.findHidden(history(), run)
+    const anomalies = [...result.anomalies]
+    for (const anomaly of hidden) if (anomalies.every(({ name }) => name !== anomaly.name)) anomalies.push(anomaly)
+    return withMeanings(checker, { ...result, anomalies, ...(doubt && { reason: doubt }) })
+  })
+  return { ...judged, results }
 }
 
 /** Merges the verdicts of the checkers that apply. The result is unknown if no checker applies. */

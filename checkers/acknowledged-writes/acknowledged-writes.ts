@@ -8,6 +8,8 @@
 
 import type { Checker } from '../../harness/contracts/checker.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
+import { finalPhaseStart } from '../stats.ts'
 import { WRITE_ANOMALIES } from './declared.ts'
 import { findings } from './findings.ts'
 import { sweepOf } from './sweep.ts'
@@ -19,23 +21,26 @@ export const acknowledgedWrites: Checker = {
   summary:
     'an operation that begins after an acknowledged write sees it or a later one, and only values that were written',
   anomalies: WRITE_ANOMALIES,
-  applies: ({ model, readsMayBeOld }) => {
-    if (model !== 'versioned-register') return 'the workload has no registers with revisions'
-    return readsMayBeOld === true ? 'its reads may be old, so that one misses a write proves nothing' : true
-  },
-  check(history, _, budget): CheckResult {
+  applies: ({ model }) => model === 'versioned-register' || 'the workload has no registers with revisions',
+  check(history, run, budget): CheckResult {
     const nothing = { checker: NAME, anomalies: [], stats: {} }
     if (history.length > budget.steps)
       return { ...nothing, verdict: 'unknown', reason: `${history.length} ops are more than ${budget.steps} steps` }
     const sweep = sweepOf(history)
-    const { anomalies, figures } = findings(history, sweep)
+    const { anomalies: found, figures } = findings(history, sweep, conclusiveReadsFrom(history, run))
+    const anomalies = run.readsMayBeOld ? found.filter(({ name }) => name !== 'stale-read') : found
     const { acknowledged, observed, due } = sweep
     const common = {
       checker: NAME,
       anomalies,
       stats: { acknowledged, observed, observedAfterwards: due, ...figures },
     }
-    if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
+    const mayHaveLoss =
+      figures.lost === 0 && findings(history, sweep, finalPhaseStart(history) ?? Infinity).figures.lost > 0
+    const doubt = mayHaveLoss && { reason: LOSS_UNDECIDED }
+    if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...doubt }
+    if (doubt) return { ...common, verdict: 'unknown', ...doubt }
+    if (run.readsMayBeOld) return { ...nothing, ...ONLY_LOSS_CHECKED }
     if (due > 0) return { ...common, verdict: 'valid' }
     return { ...common, verdict: 'unknown', reason: 'nothing was read after a write had been acknowledged' }
   },

@@ -25,7 +25,7 @@ export const WRITE_ANOMALIES: DeclaredAnomalies = {
     samples: [{ facts, invalid: [write(1), read(2)], valid: [write(1), read(1)] }],
   },
   'stale-read': {
-    meaning: 'an answer misses an acknowledged write, and a later answer shows that write or a newer one',
+    meaning: 'an answer misses an acknowledged write, but nothing proves that the write is lost',
     samples: [
       { facts, invalid: [write(1), write(2), read(1), read(2)], valid: [write(1), read(1), write(2), read(2)] },
     ],

@@ -1,7 +1,6 @@
 /**
- * Turns missed writes and reads of unwritten values into readable anomalies. A missed write is lost if the operation
- * that missed it changed the register, or if no later operation sees that write or a newer one. Otherwise the operation
- * was a stale read.
+ * Turns missed writes and reads of unwritten values into readable anomalies. A missed write is lost if an operation
+ * that missed it changed the register, or if all final reads miss it. Otherwise only a stale read is proved.
  */
 
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
@@ -14,6 +13,8 @@ const REPORTED_MAX = 5
 
 export type Findings = {
   readonly anomalies: readonly KnownAnomaly[]
+  /** Returns every lost write, of which `anomalies` has only the first few. */
+  readonly losses: () => readonly KnownAnomaly[]
   /**
    * The counts of anomalies. `lost` and `stale` count the acknowledged writes that were missed. `aborted` and `garbage`
    * count the distinct values that were read although nobody wrote them.
@@ -21,13 +22,22 @@ export type Findings = {
   readonly figures: { readonly [name in 'lost' | 'stale' | 'aborted' | 'garbage']: number }
 }
 
-export function findings(history: History, { misses, unwrittenReads }: Sweep): Findings {
+/** The reads after the index `final` can prove a loss. */
+export function findings(history: History, { misses, unwrittenReads }: Sweep, final: number): Findings {
   const [lost, stale]: [MissedWrite[], MissedWrite[]] = [[], []]
-  const observations = misses.length === 0 ? new Map() : observationsOf(history)
-  for (const missed of missedWrites(misses)) {
-    const shown = shownAgain(history, missed, observations.get(missed.last.key) ?? [])
-    const write = shown === undefined ? missed : { ...missed, shown }
-    if (shown === undefined || missed.last.isChange) lost.push(write)
+  const observations = misses.length === 0 ? new Map<number, Observation[]>() : observationsOf(history)
+  for (const same of Map.groupBy(misses, ({ due }) => due.invocation).values()) {
+    const inOrder = same.toSorted((a, b) => a.invocation - b.invocation)
+    const latest = inOrder.at(-1) as Miss
+    const ofKey = observations.get(latest.key) ?? []
+    const finalReads = ofKey.filter(({ invocation }) => invocation > Math.max(final, latest.due.invocation))
+    const isGone =
+      finalReads.length > 0 &&
+      finalReads.every(({ revision }) => revision < latest.due.revision) &&
+      !shownAgain(history, latest, ofKey)
+    const last = isGone ? latest : (inOrder.findLast(({ isChange }) => isChange) ?? latest)
+    const write = { last, count: last === latest ? same.length : 1, shown: shownAgain(history, last, ofKey) }
+    if (isGone || last.isChange) lost.push(write)
     else stale.push(write)
   }
   const aborted = unwrittenReads.filter(({ failed }) => failed.length > 0)
@@ -39,32 +49,19 @@ export function findings(history: History, { misses, unwrittenReads }: Sweep): F
       ...aborted.slice(0, REPORTED_MAX).map((read) => unwrittenAnomaly(history, read, 'aborted-read')),
       ...garbage.slice(0, REPORTED_MAX).map((read) => unwrittenAnomaly(history, read, 'garbage-read')),
     ],
+    losses: () => lost.map((missed) => missedAnomaly(history, missed, 'lost-write')),
     figures: { lost: lost.length, stale: stale.length, aborted: aborted.length, garbage: garbage.length },
   }
 }
 
 /**
- * An acknowledged write that later operations failed to see. Of those operations, `last` is the one that began last.
+ * An acknowledged write that later operations failed to see. Of those operations, `last` is the last that proves the anomaly.
  * `shown` is an operation that began after `last` and did see the write or a newer one.
  */
-type MissedWrite = { readonly last: Miss; readonly count: number; readonly shown?: Observation }
-
-function missedWrites(misses: readonly Miss[]): Iterable<MissedWrite> {
-  const writes = new Map<number, MissedWrite>()
-  for (const miss of misses) {
-    const known = writes.get(miss.due.invocation)
-    const last = known === undefined || known.last.invocation < miss.invocation ? miss : known.last
-    writes.set(miss.due.invocation, { last, count: (known?.count ?? 0) + 1 })
-  }
-  return writes.values()
-}
+type MissedWrite = { readonly last: Miss; readonly count: number; readonly shown: Observation | undefined }
 
 /** Finds a later operation that sees the write which earlier reads missed, or else the first that sees at least its revision. */
-function shownAgain(
-  history: History,
-  { last }: MissedWrite,
-  observations: readonly Observation[],
-): Observation | undefined {
+function shownAgain(history: History, last: Miss, observations: readonly Observation[]): Observation | undefined {
   const isLater = ({ invocation, revision }: Observation) =>
     invocation > last.invocation && revision >= last.due.revision
   const first = observations.find(isLater)

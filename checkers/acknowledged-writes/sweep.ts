@@ -174,7 +174,7 @@ function replacedBy(f: string, invoked: Json): Json | undefined {
 }
 
 /** Returns the revision that an ok write or an applied compare-and-set created. */
-function acknowledgedBy(f: string, completed: Json): number | undefined {
+export function acknowledgedBy(f: string, completed: Json): number | undefined {
   if (f === 'write') return versionIn(completed)?.[0]
   if (f !== 'cas' || !isObject(completed) || completed['applied'] !== true) return undefined
   const revision = completed['revision']

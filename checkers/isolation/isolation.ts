@@ -2,12 +2,15 @@
  * Checks the transactions of a run against the isolation level that the system promises, using the package
  * isolation-ts.
  */
+
 import { type Anomaly as Found, MalformedHistory, type Transaction } from 'isolation-ts'
 import type { Checker } from '../../harness/contracts/checker.ts'
 import type { History, Operation } from '../../harness/core/history/history.ts'
 import { guaranteeNamed, isolationName, TRANSACTION } from '../../harness/core/isolation.ts'
 import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
+import { finalPhaseStart } from '../stats.ts'
 import { ANOMALIES, anomalyName } from './anomalies.ts'
+import { hiddenInTransactions } from './hidden-anomalies.ts'
 import { judgeTransactions } from './judge.ts'
 import { operationsOf } from './statements.ts'
 
@@ -20,10 +23,7 @@ export const isolation: Checker = {
   applies: ({ schema }) => TRANSACTION in schema || 'the workload has no transactions',
   check(history, run, budget): CheckResult {
     const level = run.isolation ?? 'serializable'
-    const { f, functions } = history.columns
-    const operations = [...history.operations()].filter(
-      ({ invocation }) => functions[f[invocation] as number] === TRANSACTION,
-    )
+    const operations = operationsIn(history)
     const common = { checker: 'isolation', anomalies: [], stats: { level, transactions: operations.length } }
     try {
       const transactions = operations.map((operation) => transactionOf(history, operation))
@@ -50,6 +50,21 @@ export const isolation: Checker = {
       throw error
     }
   },
+  findHidden(history, run) {
+    const operations = operationsIn(history)
+    const transactions = operations.map((operation) => transactionOf(history, operation))
+    const { found, doubt } = hiddenInTransactions(
+      transactions,
+      guaranteeNamed(run.isolation ?? 'serializable'),
+      finalPhaseStart(history) ?? Infinity,
+    )
+    return { anomalies: found.map((anomaly) => anomalyOf(anomaly, operations)), doubt }
+  },
+}
+
+function operationsIn(history: History): readonly Operation[] {
+  const { f, functions } = history.columns
+  return [...history.operations()].filter(({ invocation }) => functions[f[invocation] as number] === TRANSACTION)
 }
 
 /** Converts an operation of the history into a transaction. If its invocation has the index 12, it is named T12. */

@@ -70,11 +70,12 @@ function check(history: History, run: RunFacts): CheckResult {
     staleEffectsFenced: fenced.length,
   }
   const result = { checker: NAME, anomalies, ...(allowed.length > 0 && { allowed }), stats }
-  if (anomalies.length > 0) return { ...result, verdict: 'invalid' }
+  const doubt = late?.sentence ?? (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined)
+  const isOpen = doubt !== undefined && !(isBoundExact && late)
+  if (anomalies.length > 0) return { ...result, verdict: 'invalid', ...(isOpen && { reason: doubt }) }
   if (tenures.length === 0) return { ...result, verdict: 'unknown', reason: 'no node ever answered that it leads' }
   const reason =
-    late?.sentence ??
-    (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined) ??
+    doubt ??
     (hasUniqueTokens ? lowTokenRemains(claims, tokenName) : undefined) ??
     allRefused(history, 'act', writes) ??
     allRefused(history, 'commit', commits)

@@ -7,11 +7,12 @@ import type { Checker, SampleOperation } from '../../harness/contracts/checker.t
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
-import { opsOf } from '../operation-text.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { lostElement } from './anomalies/lost-element.ts'
 import { lostValue } from './anomalies/lost-value.ts'
 import { describerOf } from './anomalies/sentences.ts'
+import { anomalyOf } from './explain.ts'
 import { type HistoryModel, isOfRegister, type KeyHistory, type Translation } from './history-model.ts'
 import { modelNamed } from './models/index.ts'
 import { recheckDurability } from './recheck-durability.ts'
@@ -37,7 +38,8 @@ export const durableWrites: Checker = {
   },
   applies: ({ model = '' }) => MODELS.includes(model) || 'the workload has no registers, sets or lists of plain values',
   twin: recheckDurability,
-  check(history, { model = '', isNotRecovered }) {
+  check(history, run) {
+    const { model = '', isNotRecovered } = run
     const historyModel = { ...modelNamed(model), ...(model === 'list-append' && { translate: asPlainList }) }
     const split = splitHistory(history, historyModel, new Set())
     if (split.type === 'problem') return unknown(NAME, `the model ${model} cannot read ${split.problem}`)
@@ -51,6 +53,7 @@ export const durableWrites: Checker = {
         NAME,
         `a write is missing, but a node that did not recover may still have it (${lost[0].sentence})`,
       )
+    if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity) return unknown(NAME, LOSS_UNDECIDED)
     const stats = { keys: written.length, keysWithLoss: lost.length }
     const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats }
     if (lost.length > 0) return { ...common, verdict: 'invalid' }
@@ -69,10 +72,7 @@ function asPlainList(f: string, invoked: Json, completed: Json | undefined): Tra
 function lossOf(history: History, historyModel: HistoryModel, keyHistory: KeyHistory): Anomaly | undefined {
   if (!isOfRegister(historyModel)) return lostElement(history, keyHistory)
   const found = lostValue(history, { describe: describerOf(history), historyModel, keyHistory })
-  if (found === undefined) return undefined
-  const { key } = keyHistory
-  const calls = found.operations.map(({ call }) => call)
-  return { name: found.name, sentence: found.sentence, ops: opsOf(history, calls), ...(key !== undefined && { key }) }
+  return found && anomalyOf(history, keyHistory, found)
 }
 
 function doubtOf(historyModel: HistoryModel, { key, operations }: KeyHistory, final: number): string | undefined {

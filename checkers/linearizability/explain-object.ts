@@ -28,12 +28,10 @@ export function explainObject(
   keyHistory: KeyHistory,
   violation: Violation,
   budget: Budget,
+  final: number,
 ): KnownAnomaly {
   const { model, explanationSteps = Number.POSITIVE_INFINITY } = historyModel
-  const list = model.name === 'list-append' ? asPlainList(keyHistory) : undefined
-  const collection = model.name === 'set' ? keyHistory : list
-  const isLoss = collection !== undefined && confirmsLoss(history, historyModel, collection)
-  const found = (isLoss ? lostElement(history, collection) : undefined) ?? (list && duplicateElement(history, list))
+  const [found] = namedInObject(history, historyModel, keyHistory, final)
   if (found !== undefined) return found
   const { key, operations } = keyHistory
   const { core, answers } = explainViolation(model, operations, violation, {
@@ -62,6 +60,22 @@ export function explainObject(
     ops: opsOf(history, calls),
     ...(key === undefined ? {} : { key }),
   }
+}
+
+/** Returns the anomalies of a set or list that have their own name. The reads after the index `final` can prove a loss. */
+export function namedInObject(
+  history: History,
+  historyModel: HistoryModel,
+  keyHistory: KeyHistory,
+  final: number,
+): readonly KnownAnomaly[] {
+  const { name } = historyModel.model
+  const list = name === 'list-append' ? asPlainList(keyHistory) : undefined
+  const collection = name === 'set' ? keyHistory : list
+  const isLoss = collection !== undefined && confirmsLoss(final, historyModel, collection)
+  return [isLoss && lostElement(history, collection), list && duplicateElement(history, list)].flatMap(
+    (each) => each || [],
+  )
 }
 
 /** Turns the model's one-step list transactions back into reads and appends. Returns undefined if any has more steps. */

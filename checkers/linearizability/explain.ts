@@ -1,9 +1,11 @@
 /** Turns a violation on a register into a readable anomaly: a name, one sentence, and the ops that prove it. */
-import type { Violation } from 'porcupine-ts'
+
+import { checkOperations, type Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { failureText } from '../operation-text.ts'
+import { finalPhaseStart } from '../stats.ts'
 import type { Finding, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
 import { lostValue } from './anomalies/lost-value.ts'
@@ -11,6 +13,7 @@ import { describerOf, operationText, subject } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
 import { confirmsLoss } from './recheck-loss.ts'
+import { allowingStaleReads } from './stale-reads.ts'
 import { cutAfter, minimize } from './witness.ts'
 
 /** The detectors of anomalies that have their own name, the most informative first. */
@@ -22,6 +25,7 @@ export function explain(
   keyHistory: KeyHistory,
   violation: Violation,
   budget: Budget,
+  final: number,
 ): KnownAnomaly {
   const failed = keyHistory.operations[violation.failed] as KeyOperation
   const suspect: Suspect = {
@@ -31,15 +35,35 @@ export function explain(
   const prefix = suspect.deeds.map(({ operation }) => operation)
   const named = firstNamed(suspect)
   const mayBeLoss = named === undefined || named.name === 'stale-read'
-  const lost = mayBeLoss && confirmsLoss(history, historyModel, keyHistory) ? lostValue(history, suspect) : undefined
-  const finding = lost ?? named ?? unnamed(suspect, violation, minimize(historyModel, prefix, budget))
+  const lost = mayBeLoss && confirmsLoss(final, historyModel, keyHistory) ? lostValue(history, suspect) : undefined
+  if (lost !== undefined)
+    return { ...anomalyOf(history, keyHistory, lost), formerName: named?.name ?? 'nonlinearizable' }
+  if (named !== undefined) return anomalyOf(history, keyHistory, named)
+  const anomaly = anomalyOf(history, keyHistory, unnamed(suspect, violation, minimize(historyModel, prefix, budget)))
+  // A history without phases is another tool's, and gets the same names in every format (checkers/files/register.ts).
+  if (finalPhaseStart(history) === undefined || !isOnlyStale(suspect, budget)) return anomaly
   return {
-    name: finding.name,
-    ...(lost && { formerName: named?.name ?? 'nonlinearizable' }),
-    sentence: finding.sentence,
-    ops: opsOf(history, finding.operations),
-    ...(keyHistory.key === undefined ? {} : { key: keyHistory.key }),
+    ...anomaly,
+    name: 'stale-read',
+    formerName: anomaly.name,
+    sentence: `${anomaly.sentence}; an order exists if reads may be stale`,
   }
+}
+
+/** If writes overlap, no single pair of operations shows that a read was stale. The search can tell, provided that values are unique. */
+function isOnlyStale({ historyModel, keyHistory, deeds }: Suspect, budget: Budget): boolean {
+  const written = deeds.flatMap(({ effect }) => effect.writes?.value ?? [])
+  if (new Set(written).size < written.length) return false
+  const weakened = allowingStaleReads(historyModel, keyHistory.operations, Infinity)
+  return checkOperations(historyModel.model, weakened, budget).type === 'linearizable'
+}
+
+export function anomalyOf(
+  history: History,
+  { key }: KeyHistory,
+  { name, sentence, operations }: Finding,
+): KnownAnomaly {
+  return { name, sentence, ops: opsOf(history, operations), ...(key !== undefined && { key }) }
 }
 
 export function suspectOf(

@@ -4,17 +4,25 @@
  * Anomalies are named and described afterwards, which cannot change the verdict.
  */
 import { type CheckOutcome, checkOperations, replayProblem, type Violation } from 'porcupine-ts'
-import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import {
+  type Budget,
+  type Checker,
+  DEFAULT_BUDGET,
+  type HiddenAnomalies,
+  type RunFacts,
+} from '../../harness/contracts/checker.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { nearestName } from '../../harness/core/nearest.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
-import { finalPhaseStart } from '../stats.ts'
+import { lossAcrossKeys } from '../acknowledged-writes/across-keys.ts'
+import { conclusiveReadsFrom } from '../proof-of-loss.ts'
 import { subject } from './anomalies/sentences.ts'
 import { LINEARIZABILITY_ANOMALIES } from './declared.ts'
 import { explain } from './explain.ts'
-import { explainObject } from './explain-object.ts'
+import { explainObject, namedInObject } from './explain-object.ts'
+import { hiddenInRegisters } from './hidden-anomalies.ts'
 import { type HistoryModel, isOfRegister, type KeyHistory } from './history-model.ts'
 import { findModel, MODEL_NAMES } from './models/index.ts'
 import { confirmsLoss } from './recheck-loss.ts'
@@ -35,32 +43,60 @@ export const linearizability: Checker = {
   anomalies: LINEARIZABILITY_ANOMALIES,
   applies: ({ model }) => model !== undefined || 'the run names no model',
   watch: watchLinearizability,
+  findHidden,
   check(history, run, budget) {
     const historyModel = findModel(run.model)
     if (historyModel === undefined) return unknown(NAME, unknownModel(run))
-    const outsideModel = Object.entries(run.schema).flatMap(([f, schema]) => (schema.outsideModel === true ? [f] : []))
-    const split = splitHistory(history, historyModel, new Set(outsideModel))
+    const split = splitHistory(history, historyModel, outsideModelOf(run))
     if (split.type === 'problem') return unknown(NAME, `the model ${historyModel.name} cannot read ${split.problem}`)
     const keys = split.keys.map((keyHistory) => withoutUnseen(keyHistory, historyModel))
     const { outcomes, steps } = checkKeys(historyModel, keys, budget)
     if (outcomes.every(({ outcome }) => outcome.type !== 'violation')) confirm(historyModel, outcomes)
     const operations = split.keys.reduce((sum, keyHistory) => sum + keyHistory.operations.length, 0)
-    const result = conclude(history, historyModel, outcomes, { operations, steps }, budget)
+    const result = conclude(history, run, historyModel, outcomes, { operations, steps }, budget)
     const { operationsLeftOut } = split
     return operationsLeftOut === 0 ? result : { ...result, stats: { ...result.stats, operationsLeftOut } }
   },
 }
 
+function outsideModelOf({ schema }: RunFacts): ReadonlySet<string> {
+  return new Set(Object.keys(schema).filter((f) => schema[f]?.outsideModel === true))
+}
+
+function violationsIn(outcomes: readonly KeyOutcome[]) {
+  return outcomes.flatMap(({ keyHistory, outcome }) =>
+    outcome.type === 'violation' ? [{ keyHistory, violation: outcome }] : [],
+  )
+}
+
+function findHidden(history: History, run: RunFacts): HiddenAnomalies {
+  const historyModel = findModel(run.model)
+  const split = historyModel && splitHistory(history, historyModel, outsideModelOf(run))
+  invariant(historyModel !== undefined && split?.type === 'keys', 'the model can read a history that it found invalid')
+  const keys = split.keys.map((keyHistory) => withoutUnseen(keyHistory, historyModel))
+  const violations = violationsIn(checkKeys(historyModel, keys, DEFAULT_BUDGET).outcomes)
+  const final = conclusiveReadsFrom(history, run)
+  if (isOfRegister(historyModel)) {
+    const violated = violations.map(({ keyHistory }) => keyHistory)
+    const { anomalies, doubt } = hiddenInRegisters(history, historyModel, violated, final, DEFAULT_BUDGET)
+    return { anomalies: [...anomalies, ...(run.hasGlobalRevisions ? lossAcrossKeys(history) : [])], doubt }
+  }
+  const named = violations.map(({ keyHistory }) => namedInObject(history, historyModel, keyHistory, final))
+  const other = violations.find((_, at) => named[at]?.length === 0)
+  const budget = { ...DEFAULT_BUDGET, steps: WITNESS_STEPS }
+  const unnamed = other && explained(history, historyModel, other.keyHistory, other.violation, budget, final)
+  return { anomalies: named.flat().concat(unnamed ?? []) }
+}
+
 function conclude(
   history: History,
+  run: RunFacts,
   historyModel: HistoryModel,
   outcomes: readonly KeyOutcome[],
   { operations, steps }: { readonly operations: number; readonly steps: number },
   budget: Budget,
 ): CheckResult {
-  const violations = outcomes.flatMap(({ keyHistory, outcome }) =>
-    outcome.type === 'violation' ? [{ keyHistory, violation: outcome }] : [],
-  )
+  const violations = violationsIn(outcomes)
   const undecided = outcomes.filter(({ outcome }) => outcome.type === 'undecided')
   const stats = {
     model: historyModel.name,
@@ -71,15 +107,16 @@ function conclude(
     undecidedKeys: undecided.length,
   }
   if (violations.length > 0) {
+    const final = conclusiveReadsFrom(history, run)
     const witnessBudget = { steps: Math.min(budget.steps, WITNESS_STEPS), bytes: budget.bytes }
     const anomalyOf = ({ keyHistory, violation }: (typeof violations)[number]) =>
-      explained(history, historyModel, keyHistory, violation, witnessBudget)
+      explained(history, historyModel, keyHistory, violation, witnessBudget, final)
     violations.sort((a, b) => failedReturn(a) - failedReturn(b))
     const anomalies = violations.slice(0, ANOMALIES_MAX).map(anomalyOf)
-    // Many lesser anomalies must not hide a lost write, because a suite may tolerate them as known.
+    // Many lesser anomalies must not hide a lost write from the report.
     const isLoss = ({ name }: KnownAnomaly) => name === 'lost-write'
-    const rest = anomalies.some(isLoss) || finalPhaseStart(history) === undefined ? [] : violations.slice(ANOMALIES_MAX)
-    const suspect = rest.find(({ keyHistory }) => confirmsLoss(history, historyModel, keyHistory))
+    const rest = anomalies.some(isLoss) ? [] : violations.slice(ANOMALIES_MAX)
+    const suspect = rest.find(({ keyHistory }) => confirmsLoss(final, historyModel, keyHistory))
     if (suspect !== undefined) anomalies.push(...[anomalyOf(suspect)].filter(isLoss))
     const doubt = undecided.length > 0 && { reason: undecidedReason(undecided, budget) }
     return { checker: NAME, verdict: 'invalid', anomalies, stats, ...doubt }
@@ -101,11 +138,12 @@ function explained(
   keyHistory: KeyHistory,
   violation: Violation,
   budget: Budget,
+  final: number,
 ): KnownAnomaly {
   try {
     return isOfRegister(historyModel)
-      ? explain(history, historyModel, keyHistory, violation, budget)
-      : explainObject(history, historyModel, keyHistory, violation, budget)
+      ? explain(history, historyModel, keyHistory, violation, budget, final)
+      : explainObject(history, historyModel, keyHistory, violation, budget, final)
   } catch (error) {
     const { key, operations } = keyHistory
     const { failed } = violation

@@ -2,12 +2,10 @@
  * Rechecks that a key has lost a write for good, which is more than recheck.ts confirms. The detectors in anomalies/ begin with a write
  * and look for the reads that miss it. This begins with the final reads, and shares only the translation of the history with them.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { finalPhaseStart } from '../stats.ts'
 import type { HistoryModel, KeyHistory } from './history-model.ts'
 
-export function confirmsLoss(history: History, { effect }: HistoryModel, { operations }: KeyHistory): boolean {
-  const final = finalPhaseStart(history) ?? Infinity
+/** The reads after the index `final` count as final reads. */
+export function confirmsLoss(final: number, { effect }: HistoryModel, { operations }: KeyHistory): boolean {
   const last = operations.filter((each) => each.input.f === 'read' && each.call > final && each.return !== undefined)
   const acknowledged = operations.filter((each) => each.input.f !== 'read' && (each.return ?? Infinity) < final)
   if (last.length === 0) return false

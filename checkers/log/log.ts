@@ -88,7 +88,7 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
     logs.reduce((sum, { oddities }) => sum + oddities.filter((oddity) => oddity.name === name).length, 0)
   const stats = { ...figures, anomalies: Object.fromEntries(names.map((name) => [name, count(name)])) }
   const common = { checker: NAME, anomalies, stats }
-  if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
+  if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
   return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
 }
 

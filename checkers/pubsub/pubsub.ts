@@ -68,9 +68,9 @@ function checked(history: History, run: RunFacts, budget: Budget): CheckResult {
   const stats: Figures = { confirmed, ...judged.map(({ figures }) => figures).reduce(added, {}) }
   const anomalies = judged.flatMap((each) => each.anomalies)
   const common = { checker: NAME, anomalies, stats }
-  if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
-  const reason =
-    judged.find(({ doubt }) => doubt !== undefined)?.doubt ?? ((stats['due'] ?? 0) === 0 ? nothingDue(run) : undefined)
+  const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
+  if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
+  const reason = doubt ?? ((stats['due'] ?? 0) === 0 ? nothingDue(run) : undefined)
   return reason === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason }
 }
 

@@ -25,7 +25,7 @@ export const SET_ANOMALIES: DeclaredAnomalies = {
   },
   'stale-read': {
     meaning:
-      'a read of a set lacks an element that was acknowledged or read before it began, and a later read shows it',
+      'a read of a set lacks an element that was acknowledged or read before it began, but nothing proves that it is lost',
     samples: [{ invalid: [add(1), add(2), read(1), read(1, 2)], valid: [add(1), read(1), add(2), read(1, 2)] }],
   },
 }

@@ -8,10 +8,11 @@
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { unknown } from '../../harness/core/verdict.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { SET_ANOMALIES } from './declared.ts'
 import { elementTable } from './element-table.ts'
-import { fatesOf } from './fates.ts'
+import { type Fate, fatesOf } from './fates.ts'
 import { figures, type JudgedSet } from './figures.ts'
 import { findings } from './findings.ts'
 import { ADD, READ, type SetHistory, setHistories } from './set-history.ts'
@@ -23,11 +24,8 @@ export const setFull: Checker = {
   name: NAME,
   summary: 'every element added to a set, or read from it, is shown once by every read that begins later',
   anomalies: SET_ANOMALIES,
-  applies: ({ schema, readsMayBeOld }) => {
-    if (schema[ADD] === undefined || schema[READ] === undefined)
-      return `the workload has no sets with the functions ${ADD} and ${READ}`
-    return readsMayBeOld === true ? 'its reads may be old, so that one misses an element proves nothing' : true
-  },
+  applies: ({ schema }) =>
+    (ADD in schema && READ in schema) || `the workload has no sets with the functions ${ADD} and ${READ}`,
   check(history, run, budget) {
     const split = setHistories(history)
     if (split.type === 'problem') return unknown(NAME, `the history has no set's values: ${split.problem}`)
@@ -36,16 +34,35 @@ export const setFull: Checker = {
       return unknown(NAME, `there are ${size} elements to look at, and ${budget.steps} steps for it`)
     if (size * BYTES_PER_ELEMENT > budget.bytes)
       return unknown(NAME, `there are ${size} elements to look at, and ${budget.bytes} bytes to hold them`)
+    const final = conclusiveReadsFrom(history, run)
+    let mayHaveLoss = false
     const judged = split.sets.map((set): JudgedSet => {
       const table = elementTable(set)
-      return { set, table, fates: fatesOf(table, set.reads) }
+      const fates = fatesOf(table, set.reads)
+      // Another tool's history has no final phase, so its last read decides, as in Jepsen.
+      if (!run.expectsFinalPhase || fates.every(({ name }) => name !== 'lost')) return { set, table, fates }
+      const byLastReads = staleUnlessGone(fates, set, finalPhaseStart(history) ?? Infinity)
+      mayHaveLoss ||= final === Infinity && byLastReads.some(({ name }) => name === 'lost')
+      return { set, table, fates: staleUnlessGone(fates, set, final) }
     })
-    const anomalies = judged.flatMap(({ set, table, fates }) => findings(history, set, table, fates))
+    const anomalies = judged
+      .flatMap(({ set, table, fates }) => findings(history, set, table, fates))
+      .filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read')
     const common = { checker: NAME, anomalies, stats: figures(history, judged) }
-    if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
-    const doubt = doubtOf(history, judged, run)
+    if (anomalies.length > 0)
+      return { ...common, verdict: 'invalid', ...(mayHaveLoss ? { reason: LOSS_UNDECIDED } : {}) }
+    if (run.readsMayBeOld && !mayHaveLoss) return { ...common, ...ONLY_LOSS_CHECKED }
+    const doubt = mayHaveLoss ? LOSS_UNDECIDED : doubtOf(history, judged, run)
     return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
   },
+}
+
+/** The last read may come from a node that lags, so an element is lost only if there are final reads and all of them lack it. */
+function staleUnlessGone(fates: readonly Fate[], { reads }: SetHistory, final: number): readonly Fate[] {
+  const finalReads = reads.filter(({ invocation }) => invocation > final)
+  const kept = new Set(finalReads.flatMap(({ elements }) => elements))
+  const isGone = ({ element }: Fate) => finalReads.length > 0 && !kept.has(element)
+  return fates.map((fate) => (fate.name === 'lost' && !isGone(fate) ? { ...fate, name: 'stale' } : fate))
 }
 
 function shownIn(reads: SetHistory['reads']): number {

@@ -57,9 +57,10 @@ export const totalQueue: Checker = {
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
     const common = { checker: NAME, anomalies, stats }
-    if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
+    const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
+    if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
     const reason =
-      judged.find(({ doubt }) => doubt !== undefined)?.doubt ??
+      doubt ??
       ((stats['confirmed'] ?? 0) + (stats['sent'] ?? 0) === 0
         ? 'no message is known to have been published'
         : undefined)
@@ -98,7 +99,9 @@ function judge(history: History, queue: QueueHistory): Judged {
       ...(doubt === undefined
         ? [...lossAnomalies(history, queue, lost, LOST), ...lossAnomalies(history, queue, lostSent, LOST_SENT)]
         : []),
-      ...odd.slice(0, REPORTED_MAX).map(({ delivery, kind }) => oddity(history, queue, delivery, kind)),
+      ...[...Map.groupBy(odd, ({ kind }) => kind).values()]
+        .flatMap((same) => same.slice(0, REPORTED_MAX))
+        .map(({ delivery, kind }) => oddity(history, queue, delivery, kind)),
     ],
     doubt: missing > 0 && doubt !== undefined ? `${missing} messages were not delivered, but ${doubt}` : undefined,
     figures: {

@@ -11,9 +11,9 @@ import { deliveredThrough, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { revisionConflicts, wrongReplacements } from './acknowledgements.ts'
 import { WATCH_ANOMALIES } from './declared.ts'
-import { firstViolation } from './first-violation.ts'
 import { recheck } from './recheck.ts'
 import { Revisions } from './revisions.ts'
+import { violationsOf } from './violations.ts'
 import { type ChangeCall, eventsOf, type WatchCall, type WatchHistory, watchHistory } from './watch-history.ts'
 import { anomalyOf } from './witness.ts'
 
@@ -51,17 +51,32 @@ export const watchChecker: Checker = {
       stats: { ...figures, revisions: revisions.count, violations: found.length },
     }
     if (found.length > 0) return { ...result, verdict: 'invalid' }
-    const reason =
-      figures.events === 0 ? 'no watch received an event' : (silentKind(read) ?? neverCaughtUp(history, read.watches))
+    const reason = figures.events === 0 ? 'no watch received an event' : doubtOf(history, read)
     return reason === undefined ? { ...result, verdict: 'valid' } : { ...result, verdict: 'unknown', reason }
   },
+  findHidden(history) {
+    const read = watchHistory(history)
+    const revisions = new Revisions(read)
+    const [conflict] = revisionConflicts(read.changes, revisions)
+    if (conflict !== undefined)
+      return { anomalies: [], doubt: 'the watches cannot be checked while revisions conflict' }
+    const found = new Map<string, Anomaly>()
+    for (const watch of read.watches)
+      for (const violation of violationsOf(watch, revisions))
+        if (!found.has(violation.name)) found.set(violation.name, anomalyOf(watch, violation, revisions))
+    return { anomalies: [...found.values()], doubt: doubtOf(history, read) }
+  },
+}
+
+function doubtOf(history: History, read: WatchHistory): string | undefined {
+  return silentKind(read) ?? neverCaughtUp(history, read.watches)
 }
 
 function anomaliesOf({ changes, watches }: WatchHistory, revisions: Revisions): readonly Anomaly[] {
   const conflicts = [...revisionConflicts(changes, revisions)]
   if (conflicts.length > 0) return conflicts
   const ofWatches = watches.flatMap((watch) => {
-    const violation = firstViolation(watch, revisions)
+    const [violation] = violationsOf(watch, revisions)
     return violation === undefined ? [] : [anomalyOf(watch, violation, revisions)]
   })
   return [...wrongReplacements(revisions), ...ofWatches]

@@ -1,9 +1,9 @@
 /** Turns a violation into an anomaly, with a table of the messages that the watch received just before and after it. */
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { WatchEvent, WatchMessage, WatchWitness } from '../../harness/core/watch.ts'
-import type { Violation } from './first-violation.ts'
 import type { Revisions } from './revisions.ts'
 import { versionText, watchText, writeText } from './sentences.ts'
+import type { Violation } from './violations.ts'
 import { opsOf, type WatchCall } from './watch-history.ts'
 
 const LINES_BEFORE = 3

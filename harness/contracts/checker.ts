@@ -40,6 +40,10 @@ export type RunFacts = {
   readonly expectsFinalPhase: boolean
   /** The settings let a node answer reads from its own state, which may be stale. By default reads must be current. */
   readonly readsMayBeOld?: true
+  /** Reads may be stale, and the final reads do not reach every node, so even they cannot prove that a write is lost. */
+  readonly finalReadsMayBeOld?: true
+  /** All keys take their revisions from one counter. Only `findHidden` is given this fact. */
+  readonly hasGlobalRevisions?: true | undefined
   /**
    * The broker may confirm a queue binding before every node routes by it. By default all nodes use a confirmed
    * binding.
@@ -132,6 +136,11 @@ export type Checker = {
    */
   twin?(history: History, run: RunFacts): readonly RecheckFinding[]
   /**
+   * Looks behind the anomalies of an invalid result, if `check` stops at a first violation. A suite calls it, because it may excuse
+   * those anomalies, and must not pass while they hide another.
+   */
+  findHidden?(history: History, run: RunFacts): HiddenAnomalies
+  /**
    * Starts checking during the run, for `--stop-on-violation`. It is called only if `applies` returned true. A checker
    * without it checks only after the run. On a real cluster, faults and signals wait while it works, so it must give up on
    * an op that needs more than `stepsPerOp` steps.
@@ -144,6 +153,9 @@ export type Checker = {
  * that `check` uses. Each finding is listed once, in any order.
  */
 export type RecheckFinding = Pick<Anomaly, 'name' | 'key'>
+
+/** `doubt` says why there may be still more anomalies. */
+export type HiddenAnomalies = { readonly anomalies: readonly Anomaly[]; readonly doubt?: string | undefined }
 
 export type DeclaredAnomalies = { readonly [name: string]: DeclaredAnomaly }
 

@@ -38,13 +38,16 @@ import { executeKeepingViolation, finalIfRecorded } from '../execute/recorded-be
 import { warnOfSkippedChecks, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
+import { withLostWrite } from '../run/judge/lost-write.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
 import { loadRunPreparer, type PreparedRun } from '../scenario/prepare-run.ts'
 import { identityOf, identityOfRun } from './cell-identity.ts'
 import { asTyped, withSystemName } from './cell-options.ts'
 import type { Cell } from './cells.ts'
+import { withHiddenInCase, withHiddenInForm, withHiddenInRun } from './hidden-anomalies.ts'
 import { type Asked, type CellRun, failureOfRun, failureOfScript, isKnown, judgedRun } from './judged-run.ts'
+import { warnOfUnknownNames } from './known-names.ts'
 import { figuresOfRun, operationsIn } from './run-figures.ts'
 
 export type CellContext = Observer & {
@@ -122,13 +125,15 @@ export async function runAsCell(
   known?: KnownAnomalies,
 ): Promise<CellRun> {
   const finished = await executeKeepingViolation(prepared, out, observer)
-  const { record, history, directory } = finished
+  const { history, directory } = finished
   const { seed, expect } = prepared.scenario
+  const record = expect ? finished.record : withHiddenInRun(finished, prepared)
   const found = { seed, verdict: record.verdict, records: [record], figures: figuresOfRun(record) }
   const run = {
     ...judgedRun(found, { expected: expect, known }, () => failureOfRun(record, history, known)),
     ...fingerprintOf(prepared.system, [directory]),
   }
+  warnOfUnknownNames(known, run.kinds, observer)
   if (run.status === 'passed') warnOfSkippedChecks(finished, observer)
   if (keeps(run)) return { ...run, folder: withReports(finished, observer) }
   rmSync(directory, { recursive: true, force: true })
@@ -168,6 +173,8 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
         ...judgedRun(found, { expected, known }, () => failureOfScript(record, worst, known)),
         ...fingerprintOf(system, folders),
       }
+      const facts = records.flatMap((each) => each.facts.map(({ name }) => name))
+      warnOfUnknownNames(known, [...run.kinds, ...facts], observer)
       if (keeps(run)) return { ...run, folder, forms: plans.flatMap((each) => reportedForm(each, forms)) }
       for (const each of folders) rmSync(each, { recursive: true, force: true })
       return run
@@ -191,8 +198,10 @@ async function formsUntilInvalid(
     unjudged = directory
   }
   try {
-    for await (const { attempts } of runForms(plans, { repeat: 1, out }, { ...observer, onBegun })) {
+    for await (const { attempts: ran } of runForms(plans, { repeat: 1, out }, { ...observer, onBegun })) {
       unjudged = undefined
+      const plan = plans.find(({ spec }) => spec === ran.plan) as PreparedAttempt
+      const attempts = expected ? ran : withHiddenInForm(ran, plan)
       forms.push(attempts)
       // Stop at the first of the scenario's scripts that finds a violation, because an error in a later one would cause
       // a retry and lose this verdict. But continue if the suite expects a specific anomaly that has not shown yet.
@@ -225,14 +234,7 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
   }
   requireBugCanShow(draw)
   const needed = pluginsOfCampaign(name, plugins)
-  const args = [
-    ...needed.flatMap(({ from }) => ['--plugin', from]),
-    '--system',
-    name,
-    ...assignmentsOf(draw.settings).flatMap((arg) => ['--set', arg]),
-    ...(draw.standard ? ['--standard'] : draw.workload === undefined ? [] : ['--workload', draw.workload]),
-    ...(nodes === undefined ? [] : ['--nodes', nodes]),
-  ]
+  const args = exploreArguments(name, needed, draw, nodes)
   return {
     system,
     identity: identityOf({ campaign: name, ...draw }),
@@ -244,22 +246,44 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
       const drawn = drawCase(seed, subjectOf(name, [system]), draw)
       const parts = partsOf(drawn, [system])
       const ran = runCase(drawn, parts)
-      const { result, history } = ran
+      const { history } = ran
+      const result = withHiddenInCase(ran, drawn, parts)
       const figures = { operations: operationsIn(Object.values(result.operations)) }
       const replay = `ordeal explore ${args.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
-      const judged = (record: () => RunRecord) => ({
-        ...judgedRun({ seed, verdict: result.verdict, records: [result], figures }, { known }, () =>
-          failureOfRun({ ...record(), replay }, history, known),
+      const judged = (record: () => RunRecord, results = result.results) => ({
+        ...judgedRun({ seed, verdict: result.verdict, records: [{ ...result, results }], figures }, { known }, () =>
+          failureOfRun({ ...record(), results, replay }, history, known),
         ),
         fingerprint: result.eventHash,
       })
       const run = judged(() => recordOf(drawn, campaignName(drawn), ran, { versions: {}, startedAt: '', replay }))
-      if (run.found === undefined || !keeps(run)) return run
-      // Saving the failed test also records the nodes' internal events, so the saved result explains the failure better.
+      warnOfUnknownNames(known, run.kinds, observer)
+      // Saving a case also records the nodes' events. They explain the failure, and may show that a stale read is a lost write.
+      const mayBeLoss = run.kinds.includes('stale-read') && !run.kinds.includes('lost-write')
+      if (run.found === undefined || !(mayBeLoss || keeps(run))) return run
       const kept = keepCase(drawn, parts, out, campaignName(drawn), needed)
-      return { ...judged(() => kept.record), folder: withReports(kept, observer) }
+      const explained = judged(() => kept.record, withLostWrite(result.results, kept.record.inside?.lostWrite))
+      if (!mayBeLoss || keeps(explained)) return { ...explained, folder: withReports(kept, observer) }
+      rmSync(kept.directory, { recursive: true, force: true })
+      return explained
     },
   }
+}
+
+function exploreArguments(
+  system: string,
+  plugins: ReturnType<typeof pluginsOfCampaign>,
+  draw: ReturnType<typeof workloadFromOptions> & Pick<Scenario, 'settings'>,
+  nodes: string | undefined,
+): readonly string[] {
+  return [
+    ...plugins.flatMap(({ from }) => ['--plugin', from]),
+    '--system',
+    system,
+    ...assignmentsOf(draw.settings).flatMap((arg) => ['--set', arg]),
+    ...(draw.standard ? ['--standard'] : draw.workload === undefined ? [] : ['--workload', draw.workload]),
+    ...(nodes === undefined ? [] : ['--nodes', nodes]),
+  ]
 }
 
 function imagesKeyOf({

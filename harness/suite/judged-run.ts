@@ -32,7 +32,10 @@ const WITNESS_LENGTH = 4_000
 type Found = {
   readonly seed: number
   readonly verdict: Verdict
-  readonly records: readonly (Parameters<typeof brokenIn>[0] & { readonly verdict: Verdict })[]
+  readonly records: readonly (Parameters<typeof brokenIn>[0] & {
+    readonly verdict: Verdict
+    readonly stopped?: RunRecord['stopped'] | string
+  })[]
   readonly figures: RunFigures
   /** If true, the directed scenario stopped before all its variants had run. */
   readonly isCutShort?: boolean
@@ -89,6 +92,12 @@ function whyUndecided({ records, isCutShort }: Found): string | undefined {
         !isMonitor && (verdict === 'unknown' || (verdict === 'invalid' && reason !== undefined)),
     )
   if (open !== undefined) return `the check ${open.checker} is incomplete: ${open.reason}`
+  for (const { stopped, facts = [] } of records) {
+    if (typeof stopped === 'object') return 'the run stopped at its first violation'
+    if (stopped !== undefined) return `the scenario stopped early (${stopped})`
+    const fact = facts.find(({ kind, status }) => status === 'unknown' || (kind === 'reached' && status === 'refuted'))
+    if (fact !== undefined) return `the fact ${fact.name} was not proved`
+  }
   return isCutShort || records.some(({ verdict }) => verdict === 'unknown') ? 'not every form was decided' : undefined
 }
 

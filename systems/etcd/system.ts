@@ -42,6 +42,7 @@ export const etcd: ContainerSystem = {
     ...['leads', 'act', 'commit'],
     ...['grant', 'keep-alive', 'exists'],
   ],
+  hasGlobalRevisions: true,
   isolation: (settings) => (setting(settings, 'reads') === 'serializable' ? 'serializable' : 'strict-serializable'),
   election: () => election,
   options,

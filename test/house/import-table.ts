@@ -113,6 +113,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   ],
   'harness/suite/': [
     ...BASE,
+    'checkers/*',
     'systems/*',
     'reports/',
     'valibot',

@@ -2,6 +2,7 @@
  * Runs a scenario on the simulator entirely in memory, from the conductor and the faults to the checkers and the
  * verdict. Tests break one part of the harness at a time to see whether the run notices.
  */
+
 import { compose } from '../../checkers/compose.ts'
 import { Conductor } from '../../harness/conductor/conductor.ts'
 import { Nemesis } from '../../harness/conductor/nemesis-script.ts'
@@ -21,6 +22,7 @@ import { runProgram } from '../../harness/run/drive/phases.ts'
 import { judge } from '../../harness/run/judge/judge.ts'
 import { runFacts } from '../../harness/run/judge/run-facts.ts'
 import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
+import type { SimObserver } from '../../harness/runtime/sim/observer.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { planSchedule } from '../../nemesis/schedule/schedule.ts'
@@ -39,6 +41,8 @@ export type Sabotage = {
   readonly recorder?: (op: Op) => readonly Op[]
   readonly cluster?: (cluster: SimCluster) => SimCluster
   readonly program?: (program: Program) => Program
+  /** This only watches the nodes, and breaks nothing. */
+  readonly observe?: SimObserver
 }
 
 export const SCENARIO: Scenario = {
@@ -63,13 +67,16 @@ export function play(
     recorder = (op) => [op],
     cluster: breakCluster = (cluster) => cluster,
     program = (healthy) => healthy,
+    observe,
   }: Sabotage = {},
 ): { record: RunRecord; history: History } {
   const scenario = { ...SCENARIO, ...overrides }
   const { seed, settings, nodes, timeMs } = scenario
   const workload = workloadFor(workloadNamed(scenario.workload), systemNamed(scenario.system))
   const families = scenario.nemeses.map(({ family }) => faultFamily(family))
-  const cluster = breakCluster(startSimCluster(systemNamed(scenario.system) as SimSystem, { nodes, settings, seed }))
+  const cluster = breakCluster(
+    startSimCluster(systemNamed(scenario.system) as SimSystem, { nodes, settings, seed, observe }),
+  )
   const requests = scenario.nemeses.map(({ family, target }) => ({ family: faultFamily(family), target }))
   const schedule = planSchedule({
     random: Random.stream(seed, 'schedule'),

@@ -1,6 +1,6 @@
 /**
- * Collects the violations of one Raft property. The first few are kept in full and the rest are only counted, since one
- * defect shows up again at every later entry.
+ * Collects the violations of one Raft property. The first few, and the first of each name, are kept in full. The rest are only
+ * counted, since one defect shows up again at every later entry.
  */
 
 import type { EntryId } from '../../../harness/core/raft/message.ts'
@@ -33,7 +33,7 @@ export class Findings {
    */
   note(anomaly: AnomalyName, places: readonly FindingPlace[], sentence: () => string): void {
     this.#count++
-    if (this.#kept.length >= KEPT_MAX) return
+    if (this.#kept.length >= KEPT_MAX && this.#kept.some((kept) => kept.anomaly === anomaly)) return
     const timeUs = places.at(-1)?.timeUs ?? 0
     this.#kept.push({ checker: this.checker, anomaly, sentence: sentence(), timeUs, places })
   }

@@ -2,12 +2,14 @@
  * `ordeal check` judges a recorded history. It needs no engine, and writes no file unless `--report` names one. Loading modules takes longer than
  * checking a small file, so each kind of input loads only its own part.
  */
+
 import { styleText } from 'node:util'
 import { type FileHead, fileJson } from '../../../reports/checked-file.ts'
 import { fileDetails, fileHeadline } from '../../../reports/text/file.ts'
 import { visibleLine } from '../../../reports/visible.ts'
 import { checkFile } from '../../execute/check/check-file.ts'
 import { type CheckOptions, withinBudget } from '../../execute/check/check-options.ts'
+import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
 import { HistorySource } from '../../execute/check/history-source.ts'
 import { findHistory } from '../../execute/check/other-folders.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -26,7 +28,7 @@ export async function check(given: string, options: CheckOptions): Promise<numbe
   const result = await withinBudget(found.path, options, (budget) =>
     checkFile({ given, source, options, budget, onVerdict: json ? () => {} : printHeadline }),
   )
-  print(json ? fileJson(result) : fileDetails(result))
+  print(json ? await withFieldsOfModel(fileJson(result), source, options) : fileDetails(result))
   if (json && result.choice !== undefined) printMessage(`note: ${result.choice}`)
   if (report !== undefined) {
     writePage?.(result, source)

@@ -122,6 +122,8 @@ const OF_FAILURES = new Map([
   ['never-ready', 'The cluster never became ready'],
 ])
 
+export const ANOMALY_NAMES: readonly string[] = [...ANOMALY_KINDS.flatMap(({ names }) => names), ...OF_FAILURES.keys()]
+
 export type AnomalyName = (typeof KINDS)[number]['names'][number]
 
 /** An anomaly with one of the built-in names, each of which has a severity rank and a report headline. */

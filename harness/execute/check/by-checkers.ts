@@ -12,10 +12,10 @@ import { witnessLines } from '../../../reports/text/witness.ts'
 import { History, NO_PAIR } from '../../core/history/history.ts'
 import { HistoryParser } from '../../core/history/history-file.ts'
 import type { RunRecord } from '../../core/results/record.ts'
-import { inFile } from '../../run/store/reader.ts'
+import { inFile, unpacked } from '../../run/store/reader.ts'
 import { type Check, refuseWorkers, withinTime } from './check-options.ts'
 import { recordOfHistory } from './history-record.ts'
-import type { HistorySource } from './history-source.ts'
+import { type HistorySource, readerOf } from './history-source.ts'
 
 const CHUNK_BYTES = 1 << 20
 const MILLISECOND_NS = 1e6
@@ -73,9 +73,11 @@ export function byCheckers({ source, options, budget }: Check): CheckedFile & { 
 function parsed(source: HistorySource) {
   const parser = new HistoryParser()
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
-  source.streamed((read) => {
+  const parse = (read: (buffer: Buffer) => number) => {
     for (let count = read(chunk); count > 0; count = read(chunk)) parser.push(chunk.subarray(0, count))
-  })
+  }
+  if (source.isGzipped) parse(readerOf(unpacked(source.bytes())))
+  else source.streamed(parse)
   const { history, tornBytes } = parser.end()
   const { time, process, pair, node, nodes } = history.columns
   const at = (index = NO_PAIR) => (index === NO_PAIR ? undefined : { line: parser.lineOf(index) })

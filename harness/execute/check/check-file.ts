@@ -1,6 +1,5 @@
 /** Chooses the checker for a standalone history file, from the options or else from the file's contents. */
 import { realpathSync, statSync } from 'node:fs'
-import { constants, gunzipSync } from 'node:zlib'
 import { formatOfFile, refuse, shortened } from '../../../checkers/history-file.ts'
 import { MODELS } from '../../../checkers/linearizability/models/index.ts'
 import type { CheckedFile } from '../../../reports/checked-file.ts'
@@ -34,7 +33,7 @@ export async function checkFile(check: Check): Promise<CheckedFile> {
 }
 
 async function refuseFile({ source }: Check, error: unknown): Promise<never> {
-  const start = isMalformed(error) && source.etcdFiles.length === 0 ? plainStartOf(source.start) : ''
+  const start = isMalformed(error) && source.etcdFiles.length === 0 ? source.plainStart : ''
   const isOfPorcupine = PORCUPINE_FIELDS.some((fields) => fields.every((field) => field.test(start)))
   if (
     !isOfPorcupine ||
@@ -80,7 +79,7 @@ function trustsConfig({ given, options }: Check): boolean {
 async function asShown(check: Check): Promise<CheckedFile> {
   const { source, options } = check
   const { checker = [] } = options
-  if (checker.length === 0 && showsTransaction(plainStartOf(source.start))) return byIsolation(check)
+  if (checker.length === 0 && showsTransaction(source.plainStart)) return byIsolation(check)
   const { byEtcdModel, byKafkaPieces, byWorkload, FILE_WORKLOADS, isEtcdReport, takes } = await workloads()
   const named = checker.length === 1 ? FILE_WORKLOADS.find(({ name }) => name === checker[0]) : undefined
   if (named === undefined && namesOtherChecker(options)) return asObject(check)
@@ -144,25 +143,16 @@ async function asObject(check: Check): Promise<CheckedFile> {
   return byModel(check)
 }
 
-function isForAllCheckers({ source, options: { model, initial } }: Check): boolean {
+function isForAllCheckers({ source, options: { model, initial, workers }, isByModelAlone }: Check): boolean {
+  // Only the search by a model has threads, and a gzipped file may ask for them.
+  if (isByModelAlone || (source.isGzipped && workers !== undefined)) return false
   const isRegister = MODELS.some(({ name, effect }) => name === model && effect !== undefined)
-  return (
-    source.fastReader === 'own' && initial === undefined && (model === undefined || isRegister || isOwnModel(model))
-  )
+  return source.isOwnFormat && initial === undefined && (model === undefined || isRegister || isOwnModel(model))
 }
 
 function chosen(result: CheckedFile): CheckedFile {
   const choice = `Chose ${result.checked}, which fits the file's operations. --model or --checker chooses another.`
   return { ...result, choice }
-}
-
-/** Returns the start of the file's text if that is in UTF-8, whether the file is gzipped or not. */
-function plainStartOf(start: Buffer): string {
-  try {
-    return gunzipSync(start, { finishFlush: constants.Z_SYNC_FLUSH }).toString('utf8', 0, START_BYTES)
-  } catch {
-    return start.toString()
-  }
 }
 
 function showsTransaction(text: string): boolean {

@@ -1,6 +1,8 @@
 /** Gives the contents of a history file to its checker and to the HTML report, and decides which fast reader may try it. */
+
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { constants, gunzipSync } from 'node:zlib'
 import { lacksPollAnswer, withPollAnswers } from '../../../checkers/files/poll-answers.ts'
 import {
   type FileOperations,
@@ -63,13 +65,31 @@ export class HistorySource {
     this.start = start.subarray(0, this.isFolder ? 0 : this.streamed((read) => read(start)))
   }
 
+  get isGzipped(): boolean {
+    return this.start[0] === 0x1f && this.start[1] === 0x8b
+  }
+
+  /** The start of the file's text if that is in UTF-8, whether the file is gzipped or not. */
+  get plainStart(): string {
+    try {
+      return gunzipSync(this.start, { finishFlush: constants.Z_SYNC_FLUSH }).toString('utf8', 0, START_BYTES)
+    } catch {
+      return this.start.toString()
+    }
+  }
+
+  /** Ordeal writes JSON objects in UTF-8, which rules out archives and UTF-16. */
+  get isOwnFormat(): boolean {
+    const { format, plainStart: start } = this
+    const isJson = /^\s*(?:\{|$)/.test(start) && !start.slice(0, 4).includes('\0')
+    return isJson && (format === 'auto' ? formatOfFile(start) : format) === 'jsonl'
+  }
+
   /** Chooses a streaming reader. Each handles only well-behaved files of one format, and `operations` parses all others. */
   get fastReader(): 'own' | 'kafka' | 'transactions' | undefined {
     const { format, size } = this
     const start = this.start.toString()
-    // Ordeal writes JSON objects in UTF-8, which rules out gzip, archives and UTF-16.
-    const isJson = /^\s*(?:\{|$)/.test(start) && !start.slice(0, 4).includes('\0')
-    if (isJson && (format === 'auto' ? formatOfFile(start) : format) === 'jsonl') return 'own'
+    if (this.isOwnFormat) return 'own'
     if (format === 'auto' && size >= FAST_BYTES_MIN.kafka && KAFKA_LINE.test(start)) return 'kafka'
     const mayBeEdn = format === 'auto' || format === 'jepsen-edn'
     return mayBeEdn && size >= FAST_BYTES_MIN.transactions && size <= BYTES_MAX ? 'transactions' : undefined

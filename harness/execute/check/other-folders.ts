@@ -25,7 +25,11 @@ export const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl
 export function findHistory(path: string, options: CheckOptions): HistoryPlace & { readonly mayBeStored?: boolean } {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory()
   if (isFolder === undefined) throw new UsageError('NOT_FOUND', `there is no file ${path}`, { facts: { path } })
-  if (isFolder ? isRun(path) : basename(path) === HISTORY_FILE && isRun(dirname(path)))
+  // A run refuses these options, so with them its gzipped history is checked as a file by itself.
+  const { model, format, initial, report: page, workers } = options
+  const isAlone = [model, format, initial, page, workers].some((option) => option !== undefined)
+  const names = isAlone ? [HISTORY_FILE] : [HISTORY_FILE, `${HISTORY_FILE}.gz`]
+  if (isFolder ? isRun(path) : names.includes(basename(path)) && isRun(dirname(path)))
     return { path, mayBeStored: true }
   const etcdFiles = reading(path, () => etcdFilesAt(path))
   if (etcdFiles.length > 0 || !isFolder) return { path, etcdFiles }

@@ -24,7 +24,6 @@ import { FILES_IN_FOLDER } from './other-folders.ts'
 
 const FORMATS = ['auto', 'jsonl', 'jepsen-edn', 'jepsen-json', 'jepsen-log', 'dbcop', 'cobra', 'plume', 'awdit']
 const GZIP_CHUNK_BYTES = 2 ** 20
-const GZIP_START = 0x1f8b
 
 export type TransactionFile = RecordedFile & {
   readonly notes: readonly string[]
@@ -69,7 +68,7 @@ export function readTransactions(source: HistorySource, initial?: Initial): Tran
 
 /** Node has no synchronous streaming gunzip, so the file is unpacked whole. Its bytes need far less memory than its text and events. */
 function streamedEdn(source: HistorySource): Streamed | undefined {
-  if (source.start.readUInt16BE() !== GZIP_START) return source.streamed(streamedTransactions)
+  if (!source.isGzipped) return source.streamed(streamedTransactions)
   let bytes: Buffer
   try {
     bytes = gunzipSync(source.bytes(), { maxOutputLength: BYTES_MAX, chunkSize: GZIP_CHUNK_BYTES })

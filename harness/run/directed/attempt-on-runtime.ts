@@ -7,14 +7,16 @@
  * 3. The final phase makes the commit index durable, and reads from every node.
  */
 
+import { compose, withHiddenAnomalies } from '../../../checkers/compose.ts'
 import { faultFamily, knownFamily } from '../../../nemesis/index.ts'
 import { withParametersChecked } from '../../../nemesis/own-parameters.ts'
 import type { Task } from '../../conductor/ask.ts'
 import { type HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import { firstToServe } from '../../contracts/outside-steps.ts'
+import { commit, firstToServe } from '../../contracts/outside-steps.ts'
 import { verbsFor } from '../../contracts/plan.ts'
 import {
+  ANY_CLIENT,
   type ClusterAbilities,
   type DirectedScenario,
   type NoteRecorder,
@@ -25,8 +27,10 @@ import {
 import { notingUnused, type UnusedSteps, unusedWarnings } from '../../contracts/script-calls.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import {
+  begin,
   caughtUp,
   cut,
+  finish,
   ready,
   resume,
   rules,
@@ -37,6 +41,7 @@ import {
   succeed,
 } from '../../contracts/script-steps.ts'
 import { acceptsAnyFunction } from '../../contracts/workload.ts'
+import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
@@ -96,10 +101,14 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const nodes = nodesOfScript(parts, runtime.cluster.nodes)
   const { schema } = checksOf(parts).facts
   const families = [...familiesOf(scenario, spec.form)]
+  const ops: Op[] = []
   const conductor = new ScriptConductor({
     runtime,
     schema,
-    record,
+    record(op) {
+      if (isFromOutside(parts)) ops.push(op)
+      record(op)
+    },
     deadlineMs: isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
     load: loadOf(parts, seed),
@@ -122,6 +131,16 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
   yield* healAndRead(parts, conductor, tell, stops)
+  if (isFromOutside(parts) && load === undefined && object === undefined && seemsToHaveLoss(parts, ops)) {
+    // The final phase begins anew, so that the reads so far prove no loss, even if no write can be committed now.
+    conductor.phase('final')
+    const members = nodesWithClients(verbs.commands.members, parts.system.roles)
+    yield* runPhase(
+      'the closing reads',
+      conductor.run(readsAfterCommit(members, closingKeys(parts, conductor.keys))),
+      stops,
+    )
+  }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
   const reasons = stops.map(({ message }) => message)
@@ -297,6 +316,10 @@ function* whyNotReady(): Task<string | undefined> {
 type Closing = Omit<ScriptContext, 't'> & { readonly deadlineMs: number }
 
 /** The final phase reads all `keys` that the script used, for the checkers. The scenario's own checks need only SCRIPT_KEY. */
+function closingKeys({ scenario, spec }: Attempted, keys: readonly string[]): readonly string[] {
+  return scenario.facts === undefined || spec.load !== undefined ? [...keys] : [SCRIPT_KEY]
+}
+
 function* closingOf(attempted: Attempted, keys: readonly string[], closing: Closing): Script {
   const {
     scenario,
@@ -306,11 +329,35 @@ function* closingOf(attempted: Attempted, keys: readonly string[], closing: Clos
   if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
   const isFlushed = readsRaftLogs(scenario, load?.workload)
   if (isFlushed) yield* flush(closing)
-  const isByCheckers = scenario.facts === undefined || load !== undefined
-  for (const key of isByCheckers ? [...keys, ...(isFlushed ? [FLUSH_KEY] : [])] : [SCRIPT_KEY])
+  for (const key of closingKeys(attempted, isFlushed ? [...keys, FLUSH_KEY] : keys))
     if (isFromOutside(attempted))
       yield* firstToServe(nodesWithClients(closing.nodes, system.roles), { f: 'read', key, value: null }, READY_MS)
     else yield* finalReads(key, closing)
+}
+
+/** Returns true if the checkers would report a lost write in a store of registers. */
+function seemsToHaveLoss(attempted: Attempted, ops: readonly Op[]): boolean {
+  const { checkers, facts } = checksOf(attempted)
+  if (!('write' in facts.schema)) return false
+  const builder = new HistoryBuilder()
+  for (const op of ops) builder.add(op)
+  const history = builder.finish()
+  const { results } = withHiddenAnomalies({ results: compose(checkers, history, facts) }, facts, () => history)
+  return results.some(({ anomalies }) => anomalies.some(({ name }) => name === 'lost-write'))
+}
+
+/**
+ * The first node to answer may be a deposed leader, so this reads where a new write has just succeeded. That node may have passed the
+ * write on and still lag, so the others are asked once too.
+ */
+function* readsAfterCommit(members: readonly string[], keys: readonly string[]): Script {
+  const { node } = yield* commit(members, READY_MS)
+  for (const key of keys) {
+    const read = { f: 'read', key, value: null }
+    yield* firstToServe([...new Set([node, ...members])], read, READY_MS)
+    for (const other of members)
+      if (other !== node) yield* finish(yield* begin(other, read, CLOSING_AFTER_VIOLATION_MS, ANY_CLIENT))
+  }
 }
 
 /**

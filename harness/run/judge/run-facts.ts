@@ -44,13 +44,15 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
   const promised = declared.isolation ?? scenario.isolation
   const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised : check) : undefined
   const election = 'leads' in workload.schema && (declared.election ?? scenario.election ?? USUAL_ELECTION)
+  const readsMayBeOld = scenario.settings['reads'] === 'serializable' || declared.readsMayBeOld === true
+  const missesNodes = notRecovered !== undefined || scenario.concurrency < scenario.nodes
   return {
     schema: workload.schema,
     ...(workload.model === undefined ? {} : { model: workload.model }),
     requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
     expectsFinalPhase: workload.hasNoReads !== true,
-    ...(scenario.settings['reads'] === 'serializable' ? { readsMayBeOld: true } : {}),
-    ...(declared.readsMayBeOld === true ? { readsMayBeOld: true } : {}),
+    ...(readsMayBeOld && { readsMayBeOld }),
+    ...(readsMayBeOld && missesNodes && { finalReadsMayBeOld: true }),
     ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),

@@ -2,6 +2,7 @@
 
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs'
 import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { HistoryParser, type ParsedHistory } from '../../core/history/history-file.ts'
 import { RECORD_FORMAT, type RunRecord, type Schedule } from '../../core/results/record.ts'
@@ -10,9 +11,12 @@ import { withLaterFields } from './earlier-records.ts'
 import { HISTORY_FILE, isRun, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
 
 const CHUNK_BYTES = 1 << 20
+const UNPACKED_BYTES_MAX = 500 * 2 ** 20
 
-/** Reads a history file in ordeal's format. Throws UsageError NOT_FOUND, or HISTORY_MALFORMED with the file's name. */
+/** Reads a history file in ordeal's format, or else its gzipped copy. Throws UsageError NOT_FOUND, or HISTORY_MALFORMED with the file's name. */
 export function readHistoryFile(path: string): ParsedHistory {
+  if (!existsSync(path) && existsSync(`${path}.gz`)) return readGzippedHistory(`${path}.gz`)
+  if (path.endsWith('.gz')) return readGzippedHistory(path)
   const file = reading(path, () => openSync(path, 'r'))
   try {
     return inFile(path, () => {
@@ -26,6 +30,26 @@ export function readHistoryFile(path: string): ParsedHistory {
     })
   } finally {
     closeSync(file)
+  }
+}
+
+function readGzippedHistory(path: string): ParsedHistory {
+  const packed = reading(path, () => readFileSync(path))
+  return inFile(path, () => {
+    const bytes = unpacked(packed)
+    const parser = new HistoryParser()
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) parser.push(bytes.subarray(at, at + CHUNK_BYTES))
+    return parser.end()
+  })
+}
+
+/** Node has no synchronous streaming gunzip, so a file is unpacked whole. Throws UsageError HISTORY_MALFORMED. */
+export function unpacked(packed: Buffer): Buffer {
+  try {
+    return gunzipSync(packed, { chunkSize: CHUNK_BYTES, maxOutputLength: UNPACKED_BYTES_MAX })
+  } catch (cause) {
+    const hint = 'If the file is whole, unpack it with gunzip, and check the result.'
+    throw new UsageError('HISTORY_MALFORMED', `cannot unpack it: ${messageOf(cause)}`, { hint, cause })
   }
 }
 

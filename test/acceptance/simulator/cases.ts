@@ -10,6 +10,7 @@ import { CAMPAIGN_LOADS } from '../../../harness/campaign/campaign-loads.ts'
 import { isKilled, isKilledByClients, isKilledByScript } from '../../../harness/core/results/kill-table.ts'
 import { audit } from '../../reports/truth/audit.ts'
 import { DEFECTS, failingRuns } from '../../reports/truth/failing-runs.ts'
+import { compareWithTruth } from '../../support/excused-runs.ts'
 import { installNode } from '../support/install-node.ts'
 import { ordeal, SHIM } from '../support/ordeal.ts'
 import { recorded } from '../support/records.ts'
@@ -140,7 +141,13 @@ function trueSentences() {
   }
 }
 
+function knownStaleReads() {
+  const { counts, wrong } = compareWithTruth(Array.from({ length: 2000 }, (_, i) => i + 1))
+  return { figures: { ...counts, wrong: wrong.length, first: wrong.slice(0, 20) }, met: wrong.length === 0 }
+}
+
 export const CASES = {
+  'known-stale-reads': knownStaleReads,
   'true-sentences': trueSentences,
   'simulator-determinism': determinism,
   'bugs-searched': bugsSearched,

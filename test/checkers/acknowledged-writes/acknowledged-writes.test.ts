@@ -22,13 +22,13 @@ const found = (picture: string) => {
 }
 
 describe('a lost write', () => {
-  it('is reported if a later read misses an acknowledged write, and no read after that shows it', () => {
+  it('is reported if all final reads miss an acknowledged write', () => {
     const picture = `
       A: |-w1@5-| |-w2@7-|
-      B:                   |-r1@5-| |-r1@5-|`
-    expect(found(picture)).toEqual(['invalid', 'lost-write 2,3,6,7'])
+      F:                   |-r1@5-| |-r1@5-|`
+    expect(found(picture)).toEqual(['invalid', 'lost-write 2,3,7,8'])
     expect(check(picture).anomalies[0]?.sentence).toBe(
-      'the register: revision 7 was acknowledged to process 0 on n0 (1.200 s to 1.900 s), but process 1 on n1 ' +
+      'the register: revision 7 was acknowledged to process 0 on n0 (1.200 s to 1.900 s), but process 5 on n5 ' +
         '(3.000 s to 3.700 s), which began after that, saw revision 5 (the last of 2 that missed it); ' +
         'nothing that began later saw it or a later one',
     )
@@ -36,15 +36,15 @@ describe('a lost write', () => {
   })
 
   it.each([
-    ['an applied compare-and-set', 'A: |-w1@5-| |-c1,2@7-|\nB:                      |-r1@5-|'],
-    ['a refused compare-and-set that missed it', 'A: |-w1@5-| |-w2@7-|\nB:                    |-c3,4!1@5-|'],
-    ['a register that seems never written', 'A: |-w1@5-| |-w2@7-|\nB:                    |-r_@0-|'],
+    ['an applied compare-and-set', 'A: |-w1@5-| |-c1,2@7-|\nF:                      |-r1@5-|'],
+    ['a refused compare-and-set that missed it', 'A: |-w1@5-| |-w2@7-|\nF:                    |-c3,4!1@5-|'],
+    ['a register that seems never written', 'A: |-w1@5-| |-w2@7-|\nF:                    |-r_@0-|'],
   ])('is reported in a history with %s', (_, picture) => {
-    expect(found(picture)[1]).toBe('lost-write 2,3,4,5')
+    expect(found(picture)[1]).toBe('lost-write 2,3,5,6')
   })
 
   it('is reported with its key, and other keys do not affect it', () => {
-    const picture = 'A: |-a/w1@5-| |-b/w2@7-|\nB:                       |-a/r1@5-| |-b/r_@0-|'
+    const picture = 'A: |-a/w1@5-| |-b/w2@7-|\nF:                       |-a/r1@5-| |-b/r_@0-|'
     expect(check(picture).anomalies).toMatchObject([{ name: 'lost-write', key: 'b' }])
   })
 
@@ -120,10 +120,10 @@ it('acknowledged-writes gives unknown if nothing was read after an acknowledgeme
   expect(acknowledgedWrites.check(history, RUN, { ...DEFAULT_BUDGET, steps: 3 }).verdict).toBe('unknown')
 })
 
-it('acknowledged-writes applies only to versioned registers whose reads must be up to date', () => {
+it('acknowledged-writes applies only to versioned registers, even if their reads may be stale', () => {
   expect(acknowledgedWrites.applies(RUN)).toBe(true)
   const { model: _, ...withoutModel } = RUN
   expect(acknowledgedWrites.applies(withoutModel)).toMatch(/no registers/)
   expect(acknowledgedWrites.applies({ ...RUN, model: 'register' })).toMatch(/no registers/)
-  expect(acknowledgedWrites.applies({ ...RUN, readsMayBeOld: true })).toMatch(/may be old/)
+  expect(acknowledgedWrites.applies({ ...RUN, readsMayBeOld: true })).toBe(true)
 })

@@ -4,6 +4,7 @@ import { linearizability } from '../../../checkers/linearizability/linearizabili
 import { findModel } from '../../../checkers/linearizability/models/index.ts'
 import { confirmsLoss } from '../../../checkers/linearizability/recheck-loss.ts'
 import { splitHistory } from '../../../checkers/linearizability/split-history.ts'
+import { finalPhaseStart } from '../../../checkers/stats.ts'
 import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -46,7 +47,9 @@ describe('a missed write of a plain register', () => {
       const history = historyOf(sample)
       const [keyHistory] = splitHistory(history, historyModel, new Set()).keys
       const isLost = lostValue(history, { historyModel, keyHistory, describe: () => '' }) !== undefined
-      expect(confirmsLoss(history, historyModel, keyHistory), JSON.stringify(sample)).toBe(isLost)
+      expect(confirmsLoss(finalPhaseStart(history) ?? Infinity, historyModel, keyHistory), JSON.stringify(sample)).toBe(
+        isLost,
+      )
       if (isLost) expect(check('cas-register', sample).verdict).toBe('invalid')
       losses += Number(isLost)
     }

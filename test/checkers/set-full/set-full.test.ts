@@ -165,8 +165,8 @@ it('set-full counts every element under exactly one fate', () => {
   })
 })
 
-it('set-full applies only to workloads with sets whose reads must be up to date', () => {
+it('set-full applies only to workloads with sets, even if their reads may be stale', () => {
   expect(setFull.applies(RUN)).toBe(true)
   expect(setFull.applies({ ...RUN, schema: {} })).toMatch(/no sets/)
-  expect(setFull.applies({ ...RUN, readsMayBeOld: true })).toMatch(/may be old/)
+  expect(setFull.applies({ ...RUN, readsMayBeOld: true })).toBe(true)
 })

@@ -1,7 +1,7 @@
 /**
  * Builds histories from timelines in the notation of register-notation.ts. An operation may begin with its key
  * (`a/w1@3`), and ends with `x` if it failed. Row A is process 0 on node n0, row B is process 1 on n1, and so on. One
- * column is 0.1 s.
+ * column is 0.1 s. The first operation of row F begins the final phase.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
@@ -27,10 +27,22 @@ export function jepsenHistory(picture: string): History {
 
 function historyOf(picture: string, okValue: (text: string) => Json): History {
   const builder = new HistoryBuilder()
+  let isFinal = false
   for (const { at, type, interval } of timelineEvents(parseTimeline(picture))) {
     const [, key, text = ''] = /^(?:(\w+)\/)?(.*?)x?$/.exec(interval.text) ?? []
     const { input } = parseRegisterText(text)
     const process = interval.process.charCodeAt(0) - 'A'.charCodeAt(0)
+    if (interval.process === 'F' && !isFinal) {
+      isFinal = true
+      builder.add({
+        index: builder.length,
+        time: at * NS_PER_COLUMN,
+        process: 'nemesis',
+        type: 'info',
+        f: 'phase',
+        value: { phase: 'final' },
+      })
+    }
     builder.add({
       index: builder.length,
       time: at * NS_PER_COLUMN,

@@ -42,6 +42,16 @@ describe('a known stale read', () => {
     expect(combine([withOldFailuresPassed(journal(names), baselineOf('stale'))]).status).toBe(status)
   })
 
+  it.each([
+    ['the run stopped at it', { stopped: { op: 1 } }],
+    ['the script stopped early', { stopped: 'no leader' }],
+    ['a fact is undecided', { facts: [{ name: 'write-survives', kind: 'held', status: 'unknown' }] }],
+  ])('leaves the run unknown if %s', (_, more) => {
+    const records = [{ verdict: 'invalid', results: [RESULTS.stale], ...more }]
+    const run = judgedRun({ verdict: 'invalid', records }, { known: KNOWN }, () => ({ cause: '', witness: '' }))
+    expect(run).toMatchObject({ status: 'unknown', isUndecided: true })
+  })
+
   it('may show in only one of two attempts at a seed', () => {
     const result = combine([journal('valid', KNOWN), journal('stale', KNOWN, 'b')])
     expect(result).toMatchObject({ status: 'passed', cells: [{ runs: [{ found: ['stale-read'] }] }] })

@@ -1,4 +1,4 @@
-/** Compares one watch with the history of revisions, in one pass. It stops at the first violation, since later ones may follow from it. */
+/** Compares one watch with the history of revisions, in one pass. An event that is missing, late or wrong is reported only once. */
 
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { AnomalyName } from '../../harness/core/results/anomaly-kinds.ts'
@@ -28,21 +28,21 @@ type Problem = {
  */
 export type Violation = Problem & { readonly at: number }
 
-export function firstViolation(watch: WatchCall, revisions: Revisions): Violation | undefined {
+export function* violationsOf(watch: WatchCall, revisions: Revisions): Iterable<Violation> {
   const cursor = new Cursor(watch, revisions)
-  for (const message of watch.messages) {
-    const problem = cursor.advance(message)
-    if (problem !== undefined) return { ...problem, at: cursor.accepted }
-  }
-  return undefined
+  for (const message of watch.messages)
+    for (const problem of cursor.advance(message)) yield { ...problem, at: cursor.position }
 }
 
 class Cursor {
-  accepted = 0
+  position = 0
   readonly #watch: WatchCall
   readonly #revisions: Revisions
   readonly #expected: readonly KnownEvent[]
   readonly #received = new Set<KnownEvent>()
+  /** The events that a violation has accounted for. The watch no longer owes them, and may deliver them late. */
+  readonly #reported = new Set<KnownEvent>()
+  #arrived: ReadonlySet<KnownEvent | undefined> | undefined
   /** The index in `#expected` of the first event that the watch has not received yet. */
   #next: number
   /** The revision of the latest event or progress notification that the watch received. */
@@ -58,22 +58,32 @@ class Cursor {
     this.#next = lowerBound(selection.revisions, firstRevision(watch))
   }
 
-  advance(message: WatchMessage): Problem | undefined {
-    if ('events' in message) return this.#events(message.events, message.more === true)
+  *advance(message: WatchMessage): Iterable<Problem> {
     if ('sent' in message && message.sent === 'cancel') this.#isCanceling = true
-    if ('progress' in message) return this.#progress(message.progress)
-    return 'compacted' in message ? this.#compacted(message.compacted) : undefined
+    if ('compacted' in message) yield* this.#problems(() => this.#compacted(message.compacted))
+    if ('progress' in message) {
+      yield* this.#problems(() => this.#progress(message.progress))
+      this.position++
+    }
+    if (!('events' in message)) return
+    for (const event of message.events) {
+      yield* this.#problems(() => this.#event(event))
+      this.position++
+    }
+    if (message.more === true && this.#watch.options.fragments === true) return
+    yield* this.#problems(() => {
+      const absent = this.#absentThrough(this.#revision)
+      return absent && torn(absent)
+    })
   }
 
-  #events(events: readonly WatchEvent[], isFragment: boolean): Problem | undefined {
-    for (const event of events) {
-      const problem = this.#event(event)
-      if (problem !== undefined) return problem
-      this.accepted++
+  /** Repeats a check for as long as it finds absent events, setting each aside. */
+  *#problems(check: () => Problem | undefined): Iterable<Problem> {
+    for (let problem = check(); problem !== undefined; problem = problem.absent && check()) {
+      yield problem
+      const [event] = problem.about
+      if (event !== undefined) this.#reported.add(event)
     }
-    const absent = this.#absentThrough(this.#revision)
-    if (absent === undefined || (isFragment && this.#watch.options.fragments === true)) return undefined
-    return torn(absent)
   }
 
   #event([revision, key, value, previous]: WatchEvent): Problem | undefined {
@@ -89,6 +99,10 @@ class Cursor {
     if (!selects(this.#watch.options, key, value)) return wrong('unwatched-event', ', which it had not asked for')
     if (this.#received.has(known)) return wrong('duplicate-event', ' a second time')
     if (isBeforeStart(this.#watch, known)) return wrong('event-before-start', ', which is before its start')
+    if (this.#reported.has(known)) {
+      this.#received.add(known)
+      return undefined
+    }
     if (revision < this.#revision) return wrong('reordered-event', ` after revision ${this.#revision}`)
     const absent = this.#absentThrough(revision - 1)
     if (absent !== undefined) return this.#skipped(absent, known)
@@ -101,14 +115,14 @@ class Cursor {
     this.#latest = known
     this.#received.add(known)
     this.#revision = revision
-    while (this.#received.has(this.#expected[this.#next] as KnownEvent)) this.#next++
     if (this.#allowsPrevious(known, previous)) return undefined
     const why = ` with the previous value ${versionText(previous)}, but ${beforeText(known)}`
     return { ...wrong('wrong-previous-value', why), about: [known, known.before] }
   }
 
   #skipped(absent: KnownEvent, later: KnownEvent): Problem {
-    const arrived = new Set(eventsOf(this.#watch).map(([revision, key]) => this.#revisions.at(revision, key)))
+    this.#arrived ??= new Set(eventsOf(this.#watch).map(([revision, key]) => this.#revisions.at(revision, key)))
+    const arrived = this.#arrived
     const comesLater = arrived.has(absent)
     if (absent.revision === this.#revision) {
       const text = `received revision ${later.revision} in the middle of a transaction, before ${eventText(absent)}`
@@ -116,6 +130,8 @@ class Cursor {
     }
     const others = this.#dueAfterAbsent(later.revision - 1)
     const never = others.filter((event) => !arrived.has(event)).length
+    // One violation stands for the whole gap.
+    for (const event of others) if (arrived.has(event) === comesLater) this.#reported.add(event)
     const nor =
       comesLater || never === 0 ? '' : `, nor at least ${never} more event${never === 1 ? '' : 's'} before that`
     return {
@@ -162,7 +178,6 @@ class Cursor {
       return { name: 'stale-progress', text: `${text} after revision ${this.#revision}`, about: [] }
     if (revision + 1 < this.#watch.options.start)
       return { name: 'stale-progress', text: `${text}, which is before its start`, about: [] }
-    this.accepted++
     this.#revision = revision
     return undefined
   }
@@ -179,7 +194,9 @@ class Cursor {
   }
 
   #absentThrough(revision: number): KnownEvent | undefined {
-    const next = this.#expected[this.#next]
+    let next = this.#expected[this.#next]
+    while (next !== undefined && (this.#received.has(next) || this.#reported.has(next)))
+      next = this.#expected[++this.#next]
     return next !== undefined && next.revision <= revision ? next : undefined
   }
 }

@@ -1,0 +1,45 @@
+/** Adds the anomalies that others hide to each kind of result, before `known` or a baseline can excuse it. */
+import { join } from 'node:path'
+import { withHiddenAnomalies } from '../../checkers/compose.ts'
+import type { FormAttempts } from '../../reports/form-attempts.ts'
+import type { CaseParts } from '../campaign/case-parts.ts'
+import type { CaseRun } from '../campaign/run-case.ts'
+import type { Case } from '../core/case.ts'
+import type { FinishedRun } from '../execute/finished-run.ts'
+import { type Attempted, checksOf } from '../run/directed/attempt-clients.ts'
+import { whyNotRecovered } from '../run/judge/judge.ts'
+import { factsOfRun } from '../run/judge/run-facts.ts'
+import { readHistoryFile } from '../run/store/reader.ts'
+import { HISTORY_FILE } from '../run/store/store.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
+
+export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
+  const facts = factsOfRun(run, whyNotRecovered(record), record.declared?.inForce?.readBack)
+  return withHiddenAnomalies(record, { ...facts, hasGlobalRevisions: run.system.hasGlobalRevisions }, () => history)
+}
+
+export function withHiddenInForm(form: FormAttempts, attempted: Attempted): FormAttempts {
+  const { shown } = form
+  if (shown === undefined) return form
+  const facts = { ...checksOf(attempted).facts, hasGlobalRevisions: attempted.system.hasGlobalRevisions }
+  const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
+  return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
+}
+
+export function withHiddenInCase(
+  { result, history }: CaseRun,
+  drawn: Case,
+  { system, workload }: CaseParts,
+): CaseRun['result'] {
+  const { schema, model } = workload
+  const isolation = system.isolation?.(drawn.settings)
+  const facts = {
+    schema,
+    ...(model && { model }),
+    ...(isolation && { isolation }),
+    requestedFaults: [],
+    expectsFinalPhase: drawn.finalReads,
+    hasGlobalRevisions: system.hasGlobalRevisions,
+  }
+  return withHiddenAnomalies(result, facts, () => history)
+}

@@ -1,0 +1,28 @@
+/** Warns of names in `known` that can excuse nothing. They are no error, since a plugin need not declare its anomalies. */
+import { CHECKERS } from '../../checkers/index.ts'
+import { nearestName } from '../core/nearest.ts'
+import { ANOMALY_NAMES } from '../core/results/anomaly-kinds.ts'
+import type { KnownAnomalies } from '../core/results/suite-result.ts'
+import type { Observer } from '../execute/observer.ts'
+
+/** Many cells and seeds share one `known`, so each name is reported once. */
+const warned = new Set<string>()
+
+/** `ofRun` has the names that only a finished run shows, such as those of a scenario's facts. */
+export function warnOfUnknownNames(
+  known: KnownAnomalies | undefined,
+  ofRun: readonly string[],
+  { onMessage }: Observer,
+): void {
+  if (known === undefined) return
+  const names = [...ANOMALY_NAMES, ...CHECKERS.flatMap(({ anomalies = {} }) => Object.keys(anomalies)), ...ofRun]
+  for (const name of Object.keys(known)) {
+    if (names.includes(name) || warned.has(name)) continue
+    warned.add(name)
+    const nearest = nearestName(name, names) ?? names.find((each) => each.startsWith(name))
+    const advice = nearest === undefined ? '`ordeal list checkers` shows the anomalies.' : `Did you mean '${nearest}'?`
+    onMessage?.(
+      `warning: known lists '${name}', but no checker declares that anomaly, and this run has no such fact. ${advice}`,
+    )
+  }
+}

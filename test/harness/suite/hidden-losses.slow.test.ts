@@ -1,0 +1,71 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { expect, it } from 'vitest'
+import { withHiddenAnomalies } from '../../../checkers/compose.ts'
+import { kindsOf } from '../../../harness/core/results/expectation.ts'
+import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
+import { compareWithTruth } from '../../support/excused-runs.ts'
+import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { finished, SURVIVES } from '../directed/outside/attempts.ts'
+
+function suite(bug, known) {
+  const out = temporaryFolder()
+  const file = join(out, 'suite.yaml')
+  writeFileSync(
+    file,
+    JSON.stringify({ rate: 50, seeds: [1], nemesis: 'failover', known, settings: { reads: 'serializable', bug } }),
+  )
+  return ordealHere(['suite', file, '--out', join(out, 'result')])
+}
+
+it('a known stale read excuses the runs that it should, by the truth in the simulator', () => {
+  const { counts, wrong } = compareWithTruth(Array.from({ length: 40 }, (_, i) => 45 + i))
+  expect(wrong).toEqual([])
+  for (const view of ['versioned', 'plain'])
+    for (const kind of ['visible loss', 'only stale reads']) expect(counts[`${view}: ${kind}`]).toBeGreaterThan(0)
+})
+
+it('a suite with known stale reads fails if writes are lost', async () => {
+  const { exitCode, stdout } = await suite('ack-on-leader-write', { 'stale-read': 'local reads' })
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('lost-write')])
+})
+
+it('a suite with only known stale reads passes, and warns of a misspelled name', async () => {
+  const { exitCode, stderr } = await suite('none', { 'stale-read': 'local reads', 'lost-writes': 'a typo' })
+  expect([exitCode, stderr.match(/warning: known.*/g)]).toEqual([0, [expect.stringContaining("mean 'lost-write'")]])
+})
+
+it('an attempt reports no loss if its first closing read goes to a deposed leader', () => {
+  for (const seed of [1, 2, 3, 4, 5, 6]) {
+    const judged = finished(`${SURVIVES}:deposed-leader-reads`, {
+      set: ['bug=leader-local-read', 'check-quorum=off'],
+      seed,
+    })
+    const facts = { schema: {}, model: 'versioned-register' }
+    const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
+    expect(kinds).toContain('stale-read')
+    expect(kinds).not.toContain('lost-write')
+  }
+})
+
+it('a gzipped history shows the same loss as the plain one, alone and in its run', async () => {
+  const out = temporaryFolder()
+  await ordealHere([...'run --set bug=ack-on-leader-write --nemesis failover --rate 50 --seed 1 --out'.split(' '), out])
+  const check = async (path) => JSON.parse((await ordealHere(['check', join(out, path), '--json'])).stdout)
+  const ofRun = await check('latest')
+  const text = readFileSync(join(out, 'latest/history.jsonl'))
+  rmSync(join(out, 'latest/history.jsonl'))
+  writeFileSync(join(out, 'alone.jsonl'), text)
+  for (const path of ['alone.jsonl.gz', 'latest/history.jsonl.gz']) writeFileSync(join(out, path), gzipSync(text))
+  const { results, summary } = await check('alone.jsonl')
+  expect(kindsOf({ results })).toContain('lost-write')
+  const ofModel = { verdict: 'violation', model: 'versioned-register' }
+  expect(await check('alone.jsonl.gz')).toMatchObject({
+    ...ofModel,
+    results,
+    summary: { anomalies: summary.anomalies },
+  })
+  expect(await check('latest/history.jsonl.gz')).toMatchObject({ ...ofModel, results: ofRun.results })
+  expect(await check('latest')).toEqual(ofRun)
+})
