@@ -5,10 +5,10 @@
 
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../../../core/faults/link-quality.ts'
-import { ClientDelayPort } from '../client-links/client-delay-port.ts'
 import type { ClientWay } from '../client-links/rules.ts'
 import type { ChannelOf } from '../helper-channel.ts'
 import type { LinkNode } from '../ports/links-port.ts'
+import { ClientDelayPort } from './client-delay-port.ts'
 import { LinkDaemon } from './link-daemon.ts'
 import { LinkProber, type ProbeNode } from './link-probes.ts'
 import { QualityPort } from './quality-port.ts'

@@ -5,14 +5,14 @@
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { ClientDelayCheck, ClientDelayStep } from '../../../core/faults/client-links.ts'
 import { GOOD } from '../../../core/faults/link-quality.ts'
+import { attempt } from '../client-links/attempts.ts'
+import type { ClientWay } from '../client-links/rules.ts'
 import type { ChannelOf } from '../helper-channel.ts'
 import { allDone, InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 import type { LinkNode } from '../ports/links-port.ts'
-import type { LinkProber } from '../quality/link-probes.ts'
-import { qualityLine } from '../quality/qualities.ts'
-import { attempt } from './attempts.ts'
-import type { ClientWay } from './rules.ts'
+import type { LinkProber } from './link-probes.ts'
+import { qualityLine } from './qualities.ts'
 
 /** A handshake may take this much longer than the delays before it counts as unanswered. */
 const GRACE_MS = 1_000
