@@ -21,6 +21,8 @@ const HOLDS: Readonly<Record<string, string>> = {
   'settled-linearizability':
     'linearizability again, now that the logs show which writes of unknown outcome never happened',
   availability: 'the history proves no outage beside a connected majority that is longer than the limit',
+  producer: 'every message that a producer acknowledged is stored, and once or in order if the run asks for that',
+  client: 'no client crashes, and each works again after the cluster has recovered',
   recovery: 'the system answered again after everything was healed',
   'raft-log': 'the members’ logs agree, and have every acknowledged write on a majority',
   'broker-logs': 'the nodes’ files agree, and have every acknowledged or received message, but no failed one',

@@ -1,6 +1,6 @@
 /**
  * The recheck of `producer`, an independent second implementation. It reads the completions of each key, and compares sets of
- * messages. For the order it relies on the workload, whose messages rise.
+ * messages.
  */
 import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -32,13 +32,15 @@ function anomaliesIn(ops: readonly ClientOp[], { forbidsDuplicates, forbidsReord
   const last = reads.at(-1)
   const isComplete = last?.deliveries ? last.ready === 0 && last.held === 0 : stored.has(asked.at(-1) ?? 0)
   const firsts = [...stored].flatMap(([message, [first]]) => (acknowledged.has(message) && !first?.[1] ? message : []))
+  const compared = new Set(firsts)
+  const isOrdered = firsts.join() === asked.filter((message) => compared.has(message)).join()
 
   const found = {
     'lost-write': isComplete && [...acknowledged, ...messages(values('ok', CONTROL))].some((each) => !stored.has(each)),
     'aborted-read': messages(values('fail', CONTROL, ...PRODUCER_SENDS)).some((each) => stored.has(each)),
     'garbage-read': new Set([...asked, ...stored.keys()]).size > new Set(asked).size,
     duplicate: forbidsDuplicates && [...stored.values()].some(([, ...more]) => more.some(([, again]) => !again)),
-    'nonmonotonic-send': forbidsReordering && firsts.some((message, i) => message < (firsts[i - 1] ?? 0)),
+    'nonmonotonic-send': forbidsReordering && !isOrdered,
   }
   return Object.entries(found).flatMap(([name, isFound]) => (isFound ? name : []))
 }

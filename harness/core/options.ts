@@ -131,7 +131,7 @@ export const USERS_CLUSTER = group('Compose file, or cluster that is already run
     storedAt: 'attached.servers',
     trust: 'server',
   }),
-  client: { ...command('client', 'client in any language, which talks on stdin and stdout'), common: true },
+  client: { ...command('client', 'your client, or producer for a broker, in any language'), common: true },
   before: command('before', 'command to run first, for example to empty the store'),
   kill: { ...command('kill', 'command that kills the server $ORDEAL_NODE of --servers'), in: ['run'] },
   start: { ...command('start', 'command that starts it again'), in: ['run'] },

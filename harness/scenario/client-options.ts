@@ -8,7 +8,7 @@ import { CONTROL, LATE_ACKS } from '../core/producers.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { ATTACHED } from '../plugins/attached-system.ts'
 import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.ts'
-import { producerWorkload } from '../workloads/producer.ts'
+import { PRODUCER_WORKLOADS, producerWorkload } from '../workloads/producer.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 import { wasRunning } from './possible-families.ts'
 
@@ -30,7 +30,13 @@ export function withClientAsProducer(options: TypedOptions & SystemOptions): Typ
 
 /** Adapts the system and the workload to the user's producers, if there are any. Throws UsageError NOT_TOGETHER. */
 export function partsWithProducers(parts: Parts, commands: readonly string[] = []): Parts {
-  if (commands.length === 0) return parts
+  if (commands.length === 0) {
+    if (!PRODUCER_WORKLOADS.includes(parts.workload)) return parts
+    throw refused(
+      `the workload '${parts.workload.name}' needs your producer`,
+      'Example: --system kafka --client ./producer',
+    )
+  }
   const { system } = parts
   if (producerSupport(system) === undefined)
     throw refused(`ordeal cannot test a producer against ${system.name}`, 'Give --system kafka or --system rabbitmq.')

@@ -82,7 +82,7 @@ type OfRunAndCellAndGuarantee = {
   readonly others?: string
   /** `--port`: PORT or SERVICE:PORT,...; A:PORT+B:PORT spreads clients */
   readonly port?: number | string
-  /** `--client`: client in any language, which talks on stdin and stdout */
+  /** `--client`: your client, or producer for a broker, in any language */
   readonly client?: string
   /** `--before`: command to run first, for example to empty the store */
   readonly before?: string

@@ -13,6 +13,7 @@ import { type Checker, DEFAULT_BUDGET } from '../../harness/contracts/checker.ts
 import { unsupported, type Workload } from '../../harness/contracts/workload.ts'
 import { ANOMALY_KINDS } from '../../harness/core/results/anomaly-kinds.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
+import { PRODUCER_WORKLOADS } from '../../harness/workloads/producer.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { STYLES } from '../../nemesis/schedule/intensity.ts'
 import { DEFAULT_PACE, type Span } from '../../nemesis/schedule/pace.ts'
@@ -96,6 +97,7 @@ function workloadSection(workload: Workload): string {
 }
 
 function runsOn(workload: Workload): string {
+  if (PRODUCER_WORKLOADS.includes(workload)) return 'Runs with [your producer](../guide/test-a-producer.md).'
   if (workload.plainValues) return 'Runs on every system whose client has its functions and answers with plain values.'
   const systems = SYSTEMS.filter((system) => unsupported(workload, system) === undefined).map(({ name }) => name)
   return `Runs on ${codes(systems)}, whose clients have its functions.`

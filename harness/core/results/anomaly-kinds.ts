@@ -116,10 +116,12 @@ const KINDS = [
 
 export const ANOMALY_KINDS: readonly AnomalyKind[] = KINDS
 
-/** The titles of failures that the run itself reports (system-failure.ts). They come from no checker, and so have no rank. */
+/** The titles of failures that the run itself reports. They come from no checker, and so have no rank. */
 const OF_FAILURES = new Map([
   ['node-crashed', 'A node threw an exception'],
   ['never-ready', 'The cluster never became ready'],
+  ['stuck-client', 'A client stayed broken after the cluster had recovered'],
+  ['client-crashed', 'A client crashed'],
 ])
 
 export const ANOMALY_NAMES: readonly string[] = [...ANOMALY_KINDS.flatMap(({ names }) => names), ...OF_FAILURES.keys()]

@@ -14,13 +14,11 @@ const EXTRA_WAIT_MS = 10_000
 
 const STUCK = {
   name: 'stuck-client',
-  headline: 'A client stayed broken after the cluster had recovered',
   meaning: 'a client that was kept alive did not work again within --client-recovery, while another client did',
   ops: [],
 }
 const CRASHED = {
   name: 'client-crashed',
-  headline: 'A client crashed',
   meaning: 'a client program that had to live for the whole run ended by itself',
   ops: [],
 }

@@ -1,4 +1,4 @@
-/** Lets the workload go on after the recovery, where the main phase left it, so that clients can show that they work again. */
+/** Lets the workload continue after the recovery, where the main phase left it, so that clients can show that they work again. */
 import { DONE, type Generator } from '../../contracts/generator.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 
@@ -6,9 +6,9 @@ const LOOK_AGAIN_NS = 100_000_000
 
 /**
  * Returns two generators that share the state of `load`, since a new copy would repeat values that must be unique. Only `resumed`
- * passes events on, as the generator of a later phase gets all of them. It lasts while `goesOn` returns true.
+ * passes events on, as the generator of a later phase gets all of them. It lasts while `continues` returns true.
  */
-export function resumable(load: Generator, goesOn: () => boolean): { main: Generator; resumed: Generator } {
+export function resumable(load: Generator, continues: () => boolean): { main: Generator; resumed: Generator } {
   let current = load
   const main: Generator = {
     next(context) {
@@ -21,7 +21,7 @@ export function resumable(load: Generator, goesOn: () => boolean): { main: Gener
   }
   const resumed: Generator = {
     next(context) {
-      if (!goesOn()) return DONE
+      if (!continues()) return DONE
       const step = main.next(context)
       if (step.type === 'op') return { ...step, next: resumed }
       return pending(

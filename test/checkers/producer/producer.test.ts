@@ -40,6 +40,10 @@ describe('a producer on a log', () => {
     expect(check(operations, STRICT).anomalies.map(({ name }) => name)).toEqual(['duplicate', 'nonmonotonic-send'])
   })
 
+  it('is held to the order of its requests, and not to that of their values', () => {
+    expect(check([send(7), send(2), control(9), poll([7, 2, 9])], STRICT).verdict).toBe('valid')
+  })
+
   it('is not blamed for a record that was polled twice', () => {
     expect(check([send(1), control(9), poll([1]), poll([1, 9])], STRICT).verdict).toBe('valid')
   })

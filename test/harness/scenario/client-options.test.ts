@@ -27,6 +27,7 @@ it('allows redelivery if a client program runs the workload queue', async () => 
 
 it.each([
   [{ system: 'etcd', producer: ['./p'] }, 'cannot test a producer against etcd'],
+  [{ system: 'kafka', workload: 'producer-log' }, 'needs your producer'],
   [{ ...KAFKA, workload: 'exactly-once' }, 'cannot run the workload'],
   [{ ...KAFKA, set: ['acks=1'] }, 'would not reach your producer'],
   [{ ...KAFKA, attach: 'a,b,c' }, 'needs a cluster that ordeal starts'],
