@@ -72,13 +72,14 @@ export function outageLine(
   const whole = outage.key !== undefined && during.find(({ of, key }) => of === outage.of && key === undefined)
   // One topic may have been unreadable for much longer than all of them together.
   const second = during.find(({ of, key }) => of !== outage.of && key === (outage.key ?? key))
-  const beside = [
-    second ? ` (no ${requestText(second)} for ${boundsText(second)})` : '',
-    whole ? ` (no ${whole.of} at all for ${boundsText(whole)})` : '',
-  ]
+  const others = [
+    second && `no ${requestText(second)} for ${boundsText(second)}`,
+    whole && `no ${whole.of} at all for ${boundsText(whole)}`,
+  ].filter(Boolean)
+  const beside = others.length === 0 ? '' : ` (${others.join(', ')})`
   const share = majorityShare(record, outage)
   const majority = share === undefined ? '' : `; ${majorityText(record.conditions, outage)} ${share}`
-  return { text: `${outageText(outage)}${beside.join('')}${majority}`, isWarning: long !== undefined, outage }
+  return { text: `${outageText(outage)}${beside}${majority}`, isWarning: long !== undefined, outage }
 }
 
 /** Returns extra notes: a client's start, a healthy node that served nothing for long, exits, and when the limit did not apply. */

@@ -6,6 +6,7 @@
 import type { Checker, SampleOperation } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { isProbe } from '../../harness/core/outages/probes.ts'
 import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
@@ -43,8 +44,10 @@ export const durableWrites: Checker = {
     const historyModel = { ...modelNamed(model), ...(model === 'list-append' && { translate: asPlainList }) }
     const split = splitHistory(history, historyModel, new Set())
     if (split.type === 'problem') return unknown(NAME, `the model ${model} cannot read ${split.problem}`)
+    // Nobody reads the keys that only probes wrote.
+    const isOfProbe = (call: number) => isProbe(history.columns.process[call] as number)
     const written = split.keys.filter(({ operations }) =>
-      operations.some(({ input, return: end }) => input.f !== 'read' && end !== undefined),
+      operations.some(({ input, call, return: end }) => input.f !== 'read' && end !== undefined && !isOfProbe(call)),
     )
     if (written.length === 0) return unknown(NAME, 'no write was acknowledged')
     const lost = written.flatMap((keyHistory) => lossOf(history, historyModel, keyHistory) ?? [])

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { serviceFields } from '../../harness/run/judge/availability.ts'
-import { outageNotes } from '../../reports/outage-sentences.ts'
+import { outageLine, outageNotes } from '../../reports/outage-sentences.ts'
 import { conditionsOf, steady, timedHistory } from '../support/timed-requests.ts'
 
 const NOTE = 'a client may still have been starting during the outage at 0.0 s'
@@ -25,4 +25,21 @@ it('does not mention a client’s start if other clients proved the outage', () 
   const results = [{ verdict: 'invalid', anomalies: [{ name: 'long-outage' }] }]
   const run = { scenario: { maxOutageMs: 1000, concurrency: 2 }, faults: [], durationNs: 1e10, conditions, results }
   expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual([])
+})
+
+function recordOf(requests, conditions) {
+  const run = { scenario: { concurrency: 1 }, faults: [], durationNs: 1e10, conditions, results: [] }
+  return { ...run, ...serviceFields(timedHistory(requests), run, conditions) }
+}
+
+it('gives the reads of the topic whose writes were out, although another topic was read', () => {
+  const down = [...steady(1000, 5000, 'fail', { f: 'send' }), ...steady(1000, 4000, 'fail', { f: 'poll' })]
+  const up = ['send', 'poll'].flatMap((f) => steady(0, 6000, 'ok', { f, key: 'k1' }))
+  expect(outageLine(recordOf([...down, ...up], conditionsOf())).text).toContain('no read from k0 for at least 3.0 s')
+})
+
+it('names a server that exited, and does not call it reachable', () => {
+  const record = recordOf(steady(1000, 7000, 'fail'), { ...conditionsOf(), exits: [{ node: 'n1', timeNs: 1e9 }] })
+  expect(outageNotes(record)).toEqual([expect.stringContaining('n1 exited at 1.0 s')])
+  expect(outageLine(record).text).not.toContain('reachable')
 })

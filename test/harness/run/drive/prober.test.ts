@@ -3,12 +3,13 @@ import { describe, expect, it } from 'vitest'
 import { availability } from '../../../../checkers/availability/availability.ts'
 import { compose } from '../../../../checkers/compose.ts'
 import { Conductor } from '../../../../harness/conductor/conductor.ts'
+import { losesFinding } from '../../../../harness/execute/retries.ts'
 import { ClientStarts } from '../../../../harness/run/drive/client-starts.ts'
 import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { LeaderLog } from '../../../../harness/run/drive/leader-log.ts'
 import { runProgram } from '../../../../harness/run/drive/phases.ts'
 import { Prober, serviceRulesOf } from '../../../../harness/run/drive/prober.ts'
-import { factsOfRun } from '../../../../harness/run/judge/run-facts.ts'
+import { chosenCheckers, factsOfRun } from '../../../../harness/run/judge/run-facts.ts'
 import { historyFrom } from '../../../../harness/vitest/given-ops.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { MS, NODES } from '../../../support/timed-requests.ts'
@@ -23,12 +24,12 @@ function apply(items, { f, value }, from) {
 }
 
 /** From 1 s to 4 s, `harm` may refuse a request ('fail') or lose it ('info'). Returns the verdicts of the limit and of the safety checks. */
-function judge(name, harm, maxOutageMs, { timeMs = 5000, leader } = {}) {
+function judge(name, harm, maxOutageMs, { timeMs = 5000, leader, settings = {} } = {}) {
   const scenario = {
     concurrency: 3,
     rate: 30,
     seed: 1,
-    settings: {},
+    settings,
     nemeses: [],
     timeMs,
     deadlineMs: 10_000,
@@ -66,7 +67,9 @@ function judge(name, harm, maxOutageMs, { timeMs = 5000, leader } = {}) {
   expect(availability.twin(history, facts).length > 0).toBe(verdict === 'invalid')
   return [
     verdict,
-    ...compose(subject.workload.checkers, history, facts).map((result) => result.reason ?? result.verdict),
+    ...compose(chosenCheckers(subject.workload, facts), history, facts).map(
+      (result) => result.reason ?? result.verdict,
+    ),
   ]
 }
 
@@ -79,6 +82,7 @@ describe('probes decide an outage of 3 s to within 0.3 s, and leave the safety c
     ['if one topic loses its sends', 'log', ({ f, key }) => f === 'send' && key === 'k1' && 'info'],
     ['if one topic loses its polls', 'log', ({ f, key }) => f === 'poll' && key === 'k1' && 'info'],
     ['if the outage outlasts the main phase', 'plain-register', () => 'fail', { timeMs: 1500 }],
+    ['if only durability is checked', 'plain-register', () => 'info', { settings: { check: 'durability' } }],
     ['if followers always refuse', 'plain-register', () => 'info', { leader: 'n2' }],
   ])('%s', (_, workload, harm, options) => {
     expect(judge(workload, harm, 2700, options)[0]).toBe('invalid')
@@ -106,4 +110,10 @@ it('only an exit that no fault explains is recorded, and it excuses nothing', ()
   const { exits, majorities } = log.conclude(new LeaderLog(), 9e9)
   expect(exits.map(({ node }) => node)).toEqual(['n2', 'n3'])
   expect(majorities.at(-1).nodes).toEqual(['n2', 'n3'])
+})
+
+it('a run with probes does not replace one whose violation it lacks', () => {
+  const found = (...names) => ({ results: [{ verdict: 'invalid', anomalies: names.map((name) => ({ name })) }] })
+  expect(losesFinding(found('lost-write'), found('long-outage'))).toBe(true)
+  expect(losesFinding(found('lost-write'), found('long-outage', 'lost-write'))).toBe(false)
 })
