@@ -46,10 +46,12 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   const { twin: rechecks = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
   const reasons = reasonsOf(record).join('; ')
+  const isUnknown = record.verdict === 'unknown'
   const rows: readonly Row[] = [
     ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
-    { label: record.verdict === 'unknown' ? 'why' : 'note', text: reasons },
-    ...effectRows(record),
+    isUnknown ? { label: 'why', text: reasons, extraLines: 3 } : { label: 'note', text: reasons },
+    // The reason for an unknown verdict ends with its remedy, so it matters more than the times of the effects.
+    ...effectRows(record).map((row) => (isUnknown && row.label !== 'inputs' ? { ...row, isOptional: true } : row)),
     ...eventBridgeRows(record),
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
