@@ -13,6 +13,7 @@ function sample(second: 'ok' | 'fail' | 'info', stored: readonly number[]): Samp
     'final',
     { f: CONTROL, value: LAST, returns: [stored.length, LAST] },
     { f: 'poll', value: 'beginning', returns: { from: 0, next: records.length, records } },
+    { f: 'poll', value: 'next', returns: { from: records.length, next: records.length, records: [] } },
   ]
 }
 

@@ -36,6 +36,7 @@ export function producerHistories(history: History): readonly ProducerHistory[] 
   return [...byKey].map(([key = '', operations]) => {
     const [sends, copies] = [new Map<number, Send>(), [] as Copy[]]
     let end = 0
+    let isQuiet = false
     for (const { invocation, completion = invocation, outcome } of operations) {
       const f = columns.functions[columns.f[invocation] as number] as string
       const answer: unknown = columns.value[completion]
@@ -44,12 +45,21 @@ export function producerHistories(history: History): readonly ProducerHistory[] 
         const offset = Array.isArray(answer) ? answer[0] : null
         sends.set(message, { message, invocation, isControl: f === CONTROL, outcome, offset })
       } else if (outcome === 'ok' && f === LATE_ACKS) noteLateAcks(sends, answer as readonly Placed[])
-      else if (outcome === 'ok' && f === 'poll') end = notePoll(copies, end, answer as Polled, invocation)
+      else if (outcome === 'ok' && f === 'poll') {
+        const polled = answer as Polled
+        end = notePoll(copies, end, polled, invocation)
+        isQuiet = polled.from === end && polled.records.length === 0
+      }
     }
     const queue = queues.find((each) => each.key === key)
     for (const { message, invocation, redelivered } of queue?.deliveries ?? [])
       copies.push({ message, read: invocation, isRedelivered: redelivered })
-    return { key, sends, copies, doubt: queue === undefined ? doubtOfLog(sends, copies) : doubtOf(history, queue) }
+    return {
+      key,
+      sends,
+      copies,
+      doubt: queue === undefined ? doubtOfLog(sends, copies, isQuiet) : doubtOf(history, queue),
+    }
   })
 }
 
@@ -67,9 +77,9 @@ function notePoll(copies: Copy[], end: number, { from, next, records }: Polled, 
   return Math.max(end, next)
 }
 
-/** A log grows only at its end, so the read is complete once it has found the control message that was sent last of all. */
-function doubtOfLog(sends: ReadonlyMap<number, Send>, copies: readonly Copy[]): string | undefined {
+/** The read is complete if it has found the control message that was sent last of all, and its last poll found nothing more. */
+function doubtOfLog(sends: ReadonlyMap<number, Send>, copies: readonly Copy[], isQuiet: boolean): string | undefined {
   const last = [...sends.values()].at(-1)
-  const isComplete = last?.isControl === true && copies.some(({ message }) => message === last.message)
+  const isComplete = isQuiet && last?.isControl === true && copies.some(({ message }) => message === last.message)
   return isComplete ? undefined : 'the final polls are not known to have reached the end of the log'
 }

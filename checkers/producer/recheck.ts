@@ -30,7 +30,9 @@ function anomaliesIn(ops: readonly ClientOp[], { forbidsDuplicates, forbidsReord
   ]
   const stored = Map.groupBy(copies, ([message]) => message)
   const last = reads.at(-1)
-  const isComplete = last?.deliveries ? last.ready === 0 && last.held === 0 : stored.has(asked.at(-1) ?? 0)
+  const isComplete = last?.deliveries
+    ? last.ready === 0 && last.held === 0
+    : last?.records?.length === 0 && stored.has(asked.at(-1) ?? 0)
   const firsts = [...stored].flatMap(([message, [first]]) => (acknowledged.has(message) && !first?.[1] ? message : []))
   const compared = new Set(firsts)
   const isOrdered = firsts.join() === asked.filter((message) => compared.has(message)).join()

@@ -229,7 +229,8 @@ async function setUpWorkload(
   const { scenario, workload } = run
   const called = nodesWithClients(cluster.nodes, scenario.roles)
   // A broker creates a topic at its first request. During the run, that wait could leave a limit on outages undecided.
-  if (scenario.maxOutageMs !== undefined && workload.schema['poll'] === LOG_SCHEMA.poll)
+  // A client that is kept alive would carry the errors of such a cold start through the whole run.
+  if ((scenario.maxOutageMs !== undefined || scenario.keepsClients) && workload.schema['poll'] === LOG_SCHEMA.poll)
     await Promise.all((workload.queues ?? []).map((key) => createLog(cluster, key, signal, called[0])))
   await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
   if (!hasHolders) return cluster

@@ -13,21 +13,20 @@ import { delay } from '../generator/delay.ts'
 import { limit, once } from '../generator/limit.ts'
 import { phases } from '../generator/phases.ts'
 import { onWorkers } from '../generator/route.ts'
-import { sleep } from '../generator/sleep.ts'
 import { source } from '../generator/source.ts'
 import { untilOk } from '../generator/until-ok.ts'
-import { finalPolls } from './final-polls.ts'
 import { LOG_SCHEMA } from './log-schema.ts'
 import { keyName } from './numbered-keys.ts'
 import { drainUntilEmpty } from './queue/drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './queue/schema.ts'
+import { readUntilQuiet } from './until-quiet.ts'
 
 /** Each producer has this many workers for each node. The last of them sends the control messages. */
 const WORKERS = 16
 const RATE = 100
-/** A producer that does not wait for the broker gets this long to send what it has already acknowledged. */
-const FLUSH_NS = 2_000_000_000
-/** The control message that marks the end has a value that the main phase never reaches. */
+/** If a producer does not wait for the broker, its acknowledged records may still be arriving. So the log must stop growing for this long. */
+const QUIET_NS = 3_000_000_000
+/** The last control message has a value that the main phase never reaches. */
 const LAST_CONTROL = { value: 1e12, tries: 20, pauseNs: 500_000_000 }
 
 const OPTIONS: OptionTable = {
@@ -51,7 +50,7 @@ const KINDS: readonly Kind[] = [
     name: 'log',
     send: 'send',
     schema: { ...LOG_SCHEMA, [CONTROL]: { ...LOG_SCHEMA.send, service: 'none' } },
-    read: (key: string) => pollsUpToControl(key, finalPolls()),
+    read: pollUntilQuiet,
   },
   {
     name: 'queue',
@@ -110,16 +109,13 @@ function finalRead({ read }: Kind, key: string, random: Random): Generator {
     draw: (value) => ({ request: { f: CONTROL, value, key }, state: value + 1 }),
   })
   const lastControl = untilOk(limit(LAST_CONTROL.tries, delay(LAST_CONTROL.pauseNs, controls)))
-  return phases(once(lateAcks), sleep(FLUSH_NS), lastControl, read(key))
+  return phases(once(lateAcks), lastControl, read(key))
 }
 
-/** Lets the final polls learn only of the last control message, so that they do not wait for messages that are lost. */
-function pollsUpToControl(key: string, polls: Generator): Generator {
-  return {
-    next: (context) => polls.next(context),
-    update(event) {
-      if (event.key !== key || event.f !== CONTROL) return this
-      return pollsUpToControl(key, finalPolls().update({ ...event, f: 'send' }))
-    },
-  }
+function pollUntilQuiet(key: string): Generator {
+  return readUntilQuiet({
+    request: { f: 'poll', value: 'next', key },
+    quietNs: QUIET_NS,
+    isEmpty: (answer) => !(answer as { readonly records?: readonly unknown[] }).records?.length,
+  })
 }

@@ -122,8 +122,18 @@ function stopsNodes({ family }: Card): boolean {
   return family.effects?.includes('stops-node') === true
 }
 
+/** Ordeal asks for the leader as a client does. If no node can answer clients, a fault on the leader would wait in vain for its successor. */
+function hidesFailover({ family, targets }: Card, other: Card): boolean {
+  return (
+    other.targets.includes('leader') &&
+    family.needs.includes('connections') &&
+    targets.every((target) => target === 'all')
+  )
+}
+
 function goesWith(card: Card, window: readonly Card[], { isLimited, keepsKillsApart }: RotationInput): boolean {
   if (window.some(({ family }) => family.needs.some((port) => card.family.needs.includes(port)))) return false
+  if (window.some((other) => hidesFailover(card, other) || hidesFailover(other, card))) return false
   const out = [...window, card].filter(({ family }) => takesOut(family))
   if (!isLimited || out.length < 2 || !takesOut(card.family)) return true
   if (keepsKillsApart && out.some(stopsNodes) && out.some(({ family }) => family.needs.includes('links'))) return false

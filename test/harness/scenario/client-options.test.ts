@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
+import { drawSchedule } from '../../../harness/scenario/check-scenario.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 
 const scenarioOf = async (options) => (await loadRunPreparer(options)).prepareOffline(1).scenario
@@ -20,6 +21,13 @@ it.each([
     expect(demandsOf(scenario)).toEqual(['run the command "./p"', 'run the command "./q"'])
   },
 )
+
+it('never drops all replies during a kill, since nobody could then see the failover', async () => {
+  const run = (await loadRunPreparer({ ...KAFKA, time: '10m' })).prepareOffline(1)
+  const faults = drawSchedule(run, run.families)
+  expect(faults.length).toBeGreaterThan(20)
+  expect(faults.slice(1).filter(({ atNs }, i) => atNs < faults[i].atNs + faults[i].durationNs)).toEqual([])
+})
 
 it('allows redelivery if a client program runs the workload queue', async () => {
   expect((await scenarioOf({ ...OWN, workload: 'queue' })).workload).toBe('at-least-once-queue')
