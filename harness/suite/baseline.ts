@@ -3,6 +3,7 @@
  * time. The gate and the list of changes both ask `compareFailure`, so they cannot disagree.
  */
 import { LONG_OUTAGE } from '../core/outages/outage.ts'
+import { severityOf } from '../core/results/anomaly-kinds.ts'
 import {
   type CellResult,
   type Change,
@@ -53,10 +54,27 @@ function isAccepted(kind: string, old: OldCell, { isOwn, replacedBaseline, chang
   return changes.some((each) => each.change === 'still fails' && each.cell === old.name && each.kind === kind)
 }
 
-function compareFailure(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], past: Past): Change {
+function compareFailure(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], stored: Past): Change {
+  const { kinds, accepted } = stored
+  const past = wasUnnamed(kind, runs, stored)
+    ? { ...stored, kinds: [...kinds, kind], accepted: [...accepted, kind] }
+    : stored
   const reason = whyNotExcused(kind, cell, runs, past)
   const change = reason === undefined && isCovered(kind, past.accepted) ? 'still fails' : 'new failure'
   return { cell: cell.name, kind, change, ...(past.old && { baselineCell: past.old.name }), ...(reason && { reason }) }
+}
+
+/**
+ * Releases that stored no identity also named fewer of a history's anomalies. A further name is not new if the very same
+ * simulated history already failed with a worse one. Outages are exempt, since they also depend on the limit.
+ */
+function wasUnnamed(kind: string, runs: readonly ComparedRun[], { old, accepted }: Past): boolean {
+  if (old === undefined || old.identity !== undefined || kind === LONG_OUTAGE) return false
+  const worse = accepted.filter((each) => severityOf(each) < severityOf(kind))
+  const histories = new Set(
+    old.runs.flatMap(({ failure, fingerprint }) => (failure && worse.includes(failure.kind) && fingerprint) || []),
+  )
+  return runs.every((run) => !kindsIn([run]).includes(kind) || histories.has(run.fingerprint ?? ''))
 }
 
 /** Returns the reason why a failure is new although the baseline may have it too. */

@@ -46,6 +46,20 @@ it('the title of a failure calls only its new anomalies new', async () => {
   expect(failureRows(result).map(failureTitle)).toEqual(['a, seed 1: lost-write (known), with stale-read (new)'])
 })
 
+it.each([
+  ['nonlinearizable', 'same', 'passed'],
+  ['nonlinearizable', 'other', 'failed'],
+  ['lost-write', 'same', 'failed'],
+  ['long-outage', 'same', 'failed'],
+])(
+  'after a stale read in release 0.4, a run that adds %s in the %s history has %s',
+  async (kind, fingerprint, status) => {
+    const runs = [{ failure: { kind: 'stale-read' }, fingerprint: 'same' }]
+    const before = { format: 1, cells: [{ ...A, status: 'failed', runs }] }
+    expect(await gate([A], before, { found: ['stale-read', kind], fingerprint })).toMatchObject({ status })
+  },
+)
+
 describe('an outage', () => {
   const real = (longOutageMs) => ({ found: ['long-outage'], figures: { longOutageMs } })
   const simulated = (ms) => ({ ...real(ms), fingerprint: 'f' })
