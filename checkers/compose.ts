@@ -55,7 +55,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   expectsFinalPhase: 1,
   readsMayBeOld: 1,
   finalReadsMayBeOld: 1,
-  hasGlobalRevisions: 1,
+  hasOneLog: 1,
   bindingsMayLag: 1,
   isolation: 1,
   election: 1,

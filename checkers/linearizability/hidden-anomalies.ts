@@ -4,12 +4,12 @@
  */
 
 import { checkOperations, type Violation } from 'porcupine-ts'
-import type { Budget, HiddenAnomalies } from '../../harness/contracts/checker.ts'
+import type { Budget, HiddenAnomalies, RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { findings } from '../acknowledged-writes/findings.ts'
 import { sweepOf } from '../acknowledged-writes/sweep.ts'
-import { LOSS_UNDECIDED } from '../proof-of-loss.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import type { Finding } from './anomalies/finding.ts'
 import { lostValue } from './anomalies/lost-value.ts'
@@ -24,19 +24,21 @@ import { allowingStaleReads, type Weakened } from './stale-reads.ts'
 const LEGAL_SHOWN = 4
 
 type Search = {
+  readonly run: RunFacts
   readonly history: History
   readonly historyModel: RegisterModel
   readonly violationIn: (operations: readonly KeyOperation[]) => Violation | undefined
 }
 
-/** The reads after the index `final` can prove a loss. All keys share the budget. */
+/** All keys share the budget. */
 export function hiddenInRegisters(
   history: History,
   historyModel: RegisterModel,
   keys: readonly KeyHistory[],
-  final: number,
+  run: RunFacts,
   budget: Budget,
 ): HiddenAnomalies {
+  const final = conclusiveReadsFrom(history, run)
   let left = budget.steps
   let doubt: string | undefined
   const violationIn: Search['violationIn'] = (operations) => {
@@ -45,7 +47,7 @@ export function hiddenInRegisters(
     if (outcome.type === 'undecided' || left < 0) doubt = 'the search for further anomalies reached its limit'
     return outcome.type === 'violation' && left >= 0 ? outcome : undefined
   }
-  const search = { history, historyModel, violationIn }
+  const search = { run, history, historyModel, violationIn }
   const losses = lossesOf(search, keys, final)
   const lostKeys = new Set(losses.map(({ key }) => key))
   const others = keys.flatMap((keyHistory) => {
@@ -79,7 +81,7 @@ function* violationsOf(search: Search, keyHistory: KeyHistory, final: number): I
   const { history, historyModel, violationIn } = search
   const suspectAt = (operations: readonly Weakened[], { failed }: Violation) =>
     suspectOf(describerOf(history), historyModel, keyHistory, (operations[failed] as Weakened).original)
-  let rest = allowingStaleReads(historyModel, keyHistory.operations, final)
+  let rest = allowingStaleReads(historyModel, keyHistory.operations, final, search.run.hasOneLog)
   for (let violation = violationIn(rest); violation !== undefined; violation = violationIn(rest)) {
     const suspect = suspectAt(rest, violation)
     const { operation: original, effect } = suspect.failed

@@ -75,12 +75,12 @@ function findHidden(history: History, run: RunFacts): HiddenAnomalies {
   invariant(historyModel !== undefined && split?.type === 'keys', 'the model can read a history that it found invalid')
   const keys = split.keys.map((keyHistory) => withoutUnseen(keyHistory, historyModel))
   const violations = violationsIn(checkKeys(historyModel, keys, DEFAULT_BUDGET).outcomes)
-  const final = conclusiveReadsFrom(history, run)
   if (isOfRegister(historyModel)) {
     const violated = violations.map(({ keyHistory }) => keyHistory)
-    const { anomalies, doubt } = hiddenInRegisters(history, historyModel, violated, final, DEFAULT_BUDGET)
-    return { anomalies: [...anomalies, ...(run.hasGlobalRevisions ? lossAcrossKeys(history) : [])], doubt }
+    const { anomalies, doubt } = hiddenInRegisters(history, historyModel, violated, run, DEFAULT_BUDGET)
+    return { anomalies: [...anomalies, ...(run.hasOneLog ? lossAcrossKeys(history) : [])], doubt }
   }
+  const final = conclusiveReadsFrom(history, run)
   const named = violations.map(({ keyHistory }) => namedInObject(history, historyModel, keyHistory, final))
   const other = violations.find((_, at) => named[at]?.length === 0)
   const budget = { ...DEFAULT_BUDGET, steps: WITNESS_STEPS }

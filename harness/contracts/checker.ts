@@ -42,8 +42,8 @@ export type RunFacts = {
   readonly readsMayBeOld?: true
   /** Reads may be stale, and the final reads do not reach every node, so even they cannot prove that a write is lost. */
   readonly finalReadsMayBeOld?: true
-  /** All keys take their revisions from one counter. Only `findHidden` is given this fact. */
-  readonly hasGlobalRevisions?: true | undefined
+  /** One log orders the writes and compare-and-sets of all keys. Only `findHidden` is given this fact. */
+  readonly hasOneLog?: true | undefined
   /**
    * The broker may confirm a queue binding before every node routes by it. By default all nodes use a confirmed
    * binding.

@@ -93,8 +93,8 @@ export type SystemFacts = {
    * Returns whether reads may miss acknowledged writes under these settings. With reads=serializable they always may.
    */
   readonly readsMayBeOld?: (settings: Settings) => boolean
-  /** If set, each write of a register takes a new revision from one counter that all keys share. */
-  readonly hasGlobalRevisions?: true
+  /** If set, one log orders all writes and compare-and-sets, even refused ones, and all keys share its counter of revisions. */
+  readonly hasOneLog?: true
   /** Returns whether the broker may confirm a queue binding before every node routes by it. The default is false. */
   readonly bindingsMayLag?: (run: Pick<Combination, 'version' | 'settings'>) => boolean
   /** Returns the isolation level that the system documents for these settings. The default is serializable. */

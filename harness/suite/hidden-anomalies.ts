@@ -15,13 +15,13 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
   const facts = factsOfRun(run, whyNotRecovered(record), record.declared?.inForce?.readBack)
-  return withHiddenAnomalies(record, { ...facts, hasGlobalRevisions: run.system.hasGlobalRevisions }, () => history)
+  return withHiddenAnomalies(record, { ...facts, hasOneLog: run.system.hasOneLog }, () => history)
 }
 
 export function withHiddenInForm(form: FormAttempts, attempted: Attempted): FormAttempts {
   const { shown } = form
   if (shown === undefined) return form
-  const facts = { ...checksOf(attempted).facts, hasGlobalRevisions: attempted.system.hasGlobalRevisions }
+  const facts = { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }
   const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
   return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
 }
@@ -39,7 +39,7 @@ export function withHiddenInCase(
     ...(isolation && { isolation }),
     requestedFaults: [],
     expectsFinalPhase: drawn.finalReads,
-    hasGlobalRevisions: system.hasGlobalRevisions,
+    hasOneLog: system.hasOneLog,
   }
   return withHiddenAnomalies(result, facts, () => history)
 }

@@ -42,7 +42,7 @@ export const etcd: ContainerSystem = {
     ...['leads', 'act', 'commit'],
     ...['grant', 'keep-alive', 'exists'],
   ],
-  hasGlobalRevisions: true,
+  hasOneLog: true,
   isolation: (settings) => (setting(settings, 'reads') === 'serializable' ? 'serializable' : 'strict-serializable'),
   election: () => election,
   options,

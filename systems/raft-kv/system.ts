@@ -43,7 +43,7 @@ export function createRaftKv(bugs: readonly Bug[]): SimSystem {
     runtime: 'sim',
     functions: [...MACHINE_FUNCTIONS, WATCH_STREAM, 'members', 'transfer'],
     options: raftKvOptions(names),
-    hasGlobalRevisions: true,
+    hasOneLog: true,
     isolation: (settings) => (setting(settings, 'reads') === 'serializable' ? 'serializable' : 'strict-serializable'),
     promises: RAFT_KV_PROMISES,
     outcomes: RAFT_KV_OUTCOMES,

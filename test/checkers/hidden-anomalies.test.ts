@@ -63,7 +63,14 @@ describe('where reads may be stale', () => {
   it.each([4, 5])('the revision %i of another key proves a loss only if keys share their counter', (revision) => {
     const history = historyOf([...STALE, write(6, revision, 'other'), write(7), 'final', read(7)])
     expect(namesIn(history, 'register', OLD)).toBe('stale-read')
-    expect(namesIn(history, 'register', { ...OLD, hasGlobalRevisions: true })).toBe('lost-write stale-read')
+    expect(namesIn(history, 'register', { ...OLD, hasOneLog: true })).toBe('lost-write stale-read')
+  })
+
+  it('a refused compare-and-set may miss a write only if it can bypass the log', () => {
+    const refused = { f: 'cas', value: [5, 6], returns: { applied: false, seen: [1, 1] } }
+    const history = historyOf([...STALE, refused, write(7), 'final', read(7)])
+    expect(namesIn(history, 'register', OLD)).toBe('stale-read')
+    expect(namesIn(history, 'register', { ...OLD, hasOneLog: true })).toBe('nonlinearizable stale-read')
   })
 
   it('a set loses an element only if all final reads lack it', () => {

@@ -102,7 +102,11 @@ function visibility(write, answers, final) {
   const isRival = ({ revision, written, seen }) => revision === write.revision && (written ?? seen) !== write.written
   return {
     plain,
-    versioned: plain || isMissedAtEnd(isBehind) || changes.some(isBehind) || ofKey.some(isRival),
+    versioned:
+      plain ||
+      isMissedAtEnd(isBehind) ||
+      later.some((each) => each.f !== 'read' && isBehind(each)) ||
+      ofKey.some(isRival),
     isMissed: later.some(isBehind),
   }
 }
@@ -119,7 +123,7 @@ const withoutRevision = (op) =>
 function judged(ops, facts) {
   const history = historyOf(ops)
   const checked = { results: compose(['linearizability', 'acknowledged-writes'], history, facts) }
-  const { results } = withHiddenAnomalies(checked, { ...facts, hasGlobalRevisions: true }, () => history)
+  const { results } = withHiddenAnomalies(checked, { ...facts, hasOneLog: true }, () => history)
   const verdict = overallVerdict(results)
   const found = { seed: 0, verdict, records: [{ verdict, results }], figures: {} }
   return judgedRun(found, { known: { 'stale-read': 'local reads' } }, () => ({ kind: '', cause: '', witness: '' }))
