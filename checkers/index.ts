@@ -4,6 +4,7 @@ import type { Checker } from '../harness/contracts/checker.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 import { acknowledgedWrites } from './acknowledged-writes/acknowledged-writes.ts'
 import { availability } from './availability/availability.ts'
+import { delivery } from './delivery/delivery.ts'
 import { eventually } from './eventually/eventually.ts'
 import { isolation } from './isolation/isolation.ts'
 import { leadership } from './leadership/leadership.ts'
@@ -35,6 +36,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   queueOrder,
   pubsub,
   eventually,
+  delivery,
   leadership,
   leaseExpiry,
   logChecker,

@@ -4,6 +4,7 @@
  */
 import { formatDurationMs } from '../harness/core/duration.ts'
 import type { History } from '../harness/core/history/history.ts'
+import { isOwnCode } from '../harness/core/own-code.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { confirmationRows } from './confirmation-sentences.ts'
@@ -37,13 +38,14 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
     ...(scenario.plans ?? []).flatMap(({ families = [] }) => families),
   ]
   const load = `${scenario.rate} operations a second for ${scenario.untilPlansEnd ? 'at least ' : ''}${formatDurationMs(scenario.timeMs)}`
+  const clients = isOwnCode(scenario) ? 'the code of a test' : `${counted(scenario.concurrency, 'client')}, ${load}`
   return page([
     { title: 'What this is', lines: [WHAT_IT_IS, COMMAND, WHERE] },
     {
       title: 'What was run',
       lines: [
         runFacts(record).join(', '),
-        `${counted(scenario.concurrency, 'client')}, ${load}, from ${record.startedAt}`,
+        `${clients}, from ${record.startedAt}`,
         `faults: ${faultTotals(record).join(', ') || 'none'}`,
         `settings: ${settings.join(', ') || 'none'}`,
         `operations: ${count(ok)} ok, ${count(fail)} fail, ${count(info)} of unknown outcome`,

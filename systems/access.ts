@@ -27,6 +27,12 @@ export class AccessTable<More> {
     return [...this.#entries.values()].find(({ node }) => node.address === address)
   }
 
+  /** Returns `target` with the port on which its node was found to serve clients. */
+  addressOf(target: string): string {
+    const access = this.at(target)
+    return access === undefined ? target : `${access.node.address}:${access.port}`
+  }
+
   /** Returns the connection settings of all nodes in the target's cluster. */
   around(target: string): readonly Access<More>[] {
     const own = this.at(target)

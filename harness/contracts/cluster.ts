@@ -14,6 +14,7 @@ import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { Traffic } from '../core/traffic.ts'
 import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { ServerProbe } from './configurable.ts'
+import type { NodeAddress } from './container-system.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
 import type { WatchCluster } from './watch.ts'
 
@@ -31,6 +32,8 @@ export interface AsyncCluster {
   readonly lost?: AbortSignal
   /** Opens a new client that is pinned to the node. A probe's client is not among those that a run keeps alive and judges. */
   open(node: string, purpose?: 'probe'): AsyncClient
+  /** Returns the current addresses of the nodes. It may leave out those that no client calls. */
+  addresses?(): readonly NodeAddress[]
   /**
    * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline, which
    * moves while the nodes' logs show progress (but not past `limitMs`), and with NODE_DIED if a node has crashed.
@@ -95,7 +98,10 @@ export interface AsyncCluster {
   /** Reports whether nodes wrote since the last `syncDisks`, and how many calls each fault hit. Absent if nodes cannot lose power. */
   diskUse?(): Promise<DiskUse>
   /** Access to the running servers, for reading their settings back. It is absent if they do not run in containers. */
-  readonly probe?: Omit<ServerProbe, 'settings' | 'isAttached'>
+  readonly probe?: Omit<ServerProbe, 'settings' | 'isAttached'> & {
+    /** Returns the name of the network on which clients reach the servers. */
+    network?(): Promise<string | undefined>
+  }
   /** The settings that the servers reported, once they have been asked. */
   readonly readBack?: ReadBack
   /** Controls ordeal's emulator of AWS EventBridge. It is absent unless the cluster has one. */

@@ -8,6 +8,7 @@ import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { Exec, Membership, Versioning } from './administration.ts'
+import type { ApplicationSupport } from './application-support.ts'
 import type { CheckedClient } from './checked-client.ts'
 import type { AsyncClient } from './client.ts'
 import type { Settings } from './options.ts'
@@ -286,6 +287,12 @@ export type ContainerSystem = SystemFacts & {
    * restarts none.
    */
   readonly recover?: Recover
+  /** Loads what tests of the user's own code need, such as connection strings. It is called once for each cluster. */
+  applicationSupport?(
+    nodes: () => readonly NodeAddress[],
+    settings: Settings,
+    cluster: LiveCluster,
+  ): Promise<ApplicationSupport>
   /** Reads the Raft log that each node keeps on its disk. */
   readonly raftLog?: RaftLogReader
   /**

@@ -89,14 +89,14 @@ function isFamily(value: unknown): value is FaultFamily {
 type Parts = readonly [keys: object, options?: unknown]
 
 /**
- * Returns the plan API `t`. `t.fault` adds each fault family that it is given to `families`.
+ * Returns the plan API `t`. `t.fault` adds each fault family that it is given to `families`. A wrapper passes the user's line as `calledAt`.
  * @example yield* verbsFor([]).kill('leader', { for: '3s' })
  */
-export function verbsFor(families: FaultFamily[]): Verbs {
+export function verbsFor(families: FaultFamily[], calledAt?: Place): Verbs {
   /** Defines a method such as `t.kill`. `parts` turns the call's arguments into a YAML step's keys, using `body` for nested steps. */
   const verb = (parts: (given: readonly unknown[], body: (steps: unknown) => unknown) => Parts) =>
     function called(...given: readonly unknown[]): Verb {
-      const place = callerOf(called)
+      const place = calledAt ?? callerOf(called)
       const [keys, options = {}] = parts(given, (steps) => bodyOf(steps, place))
       if (!new Written(options).isMapping)
         throw planMistake(place, 'the options of a verb must be an object', "Write them as in { for: '3s' }.")

@@ -20,8 +20,8 @@ export type ScenarioName = 'all' | 'leader-crash-after-commit' | 'power-loss-aft
   | 'late-transaction-end' | 'write-after-failed-send' | 'aborted-records-stay-hidden' | 'last-replica-standing' | 'committed-write-survives'
   | 'uncommitted-write-rolled-back' | 'uncommitted-write-committed-later' | (string & {})
 export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'set-full' | 'total-queue' | 'queue-order' | 'pubsub'
-  | 'eventually' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'stats' | 'settled-linearizability' | 'raft-log' | 'state-hash'
-  | 'broker-logs' | 'availability' | 'producer' | (string & {})
+  | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'stats' | 'settled-linearizability' | 'raft-log'
+  | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | (string & {})
 export type ModelName = 'register' | 'cas-register' | 'versioned-register' | 'multi-register' | 'list-append' | 'mutex' | 'owner-mutex'
   | 'reentrant-mutex' | 'fenced-mutex' | 'kv' | 'counter' | 'set' | 'fifo-queue' | 'unordered-queue' | 'stack' | 'priority-queue' | 'append-log'
   | (string & {})

@@ -3,7 +3,7 @@
  * `ordeal` and `valibot` resolve to this installation. The local files that it imports are recorded, so that a run can
  * store copies of them.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import * as nodeModule from 'node:module'
 import { dirname, join, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -155,7 +155,7 @@ async function importAlone(
   noted = files
   let module: Module
   try {
-    module = await inFolder(dirname(resolve(path)), () => import(pathToFileURL(file).href))
+    module = await inFolder(dirname(resolve(path)), () => import(currentUrl(file)))
   } catch (cause) {
     // A mistake in a plan already names its file and line.
     if (cause instanceof UsageError && cause.code === 'PLAN_MISTAKE') throw cause
@@ -207,4 +207,13 @@ function fileOf(path: string): string {
       facts: { file },
     },
   )
+}
+
+const firstModified = new Map<string, number | undefined>()
+
+/** Node imports a URL only once, so a plan that is edited during `ordeal up` needs a new one. */
+function currentUrl(file: string): string {
+  const modified = statSync(file, { throwIfNoEntry: false })?.mtimeMs
+  if (!firstModified.has(file)) firstModified.set(file, modified)
+  return `${pathToFileURL(file).href}${firstModified.get(file) === modified ? '' : `?edited=${modified}`}`
 }

@@ -125,6 +125,11 @@ export async function getHelperImage(observer: ImageObserver): Promise<void> {
   await (await import('./docker/images/cluster-images.ts')).getLinksImage(observer)
 }
 
+/** Returns how the name of the cluster begins that this process starts for this folder. */
+export function runPrefix(directory: string): string {
+  return `${basename(directory)}-${process.pid}-`
+}
+
 /** Starts the servers as local processes or in containers, or attaches to those of the user, and waits until they serve. */
 export async function startServers(
   given: ContainerSystem,
@@ -139,7 +144,7 @@ export async function startServers(
   // Override `ready` only on the plain objects from `defineSystem`. Spreading a plugin's class instance would lose its methods.
   const system = given.ownImage !== undefined || isLocal(given) ? { ...given, ready } : given
   // The name gets a random suffix, because CI jobs in separate containers may share one engine and have the same process id.
-  const run = `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`
+  const run = `${runPrefix(directory)}${randomBytes(2).toString('hex')}`
   const common = { run, settings, logs: join(directory, 'nodes'), signal, onProgress }
   const { localProcess } = system
   if (localProcess !== undefined) {

@@ -20,6 +20,7 @@ import { EVENTUALLY } from '../core/eventually.ts'
 import { LIMIT_OPTIONS } from '../core/node-limits.ts'
 import { nodeNames, nodesOfScenario } from '../core/node-names.ts'
 import { SHORTEST_OUTAGE_NS, showsOutages } from '../core/outages/requests.ts'
+import { isOwnCode } from '../core/own-code.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
@@ -41,6 +42,10 @@ import { wasRunning } from './possible-families.ts'
  */
 export function checkScenario(given: Scenario, parts: Parts, plans: readonly FaultPlan[] = []): Scenario {
   const { system, workload, families } = parts
+  if (isOwnCode(given))
+    throw new UsageError('BAD_OPTION', `ordeal cannot run '${given.workload}', because your own code was the client`, {
+      hint: "Run your test again. To repeat its faults with ordeal's clients, give its plan.yaml to --nemesis.",
+    })
   const scenario = withClientRecovery(withAllSettings(given, parts))
   const run = { ...parts, scenario }
   checkNodeCount(system, scenario.nodes)

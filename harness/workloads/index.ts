@@ -10,6 +10,7 @@ import { lease } from './lease.ts'
 import { log } from './log.ts'
 import { exactlyOnce } from './log-steps/exactly-once.ts'
 import { logTransactions } from './log-steps/log-transactions.ts'
+import { ownCode, ownMessages, ownRegisters } from './own-code.ts'
 import { atLeastOnceQueue } from './plain/at-least-once-queue.ts'
 import { PLAIN_WORKLOADS } from './plain/objects.ts'
 import { PRODUCER_WORKLOADS } from './producer.ts'
@@ -43,13 +44,16 @@ export const WORKLOADS: readonly Workload[] = [
   ...PRODUCER_WORKLOADS,
 ]
 
+/** A stored test of the user's own code names one of these. They can be checked again, but not run. */
+const RECORDED = [ownMessages, ownRegisters, ownCode]
+
 export function isKnownWorkload(name: string): boolean {
-  return WORKLOADS.some((workload) => workload.name === name)
+  return [...WORKLOADS, ...RECORDED].some((workload) => workload.name === name)
 }
 
 /** Throws UsageError UNKNOWN_WORKLOAD, which lists the valid names, if no workload has this name. */
 export function workloadNamed(name: string): Workload {
-  const workload = WORKLOADS.find((candidate) => candidate.name === name)
+  const workload = [...WORKLOADS, ...RECORDED].find((candidate) => candidate.name === name)
   if (workload !== undefined) return workload
   const names = WORKLOADS.map((candidate) => candidate.name)
   throw unknownName('UNKNOWN_WORKLOAD', 'workload', name, names)

@@ -4,6 +4,7 @@
 
 import type { Json } from '../../harness/core/json.ts'
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
+import { isOwnCode } from '../../harness/core/own-code.ts'
 import { type OpCounts, PLAN_CHECKER, type RunRecord } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
@@ -180,12 +181,16 @@ export function tested(record: RunRecord): Markup {
     ],
     ['Nodes', nodesText(scenario)],
     ['Workload', scenario.workload],
-    ['Faults', [...planNames(record).map((name) => `plan ${name}`), ...nemeses].join(', ') || 'none'],
-    ['Clients', `${counted(scenario.concurrency, 'worker')}, ${scenario.rate} operations a second together`],
-    [
-      'Time',
-      `${scenario.timeMs / 1000} s of work and faults${longer}; an operation is given up after ${scenario.deadlineMs / 1000} s`,
-    ],
+    ...(isOwnCode(scenario)
+      ? [['Clients', 'your own code'] as const]
+      : ([
+          ['Faults', [...planNames(record).map((name) => `plan ${name}`), ...nemeses].join(', ') || 'none'],
+          ['Clients', `${counted(scenario.concurrency, 'worker')}, ${scenario.rate} operations a second together`],
+          [
+            'Time',
+            `${scenario.timeMs / 1000} s of work and faults${longer}; an operation is given up after ${scenario.deadlineMs / 1000} s`,
+          ],
+        ] as const)),
     ['Seed', String(scenario.seed)],
     ['Expected', expectationText(record) ?? 'valid'],
     ['Started', startedAt],

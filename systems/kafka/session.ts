@@ -118,20 +118,7 @@ export class Session {
   /** Reads a log from this offset on, with one Fetch request to its leader. */
   async fetch(log: string, offset: number): Promise<fetchV12.FetchResponsePartition> {
     const connection = await this.connection(await this.leader(log))
-    const partition = {
-      partition: PARTITION,
-      currentLeaderEpoch: -1,
-      fetchOffset: BigInt(offset),
-      lastFetchedEpoch: -1,
-      partitionMaxBytes: FETCH_BYTES,
-    }
-    const isolation = this.#options.readCommitted ? 1 : 0
-    // In version 12 of Fetch, `topicId` holds the topic's name.
-    const topics = [{ topicId: log, partitions: [partition] }]
-    const answer = await fetchV12.api.async(connection, FETCH_WAIT_MS, 1, FETCH_BYTES, isolation, 0, -1, topics, [], '')
-    const found = answer.responses[0]?.partitions[0]
-    if (found === undefined) throw new EnvironmentError('NO_PARTITION', `the answer says nothing about the log ${log}`)
-    return found
+    return fetchFrom(connection, { log, partition: PARTITION, offset, readCommitted: this.#options.readCommitted })
   }
 
   connection(broker: Broker): Promise<Connection> {
@@ -143,6 +130,33 @@ export class Session {
     for (const [, connection] of this.#producer.connections) connection.socket?.destroy()
     await this.#producer.close(true).catch(() => {})
   }
+}
+
+type Fetch = {
+  readonly log: string
+  readonly partition: number
+  readonly offset: number
+  readonly readCommitted: boolean
+}
+
+export async function fetchFrom(
+  connection: Connection,
+  { log, partition, offset, readCommitted }: Fetch,
+): Promise<fetchV12.FetchResponsePartition> {
+  const wanted = {
+    partition,
+    currentLeaderEpoch: -1,
+    fetchOffset: BigInt(offset),
+    lastFetchedEpoch: -1,
+    partitionMaxBytes: FETCH_BYTES,
+  }
+  const isolation = readCommitted ? 1 : 0
+  // In version 12 of Fetch, `topicId` holds the topic's name.
+  const topics = [{ topicId: log, partitions: [wanted] }]
+  const answer = await fetchV12.api.async(connection, FETCH_WAIT_MS, 1, FETCH_BYTES, isolation, 0, -1, topics, [], '')
+  const found = answer.responses[0]?.partitions[0]
+  if (found === undefined) throw new EnvironmentError('NO_PARTITION', `the answer says nothing about the log ${log}`)
+  return found
 }
 
 export function brokerAt(target: string): Broker {

@@ -76,8 +76,12 @@ export function leader(
 const findController = finderOf(controllerClaim)
 const findLogLeader = finderOf(logClaim)
 
-function finderOf(claimOf: (connection: Connection, address: string) => Promise<Claim | undefined>): FindLeader {
+export function finderOf(
+  claimOf: (connection: Connection, address: string) => Promise<Claim | undefined>,
+  rules: { readonly mustConfirm?: true } = {},
+): FindLeader {
   return leaderFinder<Claim>({
+    ...rules,
     connect({ address }) {
       let connection: Connection | undefined
       return {
@@ -120,7 +124,7 @@ async function logClaim(connection: Connection, address: string): Promise<Claim 
   return partition === undefined ? undefined : { leader: partition.leaderId, epoch: partition.leaderEpoch }
 }
 
-async function controllerClaim(connection: Connection): Promise<Claim | undefined> {
+export async function controllerClaim(connection: Connection): Promise<Claim | undefined> {
   const asked = [{ topicName: METADATA_LOG, partitions: [{ partitionIndex: 0 }] }]
   const { topics } = await describeQuorumV0.api.async(connection, asked)
   const partition = topics[0]?.partitions[0]

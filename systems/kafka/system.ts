@@ -107,6 +107,7 @@ export const kafka: ContainerSystem = {
     followAdvertisedAddresses: true,
     prepare: async (address) => (await import('./producers.ts')).prepareForProducers(address),
   },
+  applicationSupport: async (...cluster) => (await import('./applications.ts')).applicationSupport(...cluster),
   checkedClient: async () => (await import('./checked-client.ts')).kafkaClient,
   clientImage: (settings) => (settings['client'] === 'java' ? JAVA_CLIENT : undefined),
   open: ({ address }, settings, cluster) =>

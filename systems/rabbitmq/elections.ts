@@ -31,6 +31,10 @@ export class Elections {
     return this.#latest.get(first)
   }
 
+  of(queue: string): Leadership | undefined {
+    return this.#latest.get(queue)
+  }
+
   noteQueues(names: readonly string[], counts: (queue: string) => boolean = this.#counts): void {
     this.#counts = counts
     this.#listed = names

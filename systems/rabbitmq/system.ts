@@ -73,6 +73,8 @@ export const rabbitmq: ContainerSystem = {
     clientSettings: ['confirms', 'messages', 'ack'],
     prepare: async (address) => ({ port: (await import('./access.ts')).ACCESS.at(address)?.port ?? CLIENT_PORT }),
   },
+  applicationSupport: async (nodes, _, cluster) =>
+    (await import('./applications.ts')).applicationSupport(nodes, cluster, STORES_QUEUES_WITHIN_MS),
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {

@@ -91,6 +91,7 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
     'total-queue',
     'pubsub',
     'eventually',
+    'delivery',
     'leadership',
     'lease-expiry',
     'log',

@@ -111,7 +111,9 @@ for (const checker of CHECKERS) {
   if (OF_EVIDENCE.includes(checker.name)) checkerLaws(checker)
   else if (checker.name === 'watch') checkerLaws(checker, OF_WATCHES)
   else if (checker.name === 'leadership') checkerLaws(checker, OF_ELECTIONS)
-  else if (['lease-expiry', 'eventually', 'durable-writes', 'availability', 'producer'].includes(checker.name))
+  else if (
+    ['lease-expiry', 'eventually', 'delivery', 'durable-writes', 'availability', 'producer'].includes(checker.name)
+  )
     checkerLaws(checker)
   else if (checker === isolation) checkerLaws(checker, OF_TRANSACTIONS)
   else checkerLaws(checker, BROKER_SAMPLES[checker.name] ?? (checker === setFull ? OF_SETS : SAMPLES))

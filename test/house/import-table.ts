@@ -125,5 +125,6 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/*': ['harness/', ...PARTS, 'reports/', 'vitest'],
   'harness/cli/': ['harness/', ...PARTS, 'reports/', 'commander', 'node:'],
   'harness/conformance/': ['harness/', 'nemesis/', 'valibot', 'vitest'],
+  'harness/fixture/': ['harness/', 'nemesis/', 'checkers/', 'node:'],
   'harness/vitest/': ['harness/', 'systems/', 'reports/', 'vitest'],
 }

@@ -14,6 +14,7 @@ const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_RUNS]
 /** These files get a fresh process. test/support/shared-process.ts fails a file that changes its process and is missing here. */
 const OWN_PROCESS = [
   // They register plugins.
+  'test/harness/fixture/cluster.slow.test.ts',
   'test/harness/cli/servers.slow.test.ts',
   'test/harness/cli/workload-settings.slow.test.ts',
   'test/harness/execute/check-new-client.slow.test.ts',

@@ -9,10 +9,11 @@ import { isPluginPath } from '../../plugins/import-plugin.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { ciFiles, GITLAB_JOBS, GITLAB_PIPELINE } from './init/ci-files.ts'
+import { initTest } from './init/own-test.ts'
 import { findRepository, installProblem, type Service, serviceOf } from './init/repository.ts'
 import { templateAt, writeIfNew } from './templates.ts'
 
-export type InitOptions = { readonly system: string; readonly ci?: Service }
+export type InitOptions = { readonly system: string; readonly ci?: Service; readonly test?: string }
 
 type Facts = {
   readonly hasLeader: boolean
@@ -27,7 +28,8 @@ const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */
 const AROUND_FAULT_S = 8
 
-export function init({ system, ci }: InitOptions): number {
+export function init({ system, ci, test }: InitOptions): number {
+  if (test !== undefined) return initTest(test)
   const { hasLeader, needsEngine, seconds, version } = factsOf(system)
   const repository = findRepository()
   const service = ci ?? serviceOf(repository)

@@ -21,6 +21,7 @@ export const EXAMPLES: { readonly [command: string]: readonly [string, string] }
   report: ['report runs/latest', 'report --index'],
   bundle: ['bundle runs/latest', 'bundle runs/latest --out lost-write.tar.gz'],
   list: ['list nemeses', 'list systems etcd'],
+  up: ['up kafka', 'up etcd --nodes 5'],
   init: ['init', 'init --system etcd --ci gitlab'],
   new: ['new plan my-plan', 'new system my-store'],
   images: ['images list', 'images build etcd'],

@@ -32,6 +32,11 @@ export function addNew(program: Command, ended: Ended): void {
         'gitlab',
       ]),
     )
+    .addOption(
+      new Option('--test <system>', 'write only a test of your own code against this system')
+        .choices(['kafka', 'rabbitmq', 'etcd'])
+        .conflicts(['system', 'ci']),
+    )
     .action(async (options) => ended((await import('../commands/init.ts')).init(options)))
   program
     .command('new')

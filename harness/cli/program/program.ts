@@ -19,6 +19,7 @@ import { warnOfRepeatedOptions } from './repeated-options.ts'
 import { addRun } from './run-command.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
 import { addBeside, addBisect, addSuite } from './suite-commands.ts'
+import { addUp } from './up-command.ts'
 
 export function createProgram(ended: Ended): Command {
   const program = new Command('ordeal')
@@ -43,6 +44,7 @@ export function createProgram(ended: Ended): Command {
     .addHelpText('after', EXIT_CODES_HELP)
   program.commandsGroup('Test a system:')
   addRun(program, ended)
+  addUp(program, ended)
   addGuarantees(program, ended)
   addElections(program, ended)
   addClientCheck(program, ended)

@@ -90,7 +90,8 @@ export class Interpreter {
   }
 
   /** Executes a step. If `lasting` is given, this returns once the fault is injected, and a task in that group heals it later. */
-  *step(step: PlanStep, scope: Scope, lasting?: Group): Done {
+  *step(given: PlanStep, scope: Scope, lasting?: Group): Done {
+    const step = given.atNs === undefined ? given : { ...given, atNs: given.atNs + (scope.plan.startNs ?? 0) }
     const isEndless = step.times === 'forever'
     if (step.isBackground !== true && !isEndless)
       return yield* this.#noteMiss(step, scope, this.#schedule(step, scope, lasting))

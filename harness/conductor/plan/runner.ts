@@ -39,6 +39,14 @@ export type PlanSetting = {
   readonly rehearsed?: EventSource
 }
 
+/** An episode has steps that can be stopped before the others, with which they share their faults and their log. */
+export type Episode = {
+  readonly interpreter: Interpreter
+  /** Waits until this time or the end of the episode, and returns true if it has ended. */
+  waitUntil(timeNs: number): Task<boolean>
+  stop(): Task
+}
+
 /** Creating a runner does nothing to the cluster, and schedules nothing. */
 export class PlanRunner implements PlansBeside {
   readonly log: StepLog
@@ -51,6 +59,7 @@ export class PlanRunner implements PlansBeside {
   readonly #bell: Bell
   readonly #triggers: Triggers
   readonly #stage: Stage
+  readonly #episodes: Episode[] = []
   #search: PointSearch | undefined
   #work: WorkWatch | undefined
   #isStopped = false
@@ -107,6 +116,17 @@ export class PlanRunner implements PlansBeside {
 
   /** Starts watching for the events that the fault plans wait for (found by a dry run), then starts all plans concurrently. */
   start(plans: readonly FaultPlan[], triggers: readonly Trigger[]): void {
+    this.arm(triggers)
+    this.log.isAimed = plans.some(({ isAimed }) => isAimed === true)
+    const { background } = this.interpreter
+    for (const plan of plans) background.spawn(this.#taskOf(plan))
+    this.#host.spawn(background.join(), () => {
+      this.#endedNs = this.#host.nowNs()
+    })
+  }
+
+  /** Starts watching for these events. */
+  arm(triggers: readonly Trigger[]): void {
     for (const trigger of triggers) {
       try {
         this.#triggers.arm(trigger)
@@ -115,12 +135,22 @@ export class PlanRunner implements PlansBeside {
         if (!(error instanceof Mistake)) throw error
       }
     }
-    this.log.isAimed = plans.some(({ isAimed }) => isAimed === true)
-    const { background } = this.interpreter
-    for (const plan of plans) background.spawn(this.#taskOf(plan))
-    this.#host.spawn(background.join(), () => {
-      this.#endedNs = this.#host.nowNs()
-    })
+  }
+
+  episode(): Episode {
+    const bell = this.#bell
+    let isStopped = false
+    const isOver = (): boolean => isStopped || this.#stage.isOver()
+    const interpreter = new Interpreter({ ...this.#stage, isOver }, this.#triggers)
+    function* stop(): Task {
+      isStopped = true
+      bell.ring()
+      yield* interpreter.background.join()
+      yield* interpreter.endless.join()
+    }
+    const episode: Episode = { interpreter, stop, waitUntil: (timeNs) => bell.until(isOver, timeNs) }
+    this.#episodes.push(episode)
+    return episode
   }
 
   #taskOf(plan: FaultPlan): Task {
@@ -177,6 +207,7 @@ export class PlanRunner implements PlansBeside {
     this.#isStopped = true
     this.#triggers.stop()
     this.#bell.ring()
+    for (const episode of this.#episodes) yield* episode.stop()
     yield* this.interpreter.background.join()
     yield* this.interpreter.endless.join()
     yield* this.faults.measured()

@@ -19,7 +19,10 @@ export type Origin = {
 /** At most this many faults of plans are in force at once. More suggest a loop that forgets to heal. */
 export const ACTIVE_MAX = 1_000
 
-export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs' | 'isAimed'>
+export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs' | 'isAimed'> & {
+  /** The time from which `at` counts, if the plan begins later than the history. */
+  readonly startNs?: number
+}
 
 export class Scope implements Names {
   readonly plan: PlanHead
@@ -43,7 +46,7 @@ export class Scope implements Names {
     this.plan = plan
     this.#parent = parent
     this.isEndless = parent?.isEndless === true || step?.times === 'forever'
-    this.sinceNs = step?.atNs ?? parent?.sinceNs ?? 0
+    this.sinceNs = step?.atNs ?? parent?.sinceNs ?? plan.startNs ?? 0
     this.trap = parent?.trap
     this.aimedNs = parent?.aimedNs
     this.used = new Map(parent?.used)

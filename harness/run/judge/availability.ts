@@ -6,6 +6,7 @@ import { findOutages } from '../../core/outages/find-outages.ts'
 import { type Conditions, type Outage, overlapNs, type Service } from '../../core/outages/outage.ts'
 import { isProbe } from '../../core/outages/probes.ts'
 import { isSuccess, serviceAsked, showsOutages } from '../../core/outages/requests.ts'
+import { isOwnCode } from '../../core/own-code.ts'
 import type { ErrorClass, FaultAvailability, Served } from '../../core/results/availability.ts'
 import type { FaultSummary, RunRecord } from '../../core/results/record.ts'
 
@@ -22,6 +23,8 @@ export function serviceFields(
   { scenario, faults, durationNs }: Pick<RunRecord, 'scenario' | 'faults' | 'durationNs'>,
   conditions?: Conditions,
 ): Pick<RunRecord, 'service' | 'availability'> {
+  // A user's test sends no steady load, so the gaps in its history say nothing about the cluster.
+  if (isOwnCode(scenario)) return {}
   const { functions } = history.columns
   const all = findOutages(history, conditions)
   const shared = all.filter(({ node }) => node === undefined)

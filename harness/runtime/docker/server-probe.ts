@@ -17,6 +17,12 @@ export function serverProbe(
     nodes: nodes.filter(({ clients }) => clients !== false),
     exec: (node, command) => execIn(serverOf(node), command),
     log: (node) => startOfLog(serverOf(node)),
+    async network() {
+      const [first] = nodes
+      const networks = Object.entries((await first?.server.inspect())?.NetworkSettings.Networks ?? {})
+      // A server that ordeal configures lives in the network namespace of its helper, and so lists no network.
+      return networks.find(([, { IPAddress }]) => IPAddress === first?.address)?.[0] ?? `ordeal-${run}`
+    },
     async file(node, path) {
       for await (const { content } of filesOf(serverOf(node), path)) return await text(content)
       throw new Error(`${path} in ${node} is no regular file`)

@@ -20,13 +20,14 @@ export function systemQuestions(
   nodes: () => readonly NodeAddress[],
   settings: Settings,
   cluster: LiveCluster,
-): Pick<AsyncCluster, 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recovery' | 'inSync'> {
+): Pick<AsyncCluster, 'addresses' | 'leader' | 'leaderProblem' | 'status' | 'stateHashes' | 'recovery' | 'inSync'> {
   const askLeader = system.leader?.bind(system)
   const askStatus = system.status?.bind(system)
   const askHashes = system.stateHashes?.bind(system)
   const askSync = system.inSync?.bind(system)
   const { recover, leaderProblem } = system
   return {
+    addresses: nodes,
     ...(recover && {
       recovery: {
         withinMs: recover.withinMs,

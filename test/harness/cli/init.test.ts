@@ -37,6 +37,12 @@ describe('ordeal init', () => {
     expect(yamlIn(WORKFLOW).on).toHaveProperty('pull_request')
   })
 
+  it('writes only a test of your own code with --test, in the syntax of Node 22', async () => {
+    expect((await init('--test', 'kafka')).stdout).toContain('npm install --save-dev kafkajs vitest\n')
+    expect(readdirSync('.')).toEqual(['kafka.test.mjs'])
+    expect(readFileSync('kafka.test.mjs', 'utf8')).toMatch(/const kafka = await cluster.*\n.*kafka\.stop\(\)/)
+  })
+
   it('requires containers, so that CI skips no test for lack of an engine', async () => {
     for (const service of ['github', 'gitlab']) await init('--ci', service)
     for (const variables of [yamlIn(WORKFLOW).env, yamlIn(JOBS)['ordeal-shard'].variables])

@@ -218,9 +218,21 @@ async function listNetworks(docker: Docker, ours: Ours): Promise<readonly Engine
     createdAtMs: Date.parse(Created),
     remove: async () => {
       for (const tag of Labels?.[TAGS_LABEL]?.match(/[^,]+/g) ?? []) await removeTag(docker, tag)
-      await docker.getNetwork(Id).remove()
+      await removeNetwork(docker.getNetwork(Id))
     },
   }))
+}
+
+/** A container of the user's may have joined the network. It is disconnected, and keeps running. */
+async function removeNetwork(network: Docker.Network): Promise<void> {
+  try {
+    await network.remove()
+  } catch (error) {
+    const guests = Object.keys((await network.inspect().catch(() => undefined))?.Containers ?? {})
+    if (guests.length === 0) throw error
+    for (const Container of guests) await network.disconnect({ Container, Force: true })
+    await network.remove()
+  }
 }
 
 /** The image's parents stay, because they are the cache that makes the next build quick. */

@@ -1,0 +1,73 @@
+/** Finds the leaders of a user's own topics, and reads those topics to their end. */
+import { type Connection, metadataV12 } from '@platformatic/kafka'
+import type { ApplicationSupport } from '../../harness/contracts/application-support.ts'
+import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { Settings } from '../../harness/contracts/options.ts'
+import type { FindLeader } from '../leader/find-leader.ts'
+import { ACCESS } from './access.ts'
+import { polled } from './records.ts'
+import { fetchFrom } from './session.ts'
+import { type Claim, controllerClaim, finderOf, leader, READY_LOG, withConnection } from './status.ts'
+
+const LEADER_MS = 1_000
+const REQUEST_MS = 10_000
+
+export function applicationSupport(
+  nodes: () => readonly NodeAddress[],
+  settings: Settings,
+  cluster: LiveCluster,
+): ApplicationSupport {
+  const finders = new Map<string, FindLeader>()
+  const leaderOf = (topic: string | undefined, partition: number) => {
+    const key = `${topic ?? ''} ${partition}`
+    // The brokers keep naming a dead leader until its session expires, so the leader must confirm.
+    const find = finders.get(key) ?? finderOf((at) => claimOf(at, topic, partition), { mustConfirm: true })
+    finders.set(key, find)
+    return find(nodes(), LEADER_MS, settings, cluster)
+  }
+  return {
+    connectionString: (address) => ACCESS.addressOf(address),
+    leaderOf,
+    leader: (topic) =>
+      settings['leader'] === 'controller' ? leader(nodes(), LEADER_MS, settings, cluster) : leaderOf(topic, 0),
+    readAll: (topic) => readAll((nodes()[0] as NodeAddress).address, topic),
+  }
+}
+
+/** Without a topic, the alphabetically first one of the user counts, or else the controller. */
+async function claimOf(at: Connection, topic: string | undefined, partition: number): Promise<Claim | undefined> {
+  const { topics } = await metadataV12.api.async(at, topic === undefined ? null : [topic], false, false)
+  const [first] = topics
+    .filter(({ name, isInternal }) => name === topic || (!isInternal && name !== READY_LOG))
+    .sort((a, b) => (String(a.name) < String(b.name) ? -1 : 1))
+  if (first === undefined) return controllerClaim(at)
+  const found = first.partitions.find(({ partitionIndex }) => partitionIndex === partition)
+  return found && { leader: found.leaderId, epoch: found.leaderEpoch }
+}
+
+async function readAll(address: string, topic: string): Promise<readonly string[]> {
+  const describe = (at: Connection) => metadataV12.api.async(at, [topic], false, false)
+  const { topics, brokers } = await withConnection(address, REQUEST_MS, describe)
+  const reads = (topics[0]?.partitions ?? []).map(async ({ partitionIndex, leaderId, isrNodes, replicaNodes }) => {
+    const broker = brokers.find(({ nodeId }) => nodeId === leaderId)
+    // Until all replicas are back, the high watermark may lag, and a deposed leader may still answer.
+    if (broker === undefined || isrNodes.length < replicaNodes.length)
+      throw new Error(`not all replicas of partition ${partitionIndex} are in sync`)
+    return withConnection(address, REQUEST_MS, (at) => readPartition(at, topic, partitionIndex), broker)
+  })
+  return (await Promise.all(reads)).flat()
+}
+
+async function readPartition(at: Connection, log: string, partition: number): Promise<readonly string[]> {
+  const bodies: string[] = []
+  for (let offset = 0, end = Infinity; offset < end; ) {
+    const answer = await fetchFrom(at, { log, partition, offset, readCommitted: true })
+    const { next, records } = polled(offset, answer)
+    end = Math.min(end, Number(answer.highWatermark))
+    if (next === offset && offset < end)
+      throw new Error(`partition ${partition} gives no record at offset ${offset}, where a transaction may be open`)
+    for (const [, body] of records) bodies.push(String(body))
+    offset = next
+  }
+  return bodies
+}

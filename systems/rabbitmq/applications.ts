@@ -1,0 +1,76 @@
+/** Finds the leaders of a user's own queues, reads those queues, and keeps faults away from queues that are too young. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ApplicationSupport } from '../../harness/contracts/application-support.ts'
+import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
+import { ACCESS, GUEST } from './access.ts'
+import { Connection } from './connection.ts'
+import { CLIENT_PORT } from './container.ts'
+import { Elections } from './elections.ts'
+import { type QueueReport, queues, unacknowledged } from './management.ts'
+import { PROBE } from './probe-queue.ts'
+import { leaderAmong } from './status.ts'
+
+const LIST_MS = 2_000
+const REQUEST_MS = 10_000
+
+export function applicationSupport(
+  nodes: () => readonly NodeAddress[],
+  { watch, stopped }: LiveCluster,
+  storesQueuesWithinMs: number,
+): ApplicationSupport {
+  const elections = new Elections(watch)
+  const firstSeenMs = new Map<string, number>()
+  const first = () => (nodes()[0] as NodeAddress).address
+  // In a compose project only the queues with a known prefix count, and the empty prefix admits all.
+  ACCESS.at(first())?.keys.add('')
+
+  async function listQueues(): Promise<readonly QueueReport[]> {
+    const all = await Promise.any(nodes().map(({ address }) => queues(address, LIST_MS))).catch(() => [])
+    const own = all.filter(({ name }) => !name.startsWith('amq.') && !name.startsWith(PROBE))
+    for (const { name } of own) if (!firstSeenMs.has(name)) firstSeenMs.set(name, performance.now())
+    return own
+  }
+
+  async function leaderOf(queue = [...firstSeenMs.keys()].sort()[0]): Promise<string | undefined> {
+    const elected = elections.of(queue ?? '')
+    if (elected !== undefined) return elected.node
+    const reports = (await listQueues()).filter(({ name }) => name === (queue ?? name))
+    const names = nodes().map(({ name }) => name)
+    return leaderAmong(names, [reports])
+  }
+
+  return {
+    connectionString(address) {
+      const { tls, login = GUEST, vhost = '/' } = ACCESS.at(address) ?? {}
+      const user = [login.username, login.password].map(encodeURIComponent).join(':')
+      const path = vhost === '/' ? '' : `/${encodeURIComponent(vhost)}`
+      return `${tls ? 'amqps' : 'amqp'}://${user}@${ACCESS.addressOf(address)}${path}`
+    },
+    leaderOf,
+    leader: leaderOf,
+    readAll: (queue) => readAll(first(), queue),
+    // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
+    async awaitStored() {
+      await listQueues()
+      const leftMs = Math.max(...firstSeenMs.values()) + storesQueuesWithinMs - performance.now()
+      if (leftMs > 0) await sleep(leftMs, undefined, { signal: stopped })
+    },
+  }
+}
+
+/** Nothing is acknowledged, so the messages return to the queue when the connection closes. */
+async function readAll(address: string, queue: string): Promise<readonly string[]> {
+  const held = await unacknowledged(address, queue, REQUEST_MS)
+  if (held > 0) throw new Error(`consumers still hold ${held} of its messages`)
+  const connection = new Connection(`${address}:${CLIENT_PORT}`)
+  try {
+    const { channel } = await connection.channel(REQUEST_MS)
+    const bodies: string[] = []
+    for (let message = await channel.get(queue); message !== false; message = await channel.get(queue))
+      bodies.push(message.content.toString())
+    await channel.close()
+    return bodies
+  } finally {
+    await connection.close()
+  }
+}

@@ -1,0 +1,95 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { connect } from 'amqplib'
+import { Kafka, logLevel } from 'kafkajs'
+import { GenericContainer, Wait } from 'testcontainers'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { cluster } from '../../../harness/fixture/cluster.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { describeWithEngine } from '../engine-gate.ts'
+
+async function oneNode(system, options = {}) {
+  const started = await cluster(system, { nodes: 1, out: temporaryFolder(), onMessage: () => {}, ...options })
+  onTestFinished(() => started.stop(), 120_000)
+  return started
+}
+
+function runModule(input, variables = {}) {
+  const options = { input, env: { ...process.env, ...variables }, encoding: 'utf8', timeout: 120_000 }
+  return spawnSync(process.execPath, ['--conditions=ordeal-source', '--input-type=module'], options)
+}
+
+async function networksNamed(name) {
+  return (await connectEngine()).docker.listNetworks({ filters: { name: [name] } })
+}
+
+describeWithEngine('cluster()', () => {
+  it("finds the stale read of the guide's example, under node:test and through the tunnel", () => {
+    const example = readFileSync('docs/examples/own-code/etcd.test.js', 'utf8')
+      .replace("'vitest'", "'node:test'")
+      .replace('signal: t.signal', `$&, out: '${temporaryFolder()}'`)
+    const { status, stdout, stderr } = runModule(example, { ORDEAL_TUNNEL: 'always' })
+    expect(stdout, stderr).toMatch(/by a stale-read.*report\.html/s)
+    expect(status).toBe(1)
+  })
+
+  it('leaves nothing behind if its process is killed', async () => {
+    const { stdout, stderr } = runModule(`
+      import { cluster } from 'ordeal'
+      const { network } = await cluster('etcd', { nodes: 1, out: '${temporaryFolder()}' })
+      process.stdout.write(network, () => process.kill(process.pid, 'SIGKILL'))`)
+    expect(stdout, stderr).toMatch(/^ordeal-/)
+    await expect.poll(() => networksNamed(stdout), { timeout: 60_000 }).toEqual([])
+  })
+
+  it('has the faults in `uses`, rejects one that is not confirmed, and lets a container join', async () => {
+    const etcd = await oneNode('etcd', { uses: ['wall-jump'] })
+    await etcd.skew('n1', '1h')
+    await expect(etcd.power('n1')).rejects.toThrow("uses: ['power']")
+    await expect(etcd.exec('n1', { command: ['etcd', '--no-such'] })).rejects.toThrow('no measurement confirmed')
+    const { hostname, port } = new URL(etcd.url)
+    vi.stubEnv('TESTCONTAINERS_RYUK_DISABLED', 'true') // Its image would have to be pulled.
+    onTestFinished(() => vi.unstubAllEnvs())
+    const guest = await new GenericContainer(imageTag(LINKS_IMAGE))
+      .withNetworkMode(etcd.network)
+      .withEntrypoint(['bash', '-c', `: </dev/tcp/${hostname}/${port} && echo connected && sleep 120`])
+      .withWaitStrategy(Wait.forLogMessage('connected'))
+      .start()
+    onTestFinished(() => guest.stop())
+    await etcd.stop()
+    expect(await networksNamed(etcd.network)).toEqual([])
+  })
+
+  it('finds the leader of a topic, and reads all its partitions', async () => {
+    const kafka = await oneNode('kafka')
+    const client = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING })
+    const [admin, producer] = [client.admin(), client.producer()]
+    await Promise.all([admin.connect(), producer.connect()])
+    await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 2 }], waitForLeaders: false })
+    expect(await kafka.choose({ leaderOf: 'orders', partition: 1 })).toMatchObject({ node: 'n1' })
+    const orders = kafka.messages('orders', { consumer: false, timeout: '1m', idOf: (body) => JSON.parse(body).id })
+    for (const id of [0, 1])
+      await orders.send(id, () =>
+        producer.send({ topic: 'orders', messages: [{ partition: id, value: JSON.stringify({ id }) }] }),
+      )
+    await orders.send('dropped', () => {})
+    await Promise.all([admin.disconnect(), producer.disconnect()])
+    await expect(kafka.check({ within: 0 })).rejects.toThrow(/1 of 3 .* lost.*'dropped'/)
+  })
+
+  it('spares a young queue, finds its leader, and reads it without emptying it', async () => {
+    const rabbit = await oneNode('rabbitmq')
+    const connection = await connect(rabbit.url)
+    const channel = await connection.createConfirmChannel()
+    const jobs = rabbit.messages('jobs', { consumer: false, timeout: '1m' })
+    await channel.assertQueue('jobs', { arguments: { 'x-queue-type': 'quorum' } })
+    await jobs.send('kept', (id) => channel.sendToQueue('jobs', Buffer.from(id)) && channel.waitForConfirms())
+    await jobs.send('dropped', () => {})
+    await connection.close()
+    expect((await rabbit.pause({ leaderOf: 'jobs' })).timeNs).toBeGreaterThan(4e9)
+    await expect(rabbit.check({ within: '1s' })).rejects.toThrow(/1 of 2 .* lost.*'dropped'/)
+  })
+})
