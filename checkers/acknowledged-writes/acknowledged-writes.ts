@@ -27,7 +27,7 @@ export const acknowledgedWrites: Checker = {
     if (history.length > budget.steps)
       return { ...nothing, verdict: 'unknown', reason: `${history.length} ops are more than ${budget.steps} steps` }
     const sweep = sweepOf(history)
-    const { anomalies: found, figures } = findings(history, sweep, conclusiveReadsFrom(history, run))
+    const { anomalies: found, figures } = findings(history, sweep, conclusiveReadsFrom(history, run), run.readsMayBeOld)
     const anomalies = run.readsMayBeOld ? found.filter(({ name }) => name !== 'stale-read') : found
     const { acknowledged, observed, due } = sweep
     const common = {

@@ -1,5 +1,5 @@
 /**
- * Turns missed writes and reads of unwritten values into readable anomalies. A missed write is lost if an operation
+ * Turns missed writes and reads of unwritten values into readable anomalies. A missed write is lost if the operation
  * that missed it changed the register, or if all final reads miss it. Otherwise only a stale read is proved.
  */
 
@@ -22,8 +22,13 @@ export type Findings = {
   readonly figures: { readonly [name in 'lost' | 'stale' | 'aborted' | 'garbage']: number }
 }
 
-/** The reads after the index `final` can prove a loss. */
-export function findings(history: History, { misses, unwrittenReads }: Sweep, final: number): Findings {
+/** The reads after the index `final` can prove a loss. With `skipsStale`, a write is judged by a change that missed it, not by a later read. */
+export function findings(
+  history: History,
+  { misses, unwrittenReads }: Sweep,
+  final: number,
+  skipsStale = false,
+): Findings {
   const [lost, stale]: [MissedWrite[], MissedWrite[]] = [[], []]
   const observations = misses.length === 0 ? new Map<number, Observation[]>() : observationsOf(history)
   for (const same of Map.groupBy(misses, ({ due }) => due.invocation).values()) {
@@ -35,7 +40,7 @@ export function findings(history: History, { misses, unwrittenReads }: Sweep, fi
       finalReads.length > 0 &&
       finalReads.every(({ revision }) => revision < latest.due.revision) &&
       !shownAgain(history, latest, ofKey)
-    const last = isGone ? latest : (inOrder.findLast(({ isChange }) => isChange) ?? latest)
+    const last = isGone || !skipsStale ? latest : (inOrder.findLast(({ isChange }) => isChange) ?? latest)
     const write = { last, count: last === latest ? same.length : 1, shown: shownAgain(history, last, ofKey) }
     if (isGone || last.isChange) lost.push(write)
     else stale.push(write)

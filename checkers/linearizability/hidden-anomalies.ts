@@ -67,7 +67,7 @@ function lossesOf(
   keys: readonly KeyHistory[],
   final: number,
 ): readonly KnownAnomaly[] {
-  if (historyModel === versionedRegisterModel) return findings(history, sweepOf(history), final).losses()
+  if (historyModel === versionedRegisterModel) return findings(history, sweepOf(history), final, true).losses()
   const describe = describerOf(history)
   return keys.flatMap((keyHistory) => {
     const lost =

@@ -39,7 +39,7 @@ describe('a suite with a known stale read', { timeout: 300_000 }, () => {
     const { cells } = JSON.parse(readFileSync(join(folder, 'out/result.json'), 'utf8'))
     expect(cells.slice(0, 3).map(({ runs }) => runs[0])).toMatchObject([
       { status: 'passed', verdict: 'valid' },
-      { status: 'passed', found: ['stale-read', 'read-not-confirmed'] },
+      { status: 'passed', found: ['stale-read', 'read-behind-commit', 'read-not-confirmed'] },
       { status: 'failed', failure: { kind: 'lost-write' } },
     ])
   })
