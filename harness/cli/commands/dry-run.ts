@@ -20,7 +20,7 @@ const ROWS_MAX = 200
 
 const SEARCH_TEXT = `  The crash points depend on the links that the run observes in its first seconds.
   For each link, direction and victim, the run drops the packets of that direction
-  for about 1 s, kills the victim, heals, and waits until the application works.
+  for --stall-time, kills the victim, heals, and waits until the application works.
 `
 
 export async function printDryRun(task: Repetition, isJson: boolean): Promise<void> {
