@@ -10,6 +10,7 @@ import { type QueueReport, queues, unacknowledged } from './management.ts'
 import { PROBE } from './probe-queue.ts'
 import { leaderAmong } from './status.ts'
 
+const FIRST_ELECTION = /queue '(.+)' in vhost '.+': \w+ -> leader in term: 1\b/
 const LIST_MS = 2_000
 const REQUEST_MS = 10_000
 
@@ -18,20 +19,26 @@ export function applicationSupport(
   { watch, stopped }: LiveCluster,
   storesQueuesWithinMs: number,
 ): ApplicationSupport {
-  const elections = new Elections(watch)
   const firstSeenMs = new Map<string, number>()
+  // Tests often delete a queue and declare it again. It is then young again, and its terms start over.
+  watch?.({ on: 'log', pattern: FIRST_ELECTION }, ({ text = '' }) => {
+    const [, queue = ''] = FIRST_ELECTION.exec(text) ?? []
+    firstSeenMs.set(queue, performance.now())
+    elections.forget(queue)
+  })
+  const elections = new Elections(watch)
   const first = () => (nodes()[0] as NodeAddress).address
   // In a compose project only the queues with a known prefix count, and the empty prefix admits all.
   ACCESS.at(first())?.keys.add('')
 
   async function listQueues(): Promise<readonly QueueReport[]> {
     const all = await Promise.any(nodes().map(({ address }) => queues(address, LIST_MS))).catch(() => [])
-    const own = all.filter(({ name }) => !name.startsWith('amq.') && !name.startsWith(PROBE))
+    const own = all.filter(({ name }) => isUsers(name))
     for (const { name } of own) if (!firstSeenMs.has(name)) firstSeenMs.set(name, performance.now())
     return own
   }
 
-  async function leaderOf(queue = [...firstSeenMs.keys()].sort()[0]): Promise<string | undefined> {
+  async function leaderOf(queue = [...firstSeenMs.keys()].filter(isUsers).sort()[0]): Promise<string | undefined> {
     const elected = elections.of(queue ?? '')
     if (elected !== undefined) return elected.node
     const reports = (await listQueues()).filter(({ name }) => name === (queue ?? name))
@@ -56,6 +63,10 @@ export function applicationSupport(
       if (leftMs > 0) await sleep(leftMs, undefined, { signal: stopped })
     },
   }
+}
+
+function isUsers(queue: string): boolean {
+  return !queue.startsWith('amq.') && !queue.startsWith(PROBE)
 }
 
 /** Nothing is acknowledged, so the messages return to the queue when the connection closes. */

@@ -35,6 +35,10 @@ export class Elections {
     return this.#latest.get(queue)
   }
 
+  forget(queue: string): void {
+    this.#latest.delete(queue)
+  }
+
   noteQueues(names: readonly string[], counts: (queue: string) => boolean = this.#counts): void {
     this.#counts = counts
     this.#listed = names
