@@ -16,7 +16,7 @@ export const COMMAND_VARIABLE = 'ORDEAL_COMMAND'
  * subcommand must follow, because a line of ordinary prose can also begin with "ordeal".
  */
 const COMMAND = new RegExp(
-  '(?<=^|`|[:;] | {2}|\\[0m)ordeal(?= (?:run|guarantees|elections|client-check|suite|merge|bisect|beside|explore|replay|' +
+  '(?<=^|`|[:;] | {2}|\\[0m)ordeal(?= (?:run|guarantees|elections|client-check|suite|up|merge|bisect|beside|explore|replay|' +
     'shrink|bugs|check|report|bundle|list|init|new|images|doctor|clean)(?:[ `]|$))',
   'gm',
 )

@@ -31,7 +31,7 @@ export async function executeLine(session: Session, line: string): Promise<void>
       await runFaults(servers, faults, await servers.prepareFaults({ nemesis: line }))
     else {
       const json = await session.withLeaders(line === 'heal' ? HEAL_ALL : parseStep(line))
-      const families = [...FAMILY_VERBS, ...servers.run.families.map(({ type }) => type)]
+      const families = [...new Set([...FAMILY_VERBS, ...servers.run.families.map(({ type }) => type)])]
       for (const step of readSteps(json, { families }, () => PLACE)) await faults.step(step)
     }
   } finally {
