@@ -7,7 +7,7 @@ import { kindsOf } from '../../../harness/core/results/expectation.ts'
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
 import { compareWithTruth } from '../../support/excused-runs.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
-import { finished, SURVIVES } from '../directed/outside/attempts.ts'
+import { answering, finished, SURVIVES } from '../directed/outside/attempts.ts'
 
 function suite(bug, known) {
   const out = temporaryFolder()
@@ -36,17 +36,17 @@ it('a suite with only known stale reads passes, and warns of a misspelled name',
   expect([exitCode, stderr.match(/warning: known.*/g)]).toEqual([0, [expect.stringContaining("mean 'lost-write'")]])
 })
 
-it('an attempt reports no loss if its first closing read goes to a deposed leader', () => {
-  for (const seed of [1, 2, 3, 4, 5, 6]) {
-    const judged = finished(`${SURVIVES}:deposed-leader-reads`, {
-      set: ['bug=leader-local-read', 'check-quorum=off'],
-      seed,
-    })
-    const facts = { schema: {}, model: 'versioned-register' }
-    const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
-    expect(kinds).toContain('stale-read')
-    expect(kinds).not.toContain('lost-write')
-  }
+it.each([
+  [['n1'], false],
+  [['n1', 'n2', 'n3'], true],
+])('if the closing reads on %j miss a write, an attempt reports a loss: %s', (stale, isLost) => {
+  const disguise = answering((answer, { f }, node) =>
+    f === 'read' && answer.type === 'ok' && stale.includes(node) ? { ...answer, value: [0, null] } : answer,
+  )
+  const judged = finished(`${SURVIVES}:deposed-leader-reads`, { disguise, set: ['reads=serializable'] })
+  const facts = { schema: {}, model: 'versioned-register' }
+  const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
+  expect([kinds.includes('stale-read'), kinds.includes('lost-write')]).toEqual([true, isLost])
 })
 
 it('a gzipped history shows the same loss as the plain one, alone and in its run', async () => {
