@@ -12,9 +12,11 @@ import {
   overlapNs,
   requestText,
 } from '../../harness/core/outages/outage.ts'
+import { isProbe } from '../../harness/core/outages/probes.ts'
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { unknown } from '../../harness/core/verdict.ts'
+import { hiddenByProbes, restsOnFailingProbes } from './misleading-probes.ts'
 import { recheckOutages } from './recheck.ts'
 import { type Doubt, longestDoubt } from './upper-bounds.ts'
 
@@ -28,6 +30,9 @@ const IN_DOUBT =
 const SILENT_CLIENTS =
   'clients went unserved for longer than the limit, but they may still have been starting. ' +
   'Make the client start faster and answer by its deadline, or raise --max-outage'
+const FAILING_PROBES =
+  'only probes went unserved for longer than the limit, and none of their kind ever succeeded, so the client may be unable to send them. ' +
+  'Their errors are in the history, from process 1000000000 on. The client must accept any key and large values, and run in several instances'
 
 const [SERVED, REFUSED] = [{ f: 'write' }, { f: 'write', type: 'fail', afterMs: 600 }] as const
 
@@ -52,7 +57,10 @@ export const availability: Checker = {
     const { startingUntilNs } = conditions
     const outages = findOutages(history, conditions, startingUntilNs).filter(isOfStore)
     const isLong = (outage: Outage) => isOfStore(outage) && (outage.majorityNs ?? 0) > maxOutageMs * 1e6
-    const long = outages.filter(isLong)
+    const hasProbes = history.columns.process.some(isProbe)
+    const own = hasProbes ? findOutages(history, conditions, startingUntilNs, isProbe).filter(isOfStore) : []
+    const comparison = { history, conditions, own, limitNs: maxOutageMs * 1e6 }
+    const long = outages.filter((each) => isLong(each) && !(hasProbes && restsOnFailingProbes(each, comparison)))
     const pauses = conditions.pauses.filter(({ fromNs, toNs }) => toNs - fromNs >= HARMFUL_PAUSE_NS)
     // A pause of ordeal's own process does not excuse an outage if the limit was exceeded before the pause.
     const isProven = ({ fromNs, toNs, majorityNs = 0 }: Outage) =>
@@ -74,6 +82,9 @@ export const availability: Checker = {
         NAME,
         'an outage exceeded the limit, but a pause of ordeal’s own process may have caused it. Run it again on a less busy machine',
       )
+    if (outages.some(isLong)) return unknown(NAME, FAILING_PROBES)
+    const hidden = hiddenByProbes(comparison)
+    if (hidden !== undefined) return unknown(NAME, hiddenText(hidden))
     const majorities = conditions.majorities.map(({ timeNs, nodes, possibly }) => ({
       timeNs,
       nodes: possibly ?? nodes,
@@ -97,6 +108,13 @@ function isOfStore({ node, isSetUp }: Outage): boolean {
   return node === undefined && !isSetUp
 }
 
+function hiddenText(outage: Outage): string {
+  return (
+    `from ${(outage.fromNs / 1e9).toFixed(1)} s, the workload’s ${requestText(outage, 's')} went unserved for ${boundsText(outage)}, although probes succeeded. ` +
+    'Its keys or its clients may have been stuck, so look at their errors in the report'
+  )
+}
+
 function undecidedText(doubt: Doubt, limitMs: number, conditions: Conditions): string {
   const length = boundsText({ leastNs: 0, ...(doubt.countedNs < Infinity && { mostNs: doubt.countedNs }) })
   return (
@@ -112,7 +130,7 @@ function adviceOn(doubt: Doubt, conditions: Conditions): string {
   if (doubt.isSetUp)
     return 'The workload may still have been setting up its topics, queues or sessions. Raise --max-outage'
   if (!isProbed(doubt, conditions))
-    return 'The run has no probes for these requests, so shorten --deadline or add clients'
+    return 'The run has no probes for these requests, so they show an outage only to within the deadline. Shorten --deadline, or raise --concurrency or --max-outage'
   if ((conditions.clientStartNs ?? 0) > doubt.countedNs / 10)
     return 'A client’s start may hide a part of that time, so make the client start faster, or raise --max-outage'
   return 'Choose a limit that is further from this length'

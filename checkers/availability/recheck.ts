@@ -12,8 +12,8 @@ import {
   HELD_NS,
   IDLE_NS,
   isSuccess,
-  ON_QUEUE,
   PROBE_HELD_NS,
+  queuesAsked,
   RECEIVES,
   sentByNs,
   serviceAsked,
@@ -33,8 +33,8 @@ export function recheckOutages(
 ): readonly RecheckFinding[] {
   const all = readings(history, conditions)
   const finalNs = [...history.ops()].find((op) => isPhaseOp(op) && op.value.phase === 'final')?.time ?? Infinity
-  const onQueues = all.filter(({ op }) => op.key !== undefined && ON_QUEUE.has(op.f) && history.columns.keys.length > 1)
-  return [[undefined, all] as const, ...Map.groupBy(onQueues, ({ op }) => op.key)].flatMap(([key, ofScope]) => {
+  const onQueues = all.flatMap((each) => queuesAsked(history, each.op.index).map((queue) => ({ ...each, queue })))
+  return [[undefined, all] as const, ...Map.groupBy(onQueues, ({ queue }) => queue)].flatMap(([key, ofScope]) => {
     const { write = [], read = [] } = Object.groupBy(
       ofScope,
       ({ op }) => serviceAsked(history, op.index, conditions?.rules) ?? 'neither',

@@ -83,7 +83,7 @@ export type Workload = {
   /**
    * Returns the requests with which `--max-outage` measures outages: a write and a read, or both for each of the `queues`, always in the
    * same order. Each call gets a new `number`, from 1 000 000 000 on, and one of its requests is sent. The checkers and the final
-   * generator see probes like other operations, and many of them have an unknown outcome.
+   * generator see probes like other operations, and many of them have an unknown outcome. Probes that do not fit `schema` are left out.
    */
   probes?(number: number, settings: Settings): readonly ClientRequest[]
   /** The names of all queues or streams that the workload may use. A system may need them declared before the run. */

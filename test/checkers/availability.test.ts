@@ -7,6 +7,11 @@ import { conditionsOf, MS, NODES, steady, timedHistory } from '../support/timed-
 const around = (requests, fields) => [[900, 10, 'ok', fields], ...requests, [7100, 10, 'ok', fields]]
 const down = (fields) => around(steady(1000, 7000, 'fail', fields), fields)
 const up = (fields) => steady(0, 8000, 'ok', fields)
+const sends = (topics, ...end) => ({
+  f: 'txn',
+  key: undefined,
+  value: [...topics.map((each) => ['send', each, 1]), ...end],
+})
 const BLOCKED = around([
   [1000, 6000, 'info'],
   [7000, 10, 'fail'],
@@ -19,6 +24,10 @@ describe('the limit on outages', () => {
     ['refused publishes beside working consumers', 6000, [...down({ f: 'publish' }), ...up({ f: 'consume' })]],
     ['refused sends beside a function that needs no cluster', 6000, [...down({ f: 'send' }), ...up({ f: 'assign' })]],
     ['one topic beside a working one', 6000, [...down({ f: 'send', key: 'k1' }), ...up({ f: 'send' })]],
+    ['one topic of transactions beside a working one', 6000, [...down(sends(['a'])), ...up(sends(['b']))]],
+    ['a topic that larger transactions reach', 0, [...down(sends(['a'])), ...up(sends(['a', 'b']))]],
+    ['transactions that abort on purpose', 0, [...down(sends(['a'], ['abort'])), ...up(sends(['b']))]],
+    ['a queue that only probes use', 0, [...down({ f: 'enqueue', key: 'probe-1' }), ...up({ f: 'enqueue' })]],
     ['one register beside a working one', 0, [...down({ key: 'k1' }), ...up()]],
     ['one node beside a working one', 0, [...down({ node: 'n2' }), ...up()]],
     ['an outage that never ends', 6000, down().slice(0, -1)],

@@ -13,8 +13,8 @@ import {
   HELD_NS,
   IDLE_NS,
   isSuccess,
-  ON_QUEUE,
   PROBE_HELD_NS,
+  queuesAsked,
   RECEIVES,
   SHORTEST_OUTAGE_NS,
   sentByNs,
@@ -39,8 +39,9 @@ export function findOutages(
   history: History,
   conditions: Conditions = { majorities: [], pauses: [] },
   startingUntilNs?: Conditions['startingUntilNs'],
+  isIgnored?: (process: number) => boolean,
 ): readonly Outage[] {
-  const { time, type, pair, process, f, node, key, functions, nodes, keys } = history.columns
+  const { time, type, pair, process, node, nodes } = history.columns
   const { majorities, pauses, rules } = conditions
   const evidence: Evidence = {
     ...conditions,
@@ -50,7 +51,7 @@ export function findOutages(
     changesNs: majorities.map(({ timeNs }) => timeNs),
     faultsNs: [],
   }
-  const gaps = { write: new Map<number, Gap>(), read: new Map<number, Gap>() }
+  const gaps = { write: new Map<number | string, Gap>(), read: new Map<number | string, Gap>() }
   const found: Outage[] = []
   let finalNs = Infinity
   const close = (gap: Gap, endNs: number): void => {
@@ -61,7 +62,7 @@ export function findOutages(
     if (outage) found.push(outage)
     gap.asked.length = 0
   }
-  const note = (index: number, id: number, scope: Gap['scope']): void => {
+  const note = (index: number, id: number | string, scope: Gap['scope']): void => {
     const gap: Gap = gaps[scope.of].get(id) ?? { scope, asked: [] }
     gaps[scope.of].set(id, gap)
     if (OP_TYPES[type[index] as number] === 'invoke') gap.asked.push(index)
@@ -75,13 +76,12 @@ export function findOutages(
     if (op && isFaultOp(op) && op.value.phase === 'planned') evidence.faultsNs.push(op.time)
     if (op && isPhaseOp(op) && op.value.phase === 'final') finalNs = op.time
     const of = serviceAsked(history, index, rules)
-    if (of === undefined) continue
-    const [n, k] = [node[index] as number, key[index] as number]
+    if (of === undefined || isIgnored?.(process[index] as number)) continue
+    const n = node[index] as number
     note(index, NO_NAME, { of })
-    // With only one node or one queue, its outages equal the cluster's and are not listed separately.
+    // With only one node, its outages equal the cluster's and are not listed separately.
     if (n !== NO_NAME && nodes.length > 1) note(index, n, { of, node: nodes[n] as string })
-    if (k !== NO_NAME && keys.length > 1 && ON_QUEUE.has(functions[f[index] as number] as string))
-      note(index, nodes.length + k, { of, key: keys[k] as string })
+    for (const key of queuesAsked(history, index)) note(index, key, { of, key })
   }
   for (const gap of [...gaps.write.values(), ...gaps.read.values()]) close(gap, Infinity)
   // Rank by proven plus possible duration: if all clients block at once, they send nothing more, so the proven part is tiny.

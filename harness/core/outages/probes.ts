@@ -10,6 +10,10 @@ export function isProbe(process: number): boolean {
 /** Probes read this key, which nobody writes. A read of a probe's write would make the checker search among many unknown outcomes. */
 export const EMPTY_KEY = 'probe-empty'
 
+export function isProbeKey(key: string): boolean {
+  return /^probe-(\d+|empty)$/.test(key)
+}
+
 /** Returns the key to which the probe with this number writes. `perKey` consecutive probes share a key. */
 export function probeKey(number: number, perKey = 1): string {
   return `probe-${Math.floor((number - FIRST_PROBE) / perKey)}`

@@ -4,6 +4,7 @@ import { onlyReads } from '../history/only-reads.ts'
 import type { OpError } from '../history/op.ts'
 import type { Json } from '../json.ts'
 import type { Conditions, Outage, ServiceRules } from './outage.ts'
+import { isProbeKey } from './probes.ts'
 
 /** Setup and maintenance operations. Outage detection ignores them, since many succeed without a working cluster. */
 const NO_SERVICE = /^(declare|subscribe|assign|assign-from-beginning|crash|compact|defragment|watch-stream)$/
@@ -12,7 +13,7 @@ const READS = /^(consume|drain|dequeue|pop|peek|get|holder)$/
 /** These operations block until messages arrive, so a slow response does not indicate an outage. */
 export const RECEIVES: ReadonlySet<string> = new Set(['poll', 'consume', 'drain'])
 /** The op types (`f`) whose key names a topic or a queue. */
-export const ON_QUEUE: ReadonlySet<string> = new Set([...RECEIVES, 'send', 'publish', 'enqueue', 'dequeue'])
+const ON_QUEUE: ReadonlySet<string> = new Set([...RECEIVES, 'send', 'publish', 'enqueue', 'dequeue'])
 /** The error codes of fire-and-forget sends, for which the client asked for no acknowledgement. */
 const SENT = ['UNCONFIRMED', 'UNACKNOWLEDGED']
 
@@ -70,6 +71,19 @@ export function serviceAsked({ columns }: History, index: number, rules?: Declar
   if (OP_TYPES[type[answer] as number] === 'ok' && changedNothing({ f, value: value[answer] ?? null }, rules))
     return undefined
   return serviceOf({ f, value: value[index] ?? null }, rules)
+}
+
+/** Returns the topics or queues whose service an op shows. A run's only queue is left out, because its outages equal the cluster's. */
+export function queuesAsked(history: History, index: number): readonly string[] {
+  const { key, keys, f, functions, value } = history.columns
+  const [name, queue, steps] = [functions[f[index] as number] as string, keys[key[index] as number], value[index]]
+  if (queue !== undefined) return keys.length > 1 && ON_QUEUE.has(name) && !isProbeKey(queue) ? [queue] : []
+  if ((name !== 'txn' && name !== 'send') || !Array.isArray(steps)) return []
+  const sends = steps.filter((step) => step?.[0] === 'send')
+  const topics = [...new Set<string>(sends.map((step) => step[1]))]
+  // A transaction that fails is held against a topic only if it sent to no other, and was meant to commit.
+  const isClear = topics.length === 1 && !['abort', 'abandon'].includes(steps.at(-1)?.[0])
+  return isClear || isSuccess(history, index) ? topics : []
 }
 
 export function hasSucceeded({

@@ -6,6 +6,7 @@ import type { Probe, Probing } from '../../conductor/protocol.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
 import { onlyReads } from '../../core/history/only-reads.ts'
 import type { ClientOp, RunPhase } from '../../core/history/op.ts'
+import { schemaProblem } from '../../core/history/op-schema.ts'
 import { LONG_NS, type Scope, type ServiceRules } from '../../core/outages/outage.ts'
 import { FIRST_PROBE, isProbe } from '../../core/outages/probes.ts'
 import { changedNothing, hasSucceeded, serviceOf } from '../../core/outages/requests.ts'
@@ -20,6 +21,8 @@ const MARGIN_NS = 1_000_000_000
 const SLOWEST_NS = 500_000_000
 /** A probe is given up after this long, which limits the number of open clients. */
 const DEADLINE_MS = 1_000
+/** One in this many rounds waits for the run's whole deadline, or a slow store would seem to be down. A prime lets the nodes take turns. */
+const PATIENT_ONE_IN = 11
 
 /** The state of one of the workload's probes, such as the write to one topic. */
 type Target = Scope & {
@@ -50,9 +53,12 @@ export function serviceRulesOf({ workload, scenario }: Subject, isReal: boolean)
   return { functions, probed, hasSetUp: isReal && (prepares || queues.length > 0) }
 }
 
-/** A workload that extends another may have inherited probes for functions that it lacks. */
+/** A workload that extends another may have inherited probes that do not fit its schema. */
 function probesOf({ workload, scenario }: Subject, number: number): readonly ClientRequest[] {
-  return workload.probes?.(number, scenario.settings).filter(({ f }) => f in workload.schema) ?? []
+  const { schema } = workload
+  const fits = ({ f, key, value }: ClientRequest) =>
+    schemaProblem(schema, f, 'invoke', value) === undefined && (schema[f]?.keyed === true) === (key !== undefined)
+  return workload.probes?.(number, scenario.settings).filter(fits) ?? []
 }
 
 export class Prober implements Probing {
@@ -109,7 +115,8 @@ export class Prober implements Probing {
       if (node === undefined) return []
       const request = probesOf(this.#subject, this.#number++)[i] as ClientRequest
       const startMs = Math.ceil((this.#conditions.clientStartNs ?? 0) / 1e6)
-      return { node, request, deadlineMs: Math.min(DEADLINE_MS, this.#subject.scenario.deadlineMs) + startMs }
+      const mostMs = target.rounds % PATIENT_ONE_IN === 0 ? Infinity : DEADLINE_MS
+      return { node, request, deadlineMs: Math.min(mostMs, this.#subject.scenario.deadlineMs) + startMs }
     })
   }
 

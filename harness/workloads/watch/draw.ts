@@ -9,7 +9,7 @@ export type State = Knowledge & { readonly drawn: number }
 type Drawn = { readonly request: Request; readonly state: State }
 
 export const ALL_KEYS = { key: 'k', prefix: true }
-const KEYS = ['ka0', 'ka1', 'ka2', 'ka3', 'kb0', 'kb1', 'kb2', 'kb3']
+export const KEYS = ['ka0', 'ka1', 'ka2', 'ka3', 'kb0', 'kb1', 'kb2', 'kb3'] as const
 const WRITES_MAX = 4
 
 /**

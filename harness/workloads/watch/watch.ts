@@ -1,13 +1,13 @@
 /** The watch workload: half of the clients watch; the others change keys, compact and defragment. */
 import type { Generator } from '../../contracts/generator.ts'
 import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
-import { WATCH_STREAM } from '../../core/watch.ts'
+import { CHANGE, WATCH_STREAM } from '../../core/watch.ts'
 import { delay } from '../../generator/delay.ts'
 import { eachWorker } from '../../generator/each-worker.ts'
 import { limit } from '../../generator/limit.ts'
 import { clients } from '../../generator/route.ts'
 import { source } from '../../generator/source.ts'
-import { ALL_KEYS, drawStream, drawUpdate, type State } from './draw.ts'
+import { ALL_KEYS, drawStream, drawUpdate, KEYS, type State } from './draw.ts'
 import { type Knowledge, learn, NO_KNOWLEDGE } from './knowledge.ts'
 import { WATCH_SCHEMA } from './schema.ts'
 
@@ -42,6 +42,7 @@ export const watch: Workload = {
     return clients(eachWorker(limit(FINAL_STREAMS, delay(FINAL_PAUSE_NS, watches))))
   },
   judgesEachNode: true,
+  probes: (number) => [{ f: CHANGE, value: { writes: [[KEYS[0], number]] } }],
   checkers: ['watch', 'stats'],
 }
 

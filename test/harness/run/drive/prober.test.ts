@@ -14,17 +14,28 @@ import { historyFrom } from '../../../../harness/vitest/given-ops.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { MS, NODES } from '../../../support/timed-requests.ts'
 
-function apply(items, { f, value }, from) {
+function apply(name, items, { f, value }, from) {
+  if (f === 'pop') return items.pop() ?? null
+  if (f === 'acquire') return items.length === 0 && items.push(true) > 0
+  if (f === 'release') return items.pop()
+  if (f === 'remove') return items.includes(value) && items.splice(items.indexOf(value), 1).length > 0
+  if (f === 'read' && name === 'counter') return items.reduce((sum, each) => sum + each, 0)
+  if (f === 'read' && name !== 'plain-register') return [...items]
   if (f === 'dequeue') return items.shift() ?? null
   if (f === 'read') return items.at(-1) ?? null
   if (f === 'cas') return items.at(-1) === value[0] && items.push(value[1]) > 0
   if (f === 'poll') return { from, next: items.length, records: [...items.entries()].slice(from) }
   items.push(value)
-  return f === 'send' ? [items.length - 1, value] : value
+  return f === 'send' ? [items.length - 1, value] : null
 }
 
-/** From 1 s to 4 s, `harm` may refuse a request ('fail') or lose it ('info'). Returns the verdicts of the limit and of the safety checks. */
-function judge(name, harm, maxOutageMs, { timeMs = 5000, leader, settings = {} } = {}) {
+/** During `spanNs`, `harm` may refuse a request ('fail') or lose it ('info'). Returns the verdicts of the limit and of the safety checks. */
+function judge(
+  name,
+  harm,
+  maxOutageMs,
+  { timeMs = 5000, leader, settings = {}, spanNs = [1e9, 4e9], answerMs = 2 } = {},
+) {
   const scenario = {
     concurrency: 3,
     rate: 30,
@@ -42,12 +53,13 @@ function judge(name, harm, maxOutageMs, { timeMs = 5000, leader, settings = {} }
   const answer = ({ request, node, worker, process, deadlineMs = scenario.deadlineMs }, nowNs) => {
     objects[request.key] ??= []
     const items = objects[request.key]
-    const type = node !== (leader ?? node) ? 'fail' : (nowNs >= 1e9 && nowNs < 4e9 && harm(request, items)) || 'ok'
+    const harmed = nowNs >= spanNs[0] && nowNs < spanNs[1] && harm(request, items)
+    const type = node !== (leader ?? node) ? 'fail' : harmed || (answerMs > deadlineMs ? 'info' : 'ok')
     const place = `${process} ${request.key}`
     if (request.f === 'poll' && request.value !== 'next') positions[place] = 0
-    const value = type === 'ok' ? apply(items, request, positions[place] ?? 0) : request.value
+    const value = type === 'ok' ? apply(name, items, request, positions[place] ?? 0) : request.value
     positions[place] = value?.next ?? positions[place]
-    const timeNs = nowNs + (type === 'info' ? deadlineMs : 2) * MS
+    const timeNs = nowNs + (type === 'info' ? deadlineMs : answerMs) * MS
     return { type: 'completed', timeNs, worker, process, completion: { type, value } }
   }
   let events = [{ type: 'tick', timeNs: 0 }]
@@ -63,7 +75,8 @@ function judge(name, harm, maxOutageMs, { timeMs = 5000, leader, settings = {} }
     }
   }
   const [history, facts] = [historyFrom(ops), { ...factsOfRun(subject), conditions: log.conclude(new LeaderLog(), 0) }]
-  const { verdict } = availability.check(history, facts)
+  const { verdict, reason } = availability.check(history, facts)
+  if (verdict === 'unknown') return [reason]
   expect(availability.twin(history, facts).length > 0).toBe(verdict === 'invalid')
   return [
     verdict,
@@ -77,6 +90,7 @@ describe('probes decide an outage of 3 s to within 0.3 s, and leave the safety c
   const changes = ({ f, value }, items) => f === 'write' || (f === 'cas' && value[0] === items.at(-1))
   it.each([
     ['if every request is lost', 'plain-queue', () => 'info'],
+    ...['counter', 'plain-set', 'stack', 'list', 'lock'].map((name) => [`in the workload ${name}`, name, () => 'info']),
     ['if only dequeues succeed', 'plain-queue', ({ f }) => f === 'enqueue' && 'fail'],
     ['if only reads and refused compare-and-sets succeed', 'plain-register', (...given) => changes(...given) && 'fail'],
     ['if one topic loses its sends', 'log', ({ f, key }) => f === 'send' && key === 'k1' && 'info'],
@@ -88,6 +102,28 @@ describe('probes decide an outage of 3 s to within 0.3 s, and leave the safety c
     expect(judge(workload, harm, 2700, options)[0]).toBe('invalid')
     expect(judge(workload, harm, 3300, options)).toEqual(['valid', 'valid', 'valid'])
   })
+})
+
+it('a store that answers more slowly than most probes wait keeps a generous limit', () => {
+  expect(judge('list', () => false, 8000, { answerMs: 1200 })[0]).toBe('valid')
+})
+
+it('a store is not blamed for probes that never work, unless the workload waits too', () => {
+  const refusesProbes = ({ key }) => key.startsWith('probe') && 'fail'
+  expect(judge('list', refusesProbes, 2000, { spanNs: [0, Infinity] })[0]).toMatch(/^only probes went unserved/)
+  expect(judge('list', () => 'info', 2000, { spanNs: [0, Infinity] })[0]).toBe('invalid')
+})
+
+it('probes on fresh keys do not hide that all of the workload’s keys are stuck', () => {
+  const refusesWorkload = ({ key }) => !key.startsWith('probe') && 'fail'
+  expect(judge('list', refusesWorkload, 2000)[0]).toMatch(/although probes succeeded/)
+  expect(judge('list', refusesWorkload, 3300)[0]).toBe('valid')
+})
+
+it('a workload drops the inherited probes that do not fit its schema', () => {
+  const list = workloadNamed('list')
+  const workload = { ...list, schema: { ...list.schema, append: list.schema.read } }
+  expect(serviceRulesOf({ workload, scenario: {} }, false).probed).toEqual([{ of: 'read' }])
 })
 
 it('a replaced client is allowed the measured time of a start', () => {
