@@ -13,9 +13,9 @@ const PAGES = pages()
 const SNIPPETS = PAGES.flatMap(snippetsOf)
 /**
  * These snippets can run by themselves. A plugin, which has a default export, runs through the commands on its page instead.
- * A snippet that calls `run()` would start a real cluster, so it is only type-checked.
+ * A snippet that calls `run()` or `cluster()` would start a real cluster, so it is only type-checked.
  */
-const RUNNABLE = SNIPPETS.filter(({ code }) => !code.includes('export default') && !code.includes('await run('))
+const RUNNABLE = SNIPPETS.filter(({ code }) => !code.includes('export default') && !/await (run|cluster)\(/.test(code))
 const from = (name: string) => RUNNABLE.filter(({ code }) => new RegExp(`^import \\{.* from '${name}'`, 'm').test(code))
 
 describe('TypeScript in the docs', () => {
