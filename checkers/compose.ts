@@ -55,6 +55,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   expectsFinalPhase: 1,
   readsMayBeOld: 1,
   finalReadsMayBeOld: 1,
+  flushesWrites: 1,
   hasOneLog: 1,
   bindingsMayLag: 1,
   isolation: 1,
@@ -92,12 +93,15 @@ export function withHiddenAnomalies<Judged extends { readonly results: readonly 
   run: RunFacts,
   history: () => History,
 ): Judged {
+  const reported = judged.results.flatMap(({ anomalies }) => anomalies)
   const results = judged.results.map((result) => {
     const checker = CHECKERS.find(({ name }) => name === result.checker)
     if (result.verdict !== 'invalid' || checker?.findHidden === undefined) return result
     const { anomalies: hidden, doubt } = checker.findHidden(history(), run)
     const anomalies = [...result.anomalies]
-    for (const anomaly of hidden) if (anomalies.every(({ name }) => name !== anomaly.name)) anomalies.push(anomaly)
+    for (const anomaly of hidden)
+      if ([...reported, ...anomalies].every(({ name }) => name !== anomaly.name))
+        anomalies.push({ ...anomaly, wasHidden: true })
     return withMeanings(checker, { ...result, anomalies, ...(doubt && { reason: doubt }) })
   })
   return { ...judged, results }

@@ -1,10 +1,13 @@
 /** A read that misses a write may only be stale. Reads prove a loss only if they are the final ones, and all of them miss it. */
 import type { RunFacts } from '../harness/contracts/checker.ts'
 import { type History, NEMESIS, NO_PAIR } from '../harness/core/history/history.ts'
+import { missesOnlyPendingWrites } from './pending-writes.ts'
 import { finalPhaseStart } from './stats.ts'
 
 export const LOSS_UNDECIDED =
   'the last reads miss an acknowledged write, but they may be stale, so it may or may not be lost'
+
+export const SEARCH_UNFINISHED = 'the search for further anomalies reached its limit'
 
 /** If reads may be stale, a checker of fresh reads still reports a loss. Without one, it cannot say that its guarantee held. */
 export const ONLY_LOSS_CHECKED = {
@@ -17,11 +20,11 @@ export const ONLY_LOSS_CHECKED = {
  * Returns the index at which the final reads begin, or Infinity if they prove nothing. That includes a history that was cut off
  * among them, because the node that has the write may not have answered yet.
  */
-export function conclusiveReadsFrom(history: History, { finalReadsMayBeOld }: RunFacts): number {
+export function conclusiveReadsFrom(history: History, { finalReadsMayBeOld, flushesWrites }: RunFacts): number {
   const start = finalPhaseStart(history)
   if (start === undefined || finalReadsMayBeOld) return Infinity
   const { process, pair } = history.columns
   for (let index = start; index < history.length; index++)
     if (process[index] !== NEMESIS && pair[index] === NO_PAIR) return Infinity
-  return start
+  return !flushesWrites && missesOnlyPendingWrites(history, start) ? Infinity : start
 }

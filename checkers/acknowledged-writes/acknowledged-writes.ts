@@ -10,6 +10,7 @@ import type { Checker } from '../../harness/contracts/checker.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
+import { lossAcrossKeys } from './across-keys.ts'
 import { WRITE_ANOMALIES } from './declared.ts'
 import { findings } from './findings.ts'
 import { sweepOf } from './sweep.ts'
@@ -27,13 +28,22 @@ export const acknowledgedWrites: Checker = {
     if (history.length > budget.steps)
       return { ...nothing, verdict: 'unknown', reason: `${history.length} ops are more than ${budget.steps} steps` }
     const sweep = sweepOf(history)
-    const { anomalies: found, figures } = findings(history, sweep, conclusiveReadsFrom(history, run), run.readsMayBeOld)
-    const anomalies = run.readsMayBeOld ? found.filter(({ name }) => name !== 'stale-read') : found
+    const final = sweep.misses.length > 0 ? conclusiveReadsFrom(history, run) : Infinity
+    const { anomalies: found, figures } = findings(history, sweep, final, run.readsMayBeOld)
+    // If no key shows anything wrong by itself, the revisions of different keys may still prove a loss.
+    const across = run.hasOneLog && found.length === 0 ? lossAcrossKeys(history) : []
+    const anomalies = [...found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read'), ...across]
     const { acknowledged, observed, due } = sweep
     const common = {
       checker: NAME,
       anomalies,
-      stats: { acknowledged, observed, observedAfterwards: due, ...figures },
+      stats: {
+        acknowledged,
+        observed,
+        observedAfterwards: due,
+        ...figures,
+        lost: figures.lost + Number(across[0]?.name === 'lost-write'),
+      },
     }
     const mayHaveLoss =
       figures.lost === 0 && findings(history, sweep, finalPhaseStart(history) ?? Infinity).figures.lost > 0

@@ -2,37 +2,62 @@
  * Proves a loss in a store with one counter of revisions for all keys, such as etcd. The proof holds even if the lost write's own key
  * was later written at a higher revision, after which that key shows no more than stale reads.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { isClientOp } from '../../harness/core/history/op.ts'
+import { type History, OP_TYPES } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
-import { type Acknowledged, acknowledgedBy } from './sweep.ts'
+import { type Acknowledged, acknowledgedBy, observedBy } from './sweep.ts'
 
-type Write = Acknowledged & { readonly key: string | undefined }
+/** A revision that a write got, or that a read or a refused compare-and-set saw. */
+type Version = Acknowledged & { readonly key: string | undefined; readonly isWrite: boolean }
 
-/** Finds two acknowledged writes that no single log can hold: they share a revision, or the later one has the lower revision. */
+/** If one of the two revisions was only seen, the lost write may be one that was never acknowledged, so the name claims less. */
 export function lossAcrossKeys(history: History): readonly KnownAnomaly[] {
-  const byRevision = new Map<number, Write>()
-  const newestAtCall = new Map<number, Write | undefined>()
-  let newest: Write | undefined
-  for (const op of history.ops()) {
-    if (!isClientOp(op)) continue
-    if (op.type === 'invoke') newestAtCall.set(op.process, newest)
-    const revision = op.type === 'ok' ? acknowledgedBy(op.f, op.value) : undefined
-    if (revision === undefined) continue
-    const write = { revision, key: op.key, invocation: history.columns.pair[op.index] as number }
-    const before = newestAtCall.get(op.process)
-    const rival = before !== undefined && before.revision > revision ? before : byRevision.get(revision)
-    if (rival !== undefined) {
-      const sentence = `${writeText(history, rival)}, and then ${writeText(history, write)}. All keys share one counter, so one of the two writes is lost`
-      return [{ name: 'lost-write', sentence, ops: opsOf(history, [rival.invocation, write.invocation]) }]
-    }
-    byRevision.set(revision, write)
-    if (revision > (newest?.revision ?? 0)) newest = write
-  }
-  return []
+  const any = firstConflict(history, true)
+  if (any === undefined) return []
+  const ofWrites = firstConflict(history, false)
+  const both = ofWrites ?? any
+  const text = both.map((version) => versionText(history, version)).join(', and then ')
+  return [
+    {
+      name: ofWrites ? 'lost-write' : 'revision-conflict',
+      sentence: `${text}. All keys share one counter, so one of the two writes is lost`,
+      ops: opsOf(
+        history,
+        both.map(({ invocation }) => invocation),
+      ),
+    },
+  ]
 }
 
-function writeText(history: History, { key, invocation, revision }: Write): string {
-  return `a write of key '${key}' by ${whoWhen(history, invocation)} got revision ${revision}`
+/** Finds two versions that no single log can hold: they share a revision, or the one that was written later has the lower revision. */
+function firstConflict(history: History, includesSeen: boolean): readonly Version[] | undefined {
+  const byRevision = new Map<number, Version>()
+  const newestAtCall = new Map<number, Version | undefined>()
+  let newest: Version | undefined
+  const { process, type, pair, f, functions, key, keys, value } = history.columns
+  for (let index = 0; index < history.length; index++) {
+    const outcome = OP_TYPES[type[index] as number]
+    if (outcome === 'invoke') newestAtCall.set(process[index] as number, newest)
+    if (outcome !== 'ok') continue
+    const name = functions[f[index] as number] as string
+    const made = acknowledgedBy(name, value[index] ?? null)
+    const revision = made ?? (includesSeen ? observedBy(name, value[index] ?? null)?.[0] : undefined)
+    if (revision === undefined || revision === 0) continue
+    const isWrite = made !== undefined
+    const version = { revision, isWrite, key: keys[key[index] as number], invocation: pair[index] as number }
+    const before = newestAtCall.get(process[index] as number)
+    if (isWrite && before !== undefined && before.revision > revision) return [before, version]
+    const rival = byRevision.get(revision)
+    if (rival !== undefined && (rival.key !== version.key || (isWrite && rival.isWrite))) return [rival, version]
+    if (isWrite || rival === undefined) byRevision.set(revision, version)
+    if (revision > (newest?.revision ?? 0)) newest = version
+  }
+  return undefined
+}
+
+function versionText(history: History, { key, invocation, revision, isWrite }: Version): string {
+  const who = whoWhen(history, invocation)
+  return isWrite
+    ? `a write of key '${key}' by ${who} got revision ${revision}`
+    : `${who} saw a write of key '${key}' at revision ${revision}`
 }

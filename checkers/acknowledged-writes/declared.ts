@@ -1,4 +1,4 @@
-/** Declares the anomalies of acknowledged-writes. In the samples, the value n always has the revision n. */
+/** Declares the anomalies of acknowledged-writes. In most samples, the value n always has the revision n. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const facts = { model: 'versioned-register' }
@@ -30,4 +30,23 @@ export const WRITE_ANOMALIES: DeclaredAnomalies = {
       { facts, invalid: [write(1), write(2), read(1), read(2)], valid: [write(1), read(1), write(2), read(2)] },
     ],
   },
+  'revision-conflict': {
+    meaning: 'all keys share one counter, but a revision that a client saw contradicts that of another write',
+    samples: [
+      {
+        facts: { ...facts, hasOneLog: true },
+        invalid: otherKeySeenAt(1),
+        valid: otherKeySeenAt(2),
+      },
+    ],
+  },
+}
+
+function otherKeySeenAt(revision: number): SampleOperation[] {
+  return [
+    { f: 'write', value: 1, returns: [1, 1] },
+    { f: 'read', returns: [1, 1] },
+    { f: 'write', key: 'other', value: 2, type: 'info', process: 1 },
+    { f: 'read', key: 'other', returns: [revision, 2] },
+  ]
 }

@@ -182,7 +182,7 @@ export function acknowledgedBy(f: string, completed: Json): number | undefined {
 }
 
 /** Returns the version that an ok read or a refused compare-and-set saw. */
-function observedBy(f: string, completed: Json): Version | undefined {
+export function observedBy(f: string, completed: Json): Version | undefined {
   if (f === 'read') return versionIn(completed)
   return f === 'cas' && isObject(completed) && completed['applied'] === false ? versionIn(completed['seen']) : undefined
 }

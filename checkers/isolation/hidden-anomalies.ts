@@ -4,11 +4,10 @@
  */
 import { type Anomaly, checkIsolation, type Guarantee, type History } from 'isolation-ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
-import { LOSS_UNDECIDED } from '../proof-of-loss.ts'
+import { LOSS_UNDECIDED, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
+import { anomalyName } from './anomalies.ts'
 import { judgeTransactions } from './judge.ts'
 
-/** A frequent anomaly cannot be taken out read by read, so whole keys go after this many rounds. */
-const ROUNDS_BY_READS = 20
 /** The limit on the transactions that all rounds check together. */
 const TRANSACTIONS_MAX = 1_000_000
 
@@ -25,26 +24,44 @@ export function hiddenInTransactions(
     const onlyFinalReads = withoutReads(history, (txn) => Number(history[txn]?.start) < final)
     return { found: [], ...(verdictOf(onlyFinalReads, asked) !== 'kept' && { doubt: LOSS_UNDECIDED }) }
   }
-  const found: Anomaly[] = []
-  let rest = history
-  while (found.length * history.length < TRANSACTIONS_MAX) {
+  const found = new Map<string, Anomaly>()
+  let left = TRANSACTIONS_MAX
+  const judged = (part: History) => {
+    left -= part.length
+    return judgeTransactions(part, asked, DEFAULT_BUDGET)
+  }
+  const setAside = new Set<number>()
+  const rest = () => withoutReads(history, (txn) => setAside.has(txn))
+  /** Sets aside further anomalies of the names found so far. Checking only a few keys makes that cheap. */
+  function thinOut(keys: Anomaly['keys']): void {
+    const part = rest()
+      .map((each, txn) => ({ ...each, txn, ops: each.ops.filter(([, key]) => keys.includes(key)) }))
+      .filter(({ ops }) => ops.length > 0)
+    const inHistory = (at: number) => part[at]?.txn as number
+    for (let before = -1; left > 0 && before < setAside.size; ) {
+      before = setAside.size
+      const {
+        verdict,
+        anomalies: [anomaly],
+      } = judged(withoutReads(part, (at) => setAside.has(inHistory(at))))
+      if (verdict !== 'invalid' || anomaly === undefined || !found.has(anomalyName(anomaly))) return
+      for (const at of anomaly.transactions) setAside.add(inHistory(at))
+    }
+  }
+  for (let before = -1; left > 0 && before < setAside.size; ) {
+    before = setAside.size
     const {
       verdict,
       anomalies: [anomaly],
       undecided,
-    } = judgeTransactions(rest, asked, DEFAULT_BUDGET)
+    } = judged(rest())
     if (verdict === 'unknown' && undecided.length > 0) break
-    if (verdict !== 'invalid' || anomaly === undefined) return { found }
-    found.push(anomaly)
-    const involved = new Set(anomaly.transactions)
-    const statements = anomaly.transactions.flatMap((txn) => rest[txn]?.ops ?? [])
-    const keys = new Set(anomaly.keys.length > 0 ? anomaly.keys : statements.map(([, key]) => key))
-    rest =
-      found.length <= ROUNDS_BY_READS && statements.some(([f]) => f === 'r')
-        ? withoutReads(rest, (txn) => involved.has(txn))
-        : rest.map((each) => ({ ...each, ops: each.ops.filter(([, key]) => !keys.has(key)) }))
+    if (verdict !== 'invalid' || anomaly === undefined) return { found: [...found.values()] }
+    for (const txn of anomaly.transactions) setAside.add(txn)
+    if (found.has(anomalyName(anomaly))) thinOut(anomaly.keys)
+    else found.set(anomalyName(anomaly), anomaly)
   }
-  return { found, doubt: 'the search for further anomalies reached its limit' }
+  return { found: [...found.values()], doubt: SEARCH_UNFINISHED }
 }
 
 function withoutReads(history: History, isChosen: (txn: number) => boolean): History {

@@ -78,6 +78,28 @@ export function namedInObject(
   )
 }
 
+/** Takes the lost and the duplicated elements out of a set or list. That cannot create a violation, so one that remains has another cause. */
+export function withoutNamedElements(historyModel: HistoryModel, keyHistory: KeyHistory, final: number): KeyHistory {
+  const list = historyModel.model.name === 'list-append' ? asPlainList(keyHistory) : undefined
+  const collection = list ?? keyHistory
+  const all = collection.operations
+  const reads = all.flatMap(({ call, output }) => (Array.isArray(output) ? { call, elements: output } : []))
+  const kept = new Set(reads.flatMap(({ call, elements }) => (call > final ? elements : [])))
+  const repeated = new Set<unknown>()
+  for (const { elements } of list ? reads : [])
+    for (const [element, { length }] of Map.groupBy(elements, (each) => each)) if (length > 1) repeated.add(element)
+  const hasLoss = confirmsLoss(final, historyModel, collection)
+  const added = all.flatMap(({ input }) => (input.f === 'read' ? [] : [input.value]))
+  const named = new Set(added.filter((element) => repeated.has(element) || (hasLoss && !kept.has(element))))
+  const operations = keyHistory.operations.flatMap((original, at) => {
+    const { input, output } = all[at] as KeyOperation
+    if (!Array.isArray(output)) return named.has(input.value) ? [] : original
+    const rest = output.filter((element) => !named.has(element))
+    return { ...original, output: list ? (original.output as ListStep[]).map(([f, key]) => [f, key, rest]) : rest }
+  })
+  return { ...keyHistory, operations }
+}
+
 /** Turns the model's one-step list transactions back into reads and appends. Returns undefined if any has more steps. */
 function asPlainList(keyHistory: KeyHistory): KeyHistory | undefined {
   const operations: KeyOperation[] = []

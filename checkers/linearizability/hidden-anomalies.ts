@@ -9,7 +9,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { findings } from '../acknowledged-writes/findings.ts'
 import { sweepOf } from '../acknowledged-writes/sweep.ts'
-import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import type { Finding } from './anomalies/finding.ts'
 import { lostValue } from './anomalies/lost-value.ts'
@@ -44,7 +44,7 @@ export function hiddenInRegisters(
   const violationIn: Search['violationIn'] = (operations) => {
     const outcome = checkOperations(historyModel.model, operations, { ...budget, steps: Math.max(0, left) })
     left -= Math.max(outcome.steps, operations.length)
-    if (outcome.type === 'undecided' || left < 0) doubt = 'the search for further anomalies reached its limit'
+    if (outcome.type === 'undecided' || left < 0) doubt = SEARCH_UNFINISHED
     return outcome.type === 'violation' && left >= 0 ? outcome : undefined
   }
   const search = { run, history, historyModel, violationIn }
@@ -98,8 +98,29 @@ function* violationsOf(search: Search, keyHistory: KeyHistory, final: number): I
     const write = effect.writes && { original, call: original.call, input: { f: 'write', value: effect.writes.value } }
     rest = write ? rest.with(violation.failed, write) : rest.toSpliced(violation.failed, 1)
   }
+  yield* noCurrentFinalRead(search, keyHistory, rest, final)
   const strict = rest.map((each) => ({ ...each, call: each.original.call }))
   const violation = violationIn(strict)
   const stale = violation && firstNamed(suspectAt(strict, violation))
   if (stale !== undefined) yield stale
+}
+
+/** Final reads that disagree come from nodes that lag, but one of them must be current. `legal` has an order if all may be stale. */
+function noCurrentFinalRead(
+  { violationIn }: Search,
+  { key }: KeyHistory,
+  legal: readonly Weakened[],
+  final: number,
+): readonly Finding[] {
+  const finalReads = legal.filter(({ original, output }) => original.call > final && output !== undefined)
+  const distinct = [...Map.groupBy(finalReads, ({ output }) => JSON.stringify(output)).values()].flatMap(
+    (same) => same[0] ?? [],
+  )
+  const isStale = (read: Weakened) => violationIn(legal.map((each) => (each === read ? read.original : each)))
+  if (distinct.length < 2 || !distinct.every(isStale)) return []
+  const lastWrite = legal.filter(({ input, output }) => input.f === 'write' && output !== undefined).slice(-1)
+  const sentence = `${subject(key)}: no order of its writes ends with a value that a final read returned`
+  return [
+    { name: 'nonlinearizable', sentence, operations: [...lastWrite, ...distinct].map(({ original }) => original) },
+  ]
 }

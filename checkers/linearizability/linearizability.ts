@@ -17,11 +17,11 @@ import { nearestName } from '../../harness/core/nearest.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
 import { lossAcrossKeys } from '../acknowledged-writes/across-keys.ts'
-import { conclusiveReadsFrom } from '../proof-of-loss.ts'
+import { conclusiveReadsFrom, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { subject } from './anomalies/sentences.ts'
 import { LINEARIZABILITY_ANOMALIES } from './declared.ts'
 import { explain } from './explain.ts'
-import { explainObject, namedInObject } from './explain-object.ts'
+import { explainObject, namedInObject, withoutNamedElements } from './explain-object.ts'
 import { hiddenInRegisters } from './hidden-anomalies.ts'
 import { type HistoryModel, isOfRegister, type KeyHistory } from './history-model.ts'
 import { findModel, MODEL_NAMES } from './models/index.ts'
@@ -78,14 +78,20 @@ function findHidden(history: History, run: RunFacts): HiddenAnomalies {
   if (isOfRegister(historyModel)) {
     const violated = violations.map(({ keyHistory }) => keyHistory)
     const { anomalies, doubt } = hiddenInRegisters(history, historyModel, violated, run, DEFAULT_BUDGET)
-    return { anomalies: [...anomalies, ...(run.hasOneLog ? lossAcrossKeys(history) : [])], doubt }
+    const hasLoss = anomalies.some(({ name }) => name === 'lost-write')
+    return { anomalies: [...anomalies, ...(run.hasOneLog && !hasLoss ? lossAcrossKeys(history) : [])], doubt }
   }
   const final = conclusiveReadsFrom(history, run)
   const named = violations.map(({ keyHistory }) => namedInObject(history, historyModel, keyHistory, final))
-  const other = violations.find((_, at) => named[at]?.length === 0)
+  const rest = violations.map(({ keyHistory }, at) =>
+    named[at]?.length === 0 ? keyHistory : withoutNamedElements(historyModel, keyHistory, final),
+  )
+  const { outcomes } = checkKeys(historyModel, rest, DEFAULT_BUDGET)
+  const [other] = violationsIn(outcomes)
+  const isOpen = other === undefined && outcomes.some(({ outcome }) => outcome.type === 'undecided')
   const budget = { ...DEFAULT_BUDGET, steps: WITNESS_STEPS }
   const unnamed = other && explained(history, historyModel, other.keyHistory, other.violation, budget, final)
-  return { anomalies: named.flat().concat(unnamed ?? []) }
+  return { anomalies: named.flat().concat(unnamed ?? []), doubt: isOpen ? SEARCH_UNFINISHED : undefined }
 }
 
 function conclude(

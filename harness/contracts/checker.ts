@@ -42,7 +42,9 @@ export type RunFacts = {
   readonly readsMayBeOld?: true
   /** Reads may be stale, and the final reads do not reach every node, so even they cannot prove that a write is lost. */
   readonly finalReadsMayBeOld?: true
-  /** One log orders the writes and compare-and-sets of all keys. Only `findHidden` is given this fact. */
+  /** The run commits a write before it trusts its final reads, so no earlier write can still be pending. */
+  readonly flushesWrites?: true
+  /** One log orders the writes and compare-and-sets of all keys. */
   readonly hasOneLog?: true | undefined
   /**
    * The broker may confirm a queue binding before every node routes by it. By default all nodes use a confirmed

@@ -43,6 +43,7 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
     ...(promises && { promises }),
     ...(real && { inForce: real.inForce }),
     ...(system?.readsMayBeOld?.(all) === true && { readsMayBeOld: true }),
+    ...(system?.hasOneLog && calls('write') && { hasOneLog: true }),
     ...(system?.bindingsMayLag?.({ ...run, settings: { ...run.settings, ...settings } }) === true && {
       bindingsMayLag: true,
     }),

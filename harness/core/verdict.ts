@@ -10,6 +10,8 @@ export type Anomaly = {
   readonly name: string
   /** The anomaly's original name, if further evidence, such as the final reads or the nodes' logs, has led to a more specific one. */
   readonly formerName?: string
+  /** If set, a suite found the anomaly behind another one, so the run's own report lacks it. */
+  readonly wasHidden?: true
   /** A self-contained sentence that describes the anomaly and names the key, values and processes. */
   readonly sentence: string
   /**

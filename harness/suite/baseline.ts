@@ -20,7 +20,7 @@ const OUTAGE_GROWTH = 1.5
 const OUTAGE_NOISE_MS = 1_000
 
 type PlannedCell = Planned['cells'][number]
-type ComparedRun = Pick<JudgedRun, 'found' | 'figures' | 'fingerprint'> & {
+type ComparedRun = Pick<JudgedRun, 'found' | 'formerNames' | 'figures' | 'fingerprint'> & {
   readonly failure?: { readonly kind: string }
 }
 
@@ -59,9 +59,17 @@ function compareFailure(kind: string, cell: PlannedCell, runs: readonly Compared
   const past = wasUnnamed(kind, runs, stored)
     ? { ...stored, kinds: [...kinds, kind], accepted: [...accepted, kind] }
     : stored
-  const reason = whyNotExcused(kind, cell, runs, past)
-  const change = reason === undefined && isCovered(kind, past.accepted) ? 'still fails' : 'new failure'
+  const name = nameInBaseline(kind, runs, past)
+  const reason = whyNotExcused(name, cell, runs, past)
+  const change = reason === undefined && isCovered(name, past.accepted) ? 'still fails' : 'new failure'
   return { cell: cell.name, kind, change, ...(past.old && { baselineCell: past.old.name }), ...(reason && { reason }) }
+}
+
+/** A cell without an identity comes from a release that may have had another name for the anomaly. */
+function nameInBaseline(kind: string, runs: readonly ComparedRun[], { old, kinds }: Past): string {
+  if (old?.identity !== undefined || isCovered(kind, kinds)) return kind
+  const names = runs.filter(({ found }) => found?.includes(kind)).map(({ formerNames }) => formerNames?.[kind] ?? kind)
+  return names.includes(kind) ? kind : (names[0] ?? kind)
 }
 
 /**
@@ -151,7 +159,7 @@ export function changesSince(baseline: Baseline, result: SuiteResult, plan: Plan
 
 function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   const cell = now.name
-  const found = kindsIn(now.runs)
+  const found = kindsIn(now.runs).map((kind) => nameInBaseline(kind, now.runs, past))
   const failing = compareFailures(now, now.runs, past)
   // A baseline failure counts as gone only if nothing could hide it: a new failure, or a run that is missing or undecided.
   const isComparable = isWhole(now) && failing.every(({ change }) => change === 'still fails')

@@ -15,7 +15,7 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
   const facts = factsOfRun(run, whyNotRecovered(record), record.declared?.inForce?.readBack)
-  return withHiddenAnomalies(record, { ...facts, hasOneLog: run.system.hasOneLog }, () => history)
+  return withHiddenAnomalies(record, facts, () => history)
 }
 
 export function withHiddenInForm(form: FormAttempts, attempted: Attempted): FormAttempts {

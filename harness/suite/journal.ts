@@ -116,6 +116,7 @@ const lineSchema = v.union([
       v.object({ kind: v.string(), cause: v.string(), witness: v.string(), repeat: v.string() }),
     ),
     found: v.exactOptional(v.array(v.string())),
+    formerNames: v.exactOptional(v.record(v.string(), v.string())),
     isUndecided: v.exactOptional(v.literal(true)),
     figures: v.exactOptional(figuresSchema),
     guarantees: v.exactOptional(v.string()),

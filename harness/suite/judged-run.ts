@@ -23,7 +23,7 @@ import {
   type RunFigures,
 } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
-import type { Verdict } from '../core/verdict.ts'
+import type { Anomaly, Verdict } from '../core/verdict.ts'
 
 const CAUSE_LENGTH = 800
 const WITNESS_LENGTH = 4_000
@@ -54,9 +54,11 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
   const figures = { ...given.figures, ...(worst && { headline: headlineOf(worst) }) }
-  const run = { seed, verdict, kinds: records.flatMap(kindsOf), figures }
+  const renamed = others.find(({ name }) => others.every((each) => releasedName(each) !== name))
+  const former = renamed && { formerNames: { [renamed.name]: releasedName(renamed) } }
+  const run = { seed, verdict, kinds: records.flatMap(kindsOf), figures, ...former }
   if (isExpected(expected ?? { verdict: 'valid' }, verdict, run.kinds)) return { ...run, status: 'passed' }
-  const names = (list: typeof broken) => [...new Set(list.map(({ name }) => name))]
+  const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const found = worst ? names(broken) : [verdict]
   const doubt = worst && whyUndecided(given)
   const isAllKnown = worst !== undefined && others.length === 0
@@ -73,14 +75,35 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const failure = {
     ...rest,
     cause: sentences.filter(Boolean).join(' ').trim(),
-    witness: clipped(witness, WITNESS_LENGTH),
+    witness: [clipped(witness, WITNESS_LENGTH), ...hiddenWitnesses(given, known, witness)].join('\n'),
   }
   const status = isAllKnown || verdict === 'unknown' ? 'unknown' : 'failed'
   return { ...run, found, status, failure, ...(doubt !== undefined && { isUndecided: true }) }
 }
 
-export function isKnown({ name }: { readonly name: string }, known: KnownAnomalies = {}): boolean {
-  return isCovered(name, Object.keys(known))
+/** The run's own report lacks the hidden anomalies, and any of them may be the one that a baseline does not excuse. */
+function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: string): readonly string[] {
+  return records
+    .flatMap(({ results }) => results.flatMap(({ anomalies }) => anomalies))
+    .filter((each) => each.wasHidden && !isKnown(each, known) && !shown.includes(each.sentence))
+    .map(({ name, sentence, ops }) =>
+      clipped(`Also ${name}: ${sentence} (ops ${ops.join(', ')} of the history)`, WITNESS_LENGTH),
+    )
+}
+
+type Named = Pick<Anomaly, 'name' | 'formerName'>
+
+/** Release 0.4 called some stale reads `nonlinearizable`. Other former names excuse nothing, because they are those of lesser anomalies. */
+function releasedName({ name, formerName = name }: Named): string {
+  return name === 'stale-read' ? formerName : name
+}
+
+function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
+  return !(anomaly.name in known) && releasedName(anomaly) in known ? releasedName(anomaly) : anomaly.name
+}
+
+export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
+  return isCovered(listedName(anomaly, known), Object.keys(known))
 }
 
 /** Returns why a check of this run was left undecided, if one was. The run is then unknown even if its anomalies are tolerated. */
@@ -114,7 +137,8 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
     return { kind: record.verdict, cause: storedReasonsOf(record).join('; '), witness: '', repeat }
   const { headline, what, lead } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
-  const why = record.inside === undefined || lead.anomaly === ofRun?.lead.anomaly ? diagnosis.why : undefined
+  const isReported = lead.anomaly === ofRun?.lead.anomaly && !lead.anomaly.wasHidden
+  const why = record.inside === undefined || isReported ? diagnosis.why : undefined
   const witness = [lead.anomaly.sentence, ...witnessLines(record, history, lead.anomaly)].join('\n')
   const cause = [`${headline}.`, ...(record.warnings ?? []).map((text) => `Note: ${text}`), what, why].join(' ')
   return { kind: lead.anomaly.name, cause, witness, repeat }

@@ -30,6 +30,7 @@ describe('behind a stale read of a plain register', () => {
   it.each([
     ['stale-read', [read(null), cas(2, 3), 'final', read(3), read(1)]],
     ['lost-write stale-read', [write(3), 'final', read(2)]],
+    ['nonlinearizable stale-read', [write(3, 'info'), read(3), write(4), 'final', read(3), read(1)]],
     ['lost-update stale-read', [cas(1, 3)]],
     ['nonlinearizable stale-read', [read(3), write(3)]],
     ['aborted-read garbage-read lost-update stale-read', [read(9), cas(1, 3), write(4, 'fail'), read(4)]],
@@ -83,6 +84,26 @@ describe('where reads may be stale', () => {
 })
 
 it.each([
+  ['lost-write', 'list', [1, 2, 3], [1, 3]],
+  ['lost-write nonlinearizable', 'list', [3, 2, 1], [1, 3]],
+  ['duplicate-element', 'list', [1, 2, 3], [1, 2, 3, 2]],
+  ['duplicate-element nonlinearizable', 'list', [1, 2], [1, 2, 3, 2]],
+  ['lost-write', 'plain-set', [1, 3], [1, 3]],
+  ['lost-write nonlinearizable', 'plain-set', [1, 3, 9], [1, 3]],
+])('a suite finds %s in a %s of 1, 2 and 3 that shows %j and finally %j', (names, workload, early, last) => {
+  const adds = [1, 2, 3].map((value) => ({ f: workload === 'list' ? 'append' : 'add', value }))
+  const history = historyOf([...adds, { f: 'read', returns: early }, 'final', { f: 'read', returns: last }])
+  expect(namesIn(history, workload)).toBe(names)
+})
+
+/** Thirty lost updates of key 1, which ends with the value 30. */
+const LOST_UPDATES = Array.from(
+  { length: 30 },
+  (_, i) => `r 1 ${i || null},w 1 ${i + 100};r 1 ${i || null},w 1 ${i + 1}`,
+)
+
+it.each([
+  ['lost-update write-skew', `${LOST_UPDATES.join(';')};r 1 30,r 2 null,w 2 1;r 1 30,r 2 null,w 1 31`],
   ['lost-update', 'r 1 null,w 1 1;r 1 null,w 1 2'],
   ['lost-update write-skew', 'r 1 null,w 1 1;r 1 null,w 1 2;r 2 null,w 3 1;r 3 null,w 2 1'],
   ['stale-read', 'w 1 1;r 1 null;final;r 1 1'],

@@ -12,6 +12,7 @@ import { workloadNamed } from '../../harness/workloads/index.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 import { play } from './simulate.ts'
+import { staleStoreExplains } from './stale-store.ts'
 
 const LOSING = ['ack-on-leader-write', 'vote-without-log-check', 'log-before-fsync', 'new-leader-drops-uncommitted']
 /** With these defects, nothing but the age of a read can be wrong. */
@@ -42,12 +43,6 @@ function drawScenario(random, seed) {
 function observedRun(scenario) {
   const entries = new Map()
   const states = new Map()
-  let committedAtFinal = 0
-  const recorder = (op) => {
-    if (op.value?.phase === 'final')
-      committedAtFinal = Math.max(...[...states.values()].map(({ commitIndex }) => commitIndex))
-    return [op]
-  }
   const step = (node, state) => {
     const { log } = state
     states.set(node, state)
@@ -56,7 +51,7 @@ function observedRun(scenario) {
   }
   let run: ReturnType<typeof play>
   try {
-    run = play(scenario, { observe: { step }, recorder })
+    run = play(scenario, { observe: { step } })
   } catch (error) {
     // Some defects mix up answers or keep the cluster from starting, which ends the run with an error.
     if (['CLIENT_BREACH', 'SIM_NOT_READY'].includes(error.code)) return {}
@@ -75,40 +70,22 @@ function observedRun(scenario) {
     const command = kept.at(revision - 1 - log.lastIndex)?.command
     return (command?.to ?? command?.value) === written && machine.store.registers.get(key)?.revision >= revision
   }
-  return { ...run, survives, committedAtFinal }
+  return { ...run, survives }
 }
 
-function answersIn(history) {
+/** Returns the operations that may have taken effect. */
+function callsIn(history) {
   return [...history.operations()].flatMap(({ invocation, completion, outcome }) => {
-    if (outcome !== 'ok') return []
-    const [{ f, key, value: asked }, { value }] = [history.op(invocation), history.op(completion)]
-    const [revision, seen] = value.applied ? [value.revision, asked[0]] : (value.seen ?? value)
-    const written = f === 'write' ? asked : value.applied ? asked[1] : undefined
-    return { f, key, invocation, completion, revision, seen, written }
+    if (outcome === 'fail') return []
+    const { f, key, value: asked } = history.op(invocation)
+    const answered = outcome === 'ok' && { completion, answer: history.op(completion).value }
+    return { f, key, asked, invocation, completion: Infinity, ...answered }
   })
 }
 
-/** Returns which answers show a lost write in a way that no stale read can: those with revisions, and those with plain values. */
-function visibility(write, answers, final) {
-  const ofKey = answers.filter(({ key }) => key === write.key)
-  const later = ofKey.filter(({ invocation }) => invocation > write.completion)
-  const isOlder = ({ seen }) =>
-    seen === null || ofKey.some(({ written, completion }) => written === seen && completion < write.invocation)
-  const finalReads = later.filter(({ invocation }) => invocation > final)
-  const isMissedAtEnd = (misses) => finalReads.length > 0 && finalReads.every(misses)
-  const changes = later.filter(({ written }) => written !== undefined)
-  const plain = isMissedAtEnd(isOlder) || changes.some((each) => each.f === 'cas' && isOlder(each))
-  const isBehind = ({ revision }) => revision < write.revision
-  const isRival = ({ revision, written, seen }) => revision === write.revision && (written ?? seen) !== write.written
-  return {
-    plain,
-    versioned:
-      plain ||
-      isMissedAtEnd(isBehind) ||
-      later.some((each) => each.f !== 'read' && isBehind(each)) ||
-      ofKey.some(isRival),
-    isMissed: later.some(isBehind),
-  }
+function acknowledgedBy({ f, key, asked, answer }) {
+  if (answer?.applied) return { key, revision: answer.revision, written: asked[1] }
+  return answer && f === 'write' ? { key, revision: answer[0], written: asked } : []
 }
 
 function historyOf(ops) {
@@ -123,7 +100,7 @@ const withoutRevision = (op) =>
 function judged(ops, facts) {
   const history = historyOf(ops)
   const checked = { results: compose(['linearizability', 'acknowledged-writes'], history, facts) }
-  const { results } = withHiddenAnomalies(checked, { ...facts, hasOneLog: true }, () => history)
+  const { results } = withHiddenAnomalies(checked, facts, () => history)
   const verdict = overallVerdict(results)
   const found = { seed: 0, verdict, records: [{ verdict, results }], figures: {} }
   return judgedRun(found, { known: { 'stale-read': 'local reads' } }, () => ({ kind: '', cause: '', witness: '' }))
@@ -135,7 +112,7 @@ export function compareWithTruth(seeds) {
   const wrong = []
   for (const seed of seeds) {
     const random = Random.stream(seed, 'excused')
-    const { record, history, survives, committedAtFinal } = observedRun(drawScenario(random, seed))
+    const { record, history, survives } = observedRun(drawScenario(random, seed))
     const note = (kind, isRight = true, { found } = {}) => {
       counts[kind] = (counts[kind] ?? 0) + 1
       if (!isRight) wrong.push(`seed ${seed}, ${record.scenario.settings.bug}, ${kind}: ${found}`)
@@ -144,30 +121,23 @@ export function compareWithTruth(seeds) {
       note('broken or not recovered')
       continue
     }
-    const [answers, final] = [answersIn(history), finalPhaseStart(history)]
-    const lost = answers
-      .filter((each) => each.written !== undefined && !survives(each))
-      .map((each) => visibility(each, answers, final))
+    const [calls, final] = [callsIn(history), finalPhaseStart(history)]
+    const hasLoss = !calls.flatMap(acknowledgedBy).every(survives)
     for (const view of ['versioned', 'plain']) {
       const ops = view === 'plain' ? [...history.ops()].map(withoutRevision) : [...history.ops()]
       const facts = { ...runFacts(record.scenario, REGISTER), ...(view === 'plain' && { model: 'cas-register' }) }
       const run = judged(ops, facts)
       const hasPassed = run.status === 'passed'
-      if (lost.some((each) => each[view])) note(`${view}: visible loss`, !hasPassed, run)
-      else if (lost.length > 0)
-        note(
-          `${view}: overwritten loss${hasPassed ? ' that passes' : ''}${lost.some(({ isMissed }) => isMissed) ? ', missed by a read' : ''}`,
-        )
-      if (lost.length > 0) continue
+      if (hasLoss) {
+        if (!hasPassed) note(`${view}: loss that does not pass`)
+        else note(`${view}: loss that no client can see`, staleStoreExplains(calls, final, view === 'versioned'), run)
+        continue
+      }
       if (run.verdict === 'invalid' && ONLY_STALE.includes(record.scenario.settings.bug))
         note(`${view}: only stale reads`, hasPassed, run)
       for (const from of [0, 0, 0, final, final, ops.length]) {
         const prefix = judged(ops.slice(0, random.integer(from, ops.length)), facts)
-        const isCalledLost = prefix.kinds.includes('lost-write')
-        // Clients cannot tell an acknowledged write that is committed only after the final reads from a lost one.
-        const isLate = from >= final && answers.some(({ written, revision }) => written && revision > committedAtFinal)
-        if (isLate && isCalledLost) note(`${view}: late commit called a loss`)
-        else note(`${view}: prefix without a loss`, !isCalledLost, prefix)
+        note(`${view}: prefix without a loss`, !prefix.kinds.includes('lost-write'), prefix)
       }
     }
   }

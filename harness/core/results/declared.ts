@@ -59,6 +59,7 @@ export type Declared = {
   readonly promises?: readonly PromiseRow[]
   readonly inForce?: InForce
   readonly readsMayBeOld?: true
+  readonly hasOneLog?: true
   readonly bindingsMayLag?: true
   readonly isolation?: IsolationName
   readonly election?: ElectionFacts

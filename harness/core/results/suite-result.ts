@@ -64,6 +64,8 @@ export type JudgedRun = {
   readonly failure?: Failure
   /** The names of the anomalies found, or the verdict if none were. Absent for an expected result. A passed run lists only known bugs. */
   readonly found?: readonly string[]
+  /** Maps a name in `found` to the one that a baseline of release 0.4 has for the same anomalies, if it differs. */
+  readonly formerNames?: { readonly [name: string]: string }
   /** If set, a checker or a directed scenario reached no verdict, so the run may have more anomalies than were found. */
   readonly isUndecided?: true
   /** The name of the baseline's cell that excused the run's anomalies. */

@@ -27,7 +27,7 @@ export function checksOf({ scenario, system, spec }: Attempted): AttemptChecks {
   const { schema, model, checkers } = directedObject(scenario, system)
   const background = backgroundOf(spec, system, 0)
   if (background === undefined)
-    return { checkers, facts: { schema, model, requestedFaults: [], expectsFinalPhase: true } }
+    return { checkers, facts: { schema, model, requestedFaults: [], expectsFinalPhase: true, flushesWrites: true } }
   const { workload } = background
   const facts = factsOfRun(background)
   // Mark the script's operation types optional: it may not use them all, and the checker `stats` would demand a success of each.

@@ -102,12 +102,14 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const { schema } = checksOf(parts).facts
   const families = [...familiesOf(scenario, spec.form)]
   const ops: Op[] = []
+  let withheld: Op[] | undefined
   const conductor = new ScriptConductor({
     runtime,
     schema,
     record(op) {
       if (isFromOutside(parts)) ops.push(op)
-      record(op)
+      if (withheld === undefined) record(op)
+      else withheld.push(op)
     },
     deadlineMs: isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
@@ -132,6 +134,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   if (load !== undefined) yield* load.stop()
   yield* healAndRead(parts, conductor, tell, stops)
   if (isFromOutside(parts) && load === undefined && object === undefined && seemsToHaveLoss(parts, ops)) {
+    if (parts.system.runtime === 'sim') withheld = []
     // The final phase begins anew, so that the reads so far prove no loss, even if no write can be committed now.
     conductor.phase('final')
     const members = nodesWithClients(verbs.commands.members, parts.system.roles)
@@ -140,6 +143,8 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
       conductor.run(readsAfterCommit(members, closingKeys(parts, conductor.keys))),
       stops,
     )
+    // A simulated seed keeps its history if the second round only confirms the loss.
+    if (withheld !== undefined && !seemsToHaveLoss(parts, ops)) for (const op of withheld) record(op)
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]

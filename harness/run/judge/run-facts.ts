@@ -53,6 +53,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     expectsFinalPhase: workload.hasNoReads !== true,
     ...(readsMayBeOld && { readsMayBeOld }),
     ...(readsMayBeOld && missesNodes && { finalReadsMayBeOld: true }),
+    ...(declared.hasOneLog && { hasOneLog: true }),
     ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),

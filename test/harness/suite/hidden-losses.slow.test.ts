@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
 import { withHiddenAnomalies } from '../../../checkers/compose.ts'
 import { kindsOf } from '../../../harness/core/results/expectation.ts'
+import { checksOf } from '../../../harness/run/directed/attempt-clients.ts'
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
 import { compareWithTruth } from '../../support/excused-runs.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -20,10 +21,13 @@ function suite(bug, known) {
 }
 
 it('a known stale read excuses the runs that it should, by the truth in the simulator', () => {
-  const { counts, wrong } = compareWithTruth(Array.from({ length: 40 }, (_, i) => 45 + i))
+  // In three of these, a write commits during the final reads. In the others, a loss leaves only a faint trace.
+  const rare = [113, 289, 1231, 459, 809, 819]
+  const { counts, wrong } = compareWithTruth([...rare, ...Array.from({ length: 40 }, (_, i) => 45 + i)])
   expect(wrong).toEqual([])
   for (const view of ['versioned', 'plain'])
-    for (const kind of ['visible loss', 'only stale reads']) expect(counts[`${view}: ${kind}`]).toBeGreaterThan(0)
+    for (const kind of ['loss that does not pass', 'only stale reads'])
+      expect(counts[`${view}: ${kind}`]).toBeGreaterThan(0)
 })
 
 it('a suite with known stale reads fails if writes are lost', async () => {
@@ -44,9 +48,12 @@ it.each([
     f === 'read' && answer.type === 'ok' && stale.includes(node) ? { ...answer, value: [0, null] } : answer,
   )
   const judged = finished(`${SURVIVES}:deposed-leader-reads`, { disguise, set: ['reads=serializable'] })
-  const facts = { schema: {}, model: 'versioned-register' }
+  const { facts } = checksOf(judged)
   const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
   expect([kinds.includes('stale-read'), kinds.includes('lost-write')]).toEqual([true, isLost])
+  // A seed whose loss is real keeps its history.
+  const rounds = [...judged.evidence.history.ops()].filter(({ value }) => value?.phase === 'final')
+  expect(rounds).toHaveLength(isLost ? 1 : 2)
 })
 
 it('a gzipped history shows the same loss as the plain one, alone and in its run', async () => {

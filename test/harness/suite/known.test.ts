@@ -12,6 +12,10 @@ const RESULTS = {
   open: { checker: 'b', verdict: 'unknown', reason: 'it gave up', anomalies: [] },
   stale: found({ name: 'stale-read' }),
   partly: { ...found({ name: 'stale-read' }), reason: 'one key is undecided' },
+  renamed: found({ name: 'stale-read', formerName: 'nonlinearizable' }),
+  unnamed: found({ name: 'nonlinearizable' }),
+  gone: found({ name: 'lost-write', formerName: 'nonlinearizable' }),
+  hidden: found({ name: 'lost-update', sentence: 'both won', ops: [3, 4], wasHidden: true }),
   lost: found({ name: 'lost-write', formerName: 'stale-read' }),
 }
 const KNOWN = { 'stale-read': 'see https://bugs.example/a_b.' }
@@ -65,6 +69,20 @@ describe('a known stale read', () => {
       ['expect=invalid', undefined],
     ])
   })
+})
+
+it.each([
+  ['renamed', 'passed'],
+  ['renamed stale', 'failed'],
+  ['gone', 'failed'],
+])('where release 0.4 excused nonlinearizable, a run with the results "%s" has %s', (names, status) => {
+  expect(combine([journal(names, { nonlinearizable: 'a reason' })]).status).toBe(status)
+  expect(combine([withOldFailuresPassed(journal(names), baselineOf('unnamed'))]).status).toBe(status)
+})
+
+it('a failure shows the witness of a hidden anomaly that the baseline does not excuse', () => {
+  const [{ failure }] = withOldFailuresPassed(journal('lost hidden'), baselineOf('lost')).attempts
+  expect(failure.witness).toContain('lost-update: both won (ops 3, 4')
 })
 
 describe('a baseline', () => {
