@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'amqplib'
 import { Kafka, logLevel } from 'kafkajs'
 import { GenericContainer, Wait } from 'testcontainers'
@@ -8,7 +8,10 @@ import { cluster } from '../../../harness/fixture/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
+import { etcd as etcdSystem } from '../../../systems/etcd/system.ts'
+import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 async function oneNode(system, options = {}) {
@@ -36,14 +39,29 @@ describeWithEngine('cluster()', () => {
     expect(status).toBe(1)
   })
 
-  it('leaves nothing behind if its process is killed', async () => {
-    const { stdout, stderr } = runModule(`
+  it(
+    'hits the services of a compose file, and leaves nothing behind if its process is killed',
+    needs(COMPOSE),
+    async () => {
+      const out = temporaryFolder()
+      const entrypoint = [
+        'etcd',
+        '--data-dir=/tmp/db',
+        '--listen-client-urls=http://0.0.0.0:2379',
+        '--advertise-client-urls=http://db:2379',
+      ]
+      const db = { image: imageTag(etcdSystem.image(etcdSystem.versions[0])), entrypoint }
+      writeFileSync(`${out}/compose.json`, JSON.stringify({ services: { db } }))
+      const program = `
       import { cluster } from 'ordeal'
-      const { network } = await cluster('etcd', { nodes: 1, out: '${temporaryFolder()}' })
-      process.stdout.write(network, () => process.kill(process.pid, 'SIGKILL'))`)
-    expect(stdout, stderr).toMatch(/^ordeal-/)
-    await expect.poll(() => networksNamed(stdout), { timeout: 60_000 }).toEqual([])
-  })
+      const { network, pause } = await cluster({ compose: '${out}/compose.json', port: 'db:2379', out: '${out}' })
+      await pause('db')
+      process.stdout.write(network, () => process.kill(process.pid, 'SIGKILL'))`
+      const { stdout, stderr } = runModule(program, withCompose())
+      expect(stdout, stderr).toMatch(/^ordeal-/)
+      await expect.poll(() => networksNamed(stdout), { timeout: 60_000 }).toEqual([])
+    },
+  )
 
   it('has the faults in `uses`, rejects one that is not confirmed, and lets a container join', async () => {
     const etcd = await oneNode('etcd', { uses: ['wall-jump'] })
