@@ -5,8 +5,10 @@ import type { FormAttempts } from '../../reports/form-attempts.ts'
 import type { CaseParts } from '../campaign/case-parts.ts'
 import type { CaseRun } from '../campaign/run-case.ts'
 import type { Case } from '../core/case.ts'
+import type { PreparedAttempt } from '../execute/directed/prepare-attempts.ts'
+import { simulateTry } from '../execute/directed/simulated-attempt.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
-import { type Attempted, checksOf } from '../run/directed/attempt-clients.ts'
+import { checksOf, isFromOutside } from '../run/directed/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { readHistoryFile } from '../run/store/reader.ts'
@@ -18,11 +20,15 @@ export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedR
   return withHiddenAnomalies(record, facts, () => history)
 }
 
-export function withHiddenInForm(form: FormAttempts, attempted: Attempted): FormAttempts {
+export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt): FormAttempts {
   const { shown } = form
   if (shown === undefined) return form
   const facts = { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }
-  const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
+  // Only a rerun has the closing reads that a simulated attempt did not store.
+  const mayBeLonger = attempted.system.runtime === 'sim' && isFromOutside(attempted)
+  const history = () =>
+    (mayBeLonger && simulateTry({ ...attempted, spec: shown.record.plan }).longerHistory) ||
+    readHistoryFile(join(shown.folder, HISTORY_FILE)).history
   return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
 }
 

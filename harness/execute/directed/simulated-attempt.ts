@@ -99,7 +99,7 @@ export function simulateTry(
   prepared: PreparedAttempt,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
-): FinishedAttempt {
+): ReturnType<typeof runSimulatedAttempt> {
   const { scenario, system, spec } = prepared
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system

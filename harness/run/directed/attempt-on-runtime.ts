@@ -41,6 +41,7 @@ import {
   succeed,
 } from '../../contracts/script-steps.ts'
 import { acceptsAnyFunction } from '../../contracts/workload.ts'
+import type { History } from '../../core/history/history.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
@@ -50,6 +51,7 @@ import type { Retrying } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
+import type { Anomaly } from '../../core/verdict.ts'
 import {
   ATTEMPT_DEADLINE_MS,
   type Attempted,
@@ -93,6 +95,8 @@ export type AttemptTrace = {
   readonly retrying: Retrying
   readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
+  /** The history with a second round of closing reads, if those were not recorded and show that the first ones were only stale. */
+  readonly longerHistory?: History | undefined
 }
 
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
@@ -133,23 +137,25 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
   yield* healAndRead(parts, conductor, tell, stops)
-  if (isFromOutside(parts) && load === undefined && object === undefined && seemsToHaveLoss(parts, ops)) {
+  const loss = isFromOutside(parts) && load === undefined && object === undefined && lossIn(parts, ops)
+  let longerHistory: History | undefined
+  if (loss) {
     if (parts.system.runtime === 'sim') withheld = []
     // The final phase begins anew, so that the reads so far prove no loss, even if no write can be committed now.
     conductor.phase('final')
     const members = nodesWithClients(verbs.commands.members, parts.system.roles)
-    yield* runPhase(
-      'the closing reads',
-      conductor.run(readsAfterCommit(members, closingKeys(parts, conductor.keys))),
-      stops,
-    )
-    // A simulated seed keeps its history if the second round only confirms the loss.
-    if (withheld !== undefined && !seemsToHaveLoss(parts, ops)) for (const op of withheld) record(op)
+    const reads = conductor.run(readsAfterCommit(members, closingKeys(parts, conductor.keys)))
+    const isDone = yield* runPhase('the closing reads', reads, withheld ? [] : stops)
+    // A simulated seed keeps its history, unless its own report would wrongly claim a loss.
+    if (withheld !== undefined && isDone && !lossIn(parts, ops)) {
+      if (loss.wasHidden) longerHistory = historyOf(ops)
+      else for (const op of withheld) record(op)
+    }
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
   const reasons = stops.map(({ message }) => message)
-  return { notes, reasons, retrying: stops[0]?.retrying ?? {}, isScriptDone, warnings, conductor }
+  return { notes, reasons, retrying: stops[0]?.retrying ?? {}, isScriptDone, warnings, conductor, longerHistory }
 }
 
 /** A scenario about one system expects each node to be a server, but a compose project may have other services too. */
@@ -340,15 +346,19 @@ function* closingOf(attempted: Attempted, keys: readonly string[], closing: Clos
     else yield* finalReads(key, closing)
 }
 
-/** Returns true if the checkers would report a lost write in a store of registers. */
-function seemsToHaveLoss(attempted: Attempted, ops: readonly Op[]): boolean {
+/** Returns the lost write that the checkers or a suite would report in a store of registers. */
+function lossIn(attempted: Attempted, ops: readonly Op[]): Anomaly | undefined {
   const { checkers, facts } = checksOf(attempted)
-  if (!('write' in facts.schema)) return false
+  if (!('write' in facts.schema)) return undefined
+  const history = historyOf(ops)
+  const { results } = withHiddenAnomalies({ results: compose(checkers, history, facts) }, facts, () => history)
+  return results.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === 'lost-write')
+}
+
+function historyOf(ops: readonly Op[]): History {
   const builder = new HistoryBuilder()
   for (const op of ops) builder.add(op)
-  const history = builder.finish()
-  const { results } = withHiddenAnomalies({ results: compose(checkers, history, facts) }, facts, () => history)
-  return results.some(({ anomalies }) => anomalies.some(({ name }) => name === 'lost-write'))
+  return builder.finish()
 }
 
 /**

@@ -14,7 +14,7 @@ import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import type { Attempted } from './attempt-clients.ts'
 import { writeAttempt, writeSpec } from './attempt-files.ts'
-import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
+import { type AttemptTrace, runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import type { FinishedAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
@@ -37,13 +37,15 @@ const NOTHING: RaftEvidence = { members: [], atRest: false }
  * Runs a directed scenario once on the simulated cluster, and returns its history and logs for judging. Throws
  * PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation stalls.
  */
-export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
+export function runSimulatedAttempt(
+  parts: SimulatedAttemptParts,
+): FinishedAttempt & Pick<AttemptTrace, 'longerHistory'> {
   const { scenario, system, spec, cluster, logged } = parts
   const seed = Random.stream(spec.seed ?? 0, `script ${spec.attempt}`).integer(0, 2 ** 31 - 1)
   const builder = new HistoryBuilder()
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, retrying, isScriptDone, warnings, conductor } = runtime.run(
+  const { notes, reasons, retrying, isScriptDone, warnings, conductor, longerHistory } = runtime.run(
     runAttemptOnRuntime({
       scenario,
       system,
@@ -77,6 +79,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
+    ...(longerHistory && { longerHistory }),
   }
 }
 

@@ -6,6 +6,7 @@ import { withHiddenAnomalies } from '../../../checkers/compose.ts'
 import { kindsOf } from '../../../harness/core/results/expectation.ts'
 import { checksOf } from '../../../harness/run/directed/attempt-clients.ts'
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
+import { cellRunner } from '../../../harness/suite/cell-runner.ts'
 import { compareWithTruth } from '../../support/excused-runs.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { answering, finished, SURVIVES } from '../directed/outside/attempts.ts'
@@ -49,11 +50,24 @@ it.each([
   )
   const judged = finished(`${SURVIVES}:deposed-leader-reads`, { disguise, set: ['reads=serializable'] })
   const { facts } = checksOf(judged)
-  const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
+  const kinds = kindsOf(
+    withHiddenAnomalies(recordOf(judged), facts, () => judged.longerHistory ?? judged.evidence.history),
+  )
   expect([kinds.includes('stale-read'), kinds.includes('lost-write')]).toEqual([true, isLost])
-  // A seed whose loss is real keeps its history.
+  // The seed keeps its history, since its own report claims no loss.
   const rounds = [...judged.evidence.history.ops()].filter(({ value }) => value?.phase === 'final')
-  expect(rounds).toHaveLength(isLost ? 1 : 2)
+  expect(rounds).toHaveLength(1)
+})
+
+it('a scenario with known stale reads passes although its closing read is stale', async () => {
+  const known = { 'stale-read': 'local reads', 'first-read-has-write': 'local reads' }
+  const cell = await cellRunner({
+    system: 'raft-kv',
+    scenario: `${SURVIVES}:first-read`,
+    settings: { reads: 'serializable' },
+    known,
+  })
+  expect(await cell.run(2, { out: temporaryFolder() })).toMatchObject({ verdict: 'invalid', status: 'passed' })
 })
 
 it('a gzipped history shows the same loss as the plain one, alone and in its run', async () => {
