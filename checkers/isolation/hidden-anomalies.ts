@@ -1,6 +1,6 @@
 /**
  * Finds the anomalies behind the one that the checker reports, by taking each out of the history and checking the rest. Leaving out
- * reads, or all statements on a key, cannot create a violation.
+ * reads cannot create a violation.
  */
 import { type Anomaly, checkIsolation, type Guarantee, type History } from 'isolation-ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
@@ -8,6 +8,9 @@ import { LOSS_UNDECIDED, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { anomalyName } from './anomalies.ts'
 import { judgeTransactions } from './judge.ts'
 
+/** A frequent anomaly is first taken out of groups of this many transactions, and then out of larger ones. */
+const NEIGHBOURS_MIN = 32
+const STEPS_PER_NEIGHBOUR = 2_000
 /** The limit on the transactions that all rounds check together. */
 const TRANSACTIONS_MAX = 1_000_000
 
@@ -26,44 +29,56 @@ export function hiddenInTransactions(
   }
   const found = new Map<string, Anomaly>()
   let left = TRANSACTIONS_MAX
-  const judged = (part: History) => {
+  const judged = (part: History, steps = DEFAULT_BUDGET.steps) => {
     left -= part.length
-    return judgeTransactions(part, asked, DEFAULT_BUDGET)
+    return judgeTransactions(part, asked, { ...DEFAULT_BUDGET, steps })
   }
   const setAside = new Set<number>()
-  const rest = () => withoutReads(history, (txn) => setAside.has(txn))
-  /** Sets aside further anomalies of the names found so far. Checking only a few keys makes that cheap. */
-  function thinOut(keys: Anomaly['keys']): void {
-    const part = rest()
-      .map((each, txn) => ({ ...each, txn, ops: each.ops.filter(([, key]) => keys.includes(key)) }))
-      .filter(({ ops }) => ops.length > 0)
-    const inHistory = (at: number) => part[at]?.txn as number
+  const writers = writersIn(history)
+  /** Sets aside further anomalies of the names found so far. It checks only a few neighbours and the writes that they read, which is cheap. */
+  function thinOut(from: number, size: number): void {
+    const near = history.slice(from, from + size).flatMap((each, at) => [from + at, ...writers(each)])
+    const txns = [...new Set(near)].sort((a, b) => a - b)
+    const part = txns.flatMap((txn) => history[txn] ?? [])
+    const isMuted = (txn = -1) => txn < from || txn >= from + size || setAside.has(txn)
     for (let before = -1; left > 0 && before < setAside.size; ) {
       before = setAside.size
-      const {
-        verdict,
-        anomalies: [anomaly],
-      } = judged(withoutReads(part, (at) => setAside.has(inHistory(at))))
-      if (verdict !== 'invalid' || anomaly === undefined || !found.has(anomalyName(anomaly))) return
-      for (const at of anomaly.transactions) setAside.add(inHistory(at))
+      const rest = withoutReads(part, (at) => isMuted(txns[at]))
+      const steps = STEPS_PER_NEIGHBOUR * size
+      if (checkIsolation(rest, { ...asked, ...DEFAULT_BUDGET, steps }).verdict !== 'violated') return
+      const [anomaly] = judged(rest, steps).anomalies
+      if (anomaly === undefined || !found.has(anomalyName(anomaly))) return
+      for (const at of anomaly.transactions) setAside.add(txns[at] as number)
     }
   }
+  let size = NEIGHBOURS_MIN
   for (let before = -1; left > 0 && before < setAside.size; ) {
     before = setAside.size
-    const {
-      verdict,
-      anomalies: [anomaly],
-      undecided,
-    } = judged(rest())
+    const { verdict, anomalies, undecided } = judged(withoutReads(history, (txn) => setAside.has(txn)))
+    const [anomaly] = anomalies
     if (verdict === 'unknown' && undecided.length > 0) break
     if (verdict !== 'invalid' || anomaly === undefined) return { found: [...found.values()] }
     for (const txn of anomaly.transactions) setAside.add(txn)
-    if (found.has(anomalyName(anomaly))) thinOut(anomaly.keys)
-    else found.set(anomalyName(anomaly), anomaly)
+    if (!found.has(anomalyName(anomaly))) {
+      found.set(anomalyName(anomaly), anomaly)
+      size = NEIGHBOURS_MIN
+    } else if (size < history.length) {
+      for (let from = 0; from < history.length; from += size / 2) thinOut(from, size)
+      size *= 4
+    }
   }
   return { found: [...found.values()], doubt: SEARCH_UNFINISHED }
 }
 
 function withoutReads(history: History, isChosen: (txn: number) => boolean): History {
   return history.map((each, txn) => (isChosen(txn) ? { ...each, ops: each.ops.filter(([f]) => f !== 'r') } : each))
+}
+
+/** Returns a function that lists the transactions whose writes a given one read. */
+function writersIn(history: History): (reader: History[number]) => readonly number[] {
+  const writers = new Map<string, number>()
+  for (const [txn, { ops }] of history.entries())
+    for (const [f, key, value] of ops) if (f !== 'r') writers.set(`${key} ${value}`, txn)
+  return ({ ops }) =>
+    ops.flatMap(([, key, value]) => [value].flat().flatMap((each) => writers.get(`${key} ${each}`) ?? []))
 }
