@@ -5,7 +5,7 @@
 import type { History } from '../harness/core/history/history.ts'
 import { isPhaseOp } from '../harness/core/history/op.ts'
 import type { Json } from '../harness/core/json.ts'
-import { acknowledgedBy } from './acknowledged-writes/sweep.ts'
+import { acknowledgedBy } from './register-values.ts'
 
 /** A read or a write of a register. `end` is Infinity if it got no answer. */
 type Access = {

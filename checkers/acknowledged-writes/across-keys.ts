@@ -5,7 +5,8 @@
 import { type History, OP_TYPES } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
-import { type Acknowledged, acknowledgedBy, observedBy } from './sweep.ts'
+import { acknowledgedBy, observedBy } from '../register-values.ts'
+import type { Acknowledged } from './sweep.ts'
 
 /** A revision that a write got, or that a read or a refused compare-and-set saw. */
 type Version = Acknowledged & { readonly key: string | undefined; readonly isWrite: boolean }

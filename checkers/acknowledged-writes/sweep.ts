@@ -5,6 +5,7 @@
  */
 import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { acknowledgedBy, observedBy, replacedBy, writtenBy } from '../register-values.ts'
 
 /**
  * The highest revision of a key that was acknowledged so far, and the invocation index of the operation that created
@@ -152,47 +153,4 @@ export function sawValueOf({ columns }: History, reader: number, writer: number)
   const nameAt = (index: number) => functions[f[index] as number] as string
   const seen = observedBy(nameAt(reader), value[pair[reader] as number] as Json)
   return seen?.[1] === writtenBy(nameAt(writer), value[writer] as Json)
-}
-
-// The functions below extract what an operation on a versioned register wrote or saw. The values have the shapes that
-// harness/workloads/register-schema.ts defines.
-
-type Version = readonly [revision: number, value: Json]
-
-/** Returns the value that an invocation tries to write, or undefined if it writes nothing. */
-function writtenBy(f: string, invoked: Json): Json | undefined {
-  if (f === 'write') return invoked
-  return f === 'cas' && Array.isArray(invoked) ? (invoked[1] as Json) : undefined
-}
-
-/**
- * Returns the expected value of a compare-and-set, which it has seen if it was applied. Returns undefined for other
- * functions.
- */
-function replacedBy(f: string, invoked: Json): Json | undefined {
-  return f === 'cas' && Array.isArray(invoked) ? (invoked[0] as Json) : undefined
-}
-
-/** Returns the revision that an ok write or an applied compare-and-set created. */
-export function acknowledgedBy(f: string, completed: Json): number | undefined {
-  if (f === 'write') return versionIn(completed)?.[0]
-  if (f !== 'cas' || !isObject(completed) || completed['applied'] !== true) return undefined
-  const revision = completed['revision']
-  return typeof revision === 'number' ? revision : undefined
-}
-
-/** Returns the version that an ok read or a refused compare-and-set saw. */
-export function observedBy(f: string, completed: Json): Version | undefined {
-  if (f === 'read') return versionIn(completed)
-  return f === 'cas' && isObject(completed) && completed['applied'] === false ? versionIn(completed['seen']) : undefined
-}
-
-function versionIn(pair: Json | undefined): Version | undefined {
-  return Array.isArray(pair) && pair.length === 2 && typeof pair[0] === 'number'
-    ? (pair as unknown as Version)
-    : undefined
-}
-
-function isObject(value: Json): value is { readonly [name: string]: Json } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
