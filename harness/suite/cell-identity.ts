@@ -9,7 +9,7 @@ import { hasFields } from './cell-options.ts'
 
 /** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
 export function identityOfRun({ scenario, system, workload }: ResolvedScenario): CellIdentity {
-  const { version, upgradeTo, image, nodes, roles, attached, nemeses, plans } = scenario
+  const { version, upgradeTo, image, nodes, roles, attached, nemeses, plans, producers } = scenario
   const { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace } = scenario
   // Settings with their default are left out, because some defaults depend on the time, and releases add settings.
   const table = optionsOfRun(system, workload)
@@ -17,7 +17,7 @@ export function identityOfRun({ scenario, system, workload }: ResolvedScenario):
   const settings = only(scenario.settings, (name, value) => value !== table[name]?.default && value !== ofLength[name])
   const cluster = { system: system.name, version, upgradeTo, image, nodes, roles, attached, settings }
   return identityOf(
-    { ...cluster, workload: workload.name, nemeses: nemeses.map(digestOf).sort(), plans },
+    { ...cluster, workload: workload.name, nemeses: nemeses.map(digestOf).sort(), plans, producers },
     { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace },
   )
 }

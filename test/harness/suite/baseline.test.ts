@@ -33,6 +33,8 @@ it.each([
   [[A], [{ nodes: 5 }], '-'],
   [[A], [{ nemesis: 'pause' }], '-'],
   [[A], [{ settings: { reads: 'serializable' } }], '-'],
+  [[{ ...A, system: 'kafka', client: 'cat' }], [{ system: 'kafka', client: 'cat' }], 'a'],
+  [[{ ...A, system: 'kafka', client: 'cat' }], [{ system: 'kafka', client: 'tee' }], '-'],
   [[A], [B, A], '- a'],
   [[A], [B, C], '- -'],
   [[A, B], [C], '-'],
