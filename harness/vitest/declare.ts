@@ -33,7 +33,7 @@ export function declareAtCaller(helper: (...given: never[]) => void, declare: (t
 export function refuseBody(helper: string, options: unknown, further: readonly unknown[]): void {
   if ([options, ...further].some((argument) => typeof argument === 'function'))
     throw new UsageError('BAD_OPTION', `${helper} takes no test body, so this function would never run`, {
-      hint: "For assertions of your own, write an ordinary test() that awaits run() from 'ordeal', and check its record.",
+      hint: "For assertions of your own, write an ordinary test() that awaits run() or cluster() from 'ordeal'.",
     })
   if (further.some((argument) => argument !== undefined))
     printLine(`warning: ${helper} takes only a name and options, and ignores further arguments such as a timeout`)
