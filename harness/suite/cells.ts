@@ -5,8 +5,9 @@
 
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
-import { rowsIn } from '../core/option-rows.ts'
+import { ROWS, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
+import { LITERAL } from '../core/recognise-secrets.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
 import { takesAnyCluster } from '../execute/directed/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
@@ -149,20 +150,25 @@ function without(product: readonly Entry[], excluded: readonly Entry[], common: 
 }
 
 /**
- * Returns a function that hides the secrets in `env`, because cell names are printed and stored. It numbers the values of
- * each variable, since a hash would let anybody test guesses.
+ * Returns a function that hides the secrets in `env` and in commands, because cell names are printed and stored. It numbers
+ * the secrets of each variable or option, since a hash would let anybody test guesses.
  */
 function newMask(): Mask {
   const seen = new Map<string, readonly string[]>()
   const hidden = (name: string, value: string): string => {
-    if (!isPrivateVariable(name, value)) return value
     const values = [...new Set(seen.get(name)).add(value)]
     seen.set(name, values)
     return `hidden-${values.indexOf(value) + 1}`
   }
+  const maskVariable = (name: string, value: string) => (isPrivateVariable(name, value) ? hidden(name, value) : value)
+  const maskOption = (name: string, value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((each) => maskOption(name, each))
+    if (typeof value !== 'string' || !ROWS.some(({ key, trust }) => key === name && trust === 'command')) return value
+    return value.replace(LITERAL, (secret) => (secret.includes('{secret:') ? secret : hidden(name, secret)))
+  }
   return ({ env = {}, ...others }) => ({
-    ...others,
-    env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, hidden(name, String(value))])),
+    ...Object.fromEntries(Object.entries(others).map(([name, value]) => [name, maskOption(name, value)])),
+    env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, maskVariable(name, String(value))])),
   })
 }
 

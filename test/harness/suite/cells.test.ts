@@ -27,6 +27,18 @@ describe('the cells of a suite', () => {
     expect(() => expandSuite({ matrix, exclude: [{ env: { DB_PASSWORD: 'third' } }] })).toThrow('DB_PASSWORD=hidden-')
   })
 
+  it('have different names without the secrets in their commands', () => {
+    const matrix = { producer: ['./p sasl.password=first', './p sasl.password=second', './p --token {secret:T}'] }
+    const { cells } = expandSuite({ matrix, include: [{ client: './c amqp://me:first@host' }] })
+    expect(cells.map(({ name }) => name)).toEqual([
+      'producer=./p sasl.password=hidden-1',
+      'producer=./p sasl.password=hidden-2',
+      'producer=./p --token {secret:T}',
+      'client=./c amqp://me:hidden-1@host',
+    ])
+    expect(cells[3]?.options.client).toBe('./c amqp://me:first@host')
+  })
+
   it('are the combinations of the matrix, minus the excluded cells, plus the included ones', () => {
     const { cells } = expandSuite({
       time: '1s',
