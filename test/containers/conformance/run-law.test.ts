@@ -9,7 +9,7 @@ import { describeWithEngine } from '../engine-gate.ts'
 
 const REAL = SYSTEMS.filter((system) => system.runtime === 'containers' && system.versions.length > 0)
 
-/** The run cuts off a node and then kills it. If that node leads the queue, RabbitMQ's default version meets rabbitmq/ra#508. */
+/** If the killed node leads the queue, RabbitMQ's default version meets rabbitmq/ra#508. */
 const VERSIONS = { rabbitmq: '4.2.5' }
 
 describeWithEngine('a short run of a real system’s own workload under kills and partitions', () => {

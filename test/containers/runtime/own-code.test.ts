@@ -13,6 +13,7 @@ import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
 import { describeWithEngine } from '../engine-gate.ts'
+import { useOwnHostName } from '../own-host-name.ts'
 
 async function oneNode(system, options = {}) {
   const started = await cluster(system, { nodes: 1, out: temporaryFolder(), onMessage: () => {}, ...options })
@@ -29,10 +30,13 @@ async function networksNamed(name) {
   return (await connectEngine()).docker.listNetworks({ filters: { name: [name] } })
 }
 
+useOwnHostName('own-code')
+
 describeWithEngine('cluster()', () => {
   it("finds the stale read of the guide's example, under node:test and through the tunnel", () => {
     const example = readFileSync('docs/examples/own-code/etcd.test.js', 'utf8')
       .replace("'vitest'", "'node:test'")
+      .replace("timeout: '2s'", "timeout: '30s'") // The read is stale only if the write was acknowledged before it.
       .replace('signal: t.signal', `$&, out: '${temporaryFolder()}'`)
     const { status, stdout, stderr } = runModule(example, { ORDEAL_TUNNEL: 'always' })
     expect(stdout, stderr).toMatch(/by a stale-read.*report\.html/s)
@@ -86,7 +90,11 @@ describeWithEngine('cluster()', () => {
     const client = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING })
     const [admin, producer] = [client.admin(), client.producer()]
     await Promise.all([admin.connect(), producer.connect()])
-    await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 2 }], waitForLeaders: false })
+    await admin.createTopics({
+      topics: [{ topic: 'orders', numPartitions: 2 }],
+      waitForLeaders: false,
+      timeout: 25_000,
+    })
     expect(await kafka.choose({ leaderOf: 'orders', partition: 1 })).toMatchObject({ node: 'n1' })
     const orders = kafka.messages('orders', { consumer: false, timeout: '1m', idOf: (body) => JSON.parse(body).id })
     for (const id of [0, 1])
