@@ -7,6 +7,7 @@ import { doubtOf } from '../total-queue/settled.ts'
 export type Send = {
   readonly message: number
   readonly invocation: number
+  readonly completion: number
   readonly isControl: boolean
   /** `late` is an acknowledgement that came after the deadline. */
   outcome: 'ok' | 'late' | 'fail' | 'info'
@@ -43,7 +44,7 @@ export function producerHistories(history: History): readonly ProducerHistory[] 
       if (f === CONTROL || PRODUCER_SENDS.includes(f)) {
         const message = columns.value[invocation] as number
         const offset = Array.isArray(answer) ? answer[0] : null
-        sends.set(message, { message, invocation, isControl: f === CONTROL, outcome, offset })
+        sends.set(message, { message, invocation, completion, isControl: f === CONTROL, outcome, offset })
       } else if (outcome === 'ok' && f === LATE_ACKS) noteLateAcks(sends, answer as readonly Placed[])
       else if (outcome === 'ok' && f === 'poll') {
         const polled = answer as Polled

@@ -145,10 +145,27 @@ function causeOfLoss(own: Damage, { lost, acknowledged }: Damage): string {
   const advice = own.lost.some(({ offset }) => offset !== null && offset > 0)
     ? 'A lost message had got an offset, so check that the producer waits for all replicas.'
     : 'Check that the producer waits for the broker’s acks or confirms.'
-  const lastLoss = own.lost.at(-1)?.invocation ?? 0
-  if (!acknowledged.some(({ invocation }) => invocation < lastLoss))
-    return `The producer or the broker may be at fault. ${advice}`
-  return `This points to the producer: the broker kept all ${acknowledged.length} messages that it confirmed to ordeal’s own client. ${advice}`
+  if (!hasControlWithinLoss(own, acknowledged)) return `The producer or the broker may be at fault. ${advice}`
+  const evidence = `the broker kept all ${acknowledged.length} messages that it confirmed to ordeal’s own client`
+  return `This points to the producer: ${evidence}, even during the loss. ${advice}`
+}
+
+/**
+ * A broker's short loss may fall between two control messages. So a control speaks for the broker only if it was sent and
+ * confirmed within an unbroken series of lost messages. All lists are in the order of invocation.
+ */
+function hasControlWithinLoss(own: Damage, controls: readonly Send[]): boolean {
+  const lost = new Set(own.lost)
+  let first: Send | undefined
+  let next = 0
+  for (const send of own.acknowledged) {
+    if (!lost.has(send)) first = undefined
+    else if (send.outcome === 'ok') first ??= send
+    if (first === undefined) continue
+    while ((controls[next]?.invocation ?? Infinity) < first.completion) next += 1
+    if ((controls[next]?.completion ?? Infinity) < send.invocation) return true
+  }
+  return false
 }
 
 function duplicateOf(key: string, own: Damage, control: Damage): Finding | undefined {
