@@ -6,8 +6,10 @@
 import { faultFamily } from '../../../nemesis/index.ts'
 import type { KeptTry, Tries } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
+import { ProcessLog } from '../../command-client/process-log.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { CLIENT_LOGS } from '../../core/results/client-record.ts'
 import { isRetried, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
@@ -83,14 +85,17 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
 
   // 2. Start the cluster, run the script on it, and remove it whatever happens.
   const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, signal }
-  const forRecord = { startedAt, versions: ownVersions(), replay: replayOf(spec), warnings }
+  const log = new ProcessLog(store.path(CLIENT_LOGS))
+  const clientWarnings = () => crashWarnings(log)
+  const forRecord = { startedAt, versions: ownVersions(), replay: replayOf(spec), warnings, clientWarnings }
   let cluster: AsyncCluster | undefined
   try {
     onStep('starting')
     const beganMs = performance.now()
     cluster = await servers.start(store.directory)
     const startMs = Math.round(performance.now() - beganMs)
-    await runContainerAttempt({ ...parts, ...forRecord, startMs, monotonicNs: process.hrtime.bigint }, cluster)
+    const logged = withLoggedClients(cluster, log)
+    await runContainerAttempt({ ...parts, ...forRecord, startMs, monotonicNs: process.hrtime.bigint }, logged)
   } finally {
     if (cluster !== undefined) onStep('removing the cluster')
     await tearDown({ store }, cluster)
@@ -101,4 +106,16 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history), observer)
   return { record, folder: displayPath(store.directory) }
+}
+
+function withLoggedClients(cluster: AsyncCluster, log: ProcessLog): AsyncCluster {
+  return { ...cluster, open: (node, purpose) => log.follow(node, cluster.open(node, purpose)) }
+}
+
+/** Replacements are not reported, since a script opens and closes clients as it likes. */
+function crashWarnings({ crashes, processes }: ProcessLog): readonly string[] {
+  if (crashes.length === 0) return []
+  return [
+    `${crashes.length} of ${processes} client processes crashed. Their stderr is in the folder ${CLIENT_LOGS}/ of the try.`,
+  ]
 }

@@ -23,6 +23,8 @@ export type ContainerAttemptParts = Attempted & {
   readonly canDelay?: boolean
   /** The warnings that are known before the attempt. */
   readonly warnings?: readonly string[]
+  /** Returns the warnings about client programs, once the script has ended. */
+  readonly clientWarnings?: () => readonly string[]
   /** This function reads the machine's monotonic clock, in nanoseconds. */
   readonly monotonicNs: () => bigint
   readonly onStep?: (text: string) => void
@@ -62,7 +64,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   onStep('collecting evidence')
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
   conductor.assertNoBreach()
-  const warnings = [...script.warnings, ...(parts.warnings ?? [])]
+  const warnings = [...script.warnings, ...(parts.warnings ?? []), ...(parts.clientWarnings?.() ?? [])]
   const facts: AttemptFacts = {
     startedAt: parts.startedAt.toISOString(),
     versions: { ...parts.versions, ...cluster.versions },

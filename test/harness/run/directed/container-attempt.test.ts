@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { CommandClient } from '../../../../harness/command-client/command-client.ts'
 import {
   type DirectedScenario,
   NotReached,
@@ -99,6 +100,18 @@ describe('the tries of an attempt', () => {
     const cluster = { ...scriptCluster(3), leaderProblem: () => Promise.reject(new Error('no engine')) }
     await expect(attempt(scenario(sampleScript), cluster)).rejects.toThrow('no engine')
     expect([cluster.stopped(), startServers.mock.calls.length]).toEqual([true, 1])
+  })
+
+  it('keep the stderr of client programs, and count their crashes', async () => {
+    const cluster = scriptCluster(3)
+    const programs = [new CommandClient(['sh', '-c', 'read line; echo broken >&2; exit 7'], process.env, '')]
+    const open = (node) => programs.pop() ?? cluster.open(node)
+    const reading = scenario(function* () {
+      yield* succeed('n1', { f: 'read', key: 'k', value: null }, 5_000)
+    })
+    const { record, directory } = await attempt(reading, { ...cluster, open })
+    expect(record.warnings).toEqual([expect.stringContaining('1 of 1 client processes crashed')])
+    expect(readFileSync(join(directory, 'clients/n1.log'), 'utf8')).toContain('broken')
   })
 
   it('say if a clock fault may have missed its node', async () => {
