@@ -31,6 +31,7 @@ export class ClientObserver implements ObserverOfClients {
   readonly #run: ObservedRun
   readonly #limitMs: number
   readonly #kept = new Map<KeptClient, string>()
+  #hasMoved = false
   #recoveredNs: number | undefined
   #findings: readonly Finding[] | undefined
 
@@ -46,7 +47,8 @@ export class ClientObserver implements ObserverOfClients {
       const openControl = () => this.log.follow(node, cluster.open(node), true)
       if (purpose === 'probe') return openControl()
       const client = this.log.follow(node, cluster.open(node))
-      return this.#run.scenario.keepsClients ? this.keep(node, client, openControl) : client
+      if (!this.#run.scenario.keepsClients) return client
+      return this.keep(node, this.#noticingMoves(cluster, node, client), openControl)
     }
     return { ...cluster, open }
   }
@@ -85,6 +87,19 @@ export class ClientObserver implements ObserverOfClients {
     return { conclude: () => ({ fields, results }) }
   }
 
+  /** A cluster replaces a client whose addresses have changed. The log sees that only if the client is a program. */
+  #noticingMoves(cluster: AsyncCluster, node: string, client: AsyncClient): AsyncClient {
+    const addresses = () => JSON.stringify(cluster.addresses?.().find(({ name }) => name === node))
+    const first = addresses()
+    return {
+      invoke: (request, deadlineMs) => {
+        this.#hasMoved ||= addresses() !== first
+        return client.invoke(request, deadlineMs)
+      },
+      close: () => client.close(),
+    }
+  }
+
   #sinceRecoveryMs(): number | undefined {
     return this.#recoveredNs === undefined ? undefined : (this.#run.monotonicNs() - this.#recoveredNs) / 1e6
   }
@@ -101,7 +116,8 @@ export class ClientObserver implements ObserverOfClients {
       sentence: `${who(name)} ${crashText(how)}`,
       cause: `Ordeal had not asked the program to end. Its stderr is in the folder ${CLIENT_LOGS}/ of the run.`,
     }))
-    const doubts = replacements > 0 ? ['a client had to be replaced, as happens when a server’s address changes'] : []
+    const wasReplaced = replacements > 0 || this.#hasMoved
+    const doubts = wasReplaced ? ['a client had to be replaced, as happens when a server’s address changes'] : []
     for (const { name, state, trial } of findings) {
       if (trial === undefined) continue
       const sentence = `${who(name)} ${failureText(trial)}`
@@ -125,7 +141,9 @@ function crashText(how: string): string {
   return stderr.length === 0 ? `${ending}` : `${ending}, and its last line on stderr was: ${stderr.at(-1)}`
 }
 
-function failureText({ f, requests, lastError }: Trial): string {
+function failureText({ f, requests, lastError, isEmpty }: Trial): string {
+  if (isEmpty)
+    return `received nothing in its ${requests} '${f}' requests after the recovery, and last answered ok with null`
   const error = lastError ? `. Its last error was: ${hideSecrets(lastError).replace(/\.$/, '')}` : ''
   return `succeeded in none of its ${requests} '${f}' requests after the recovery${error}`
 }

@@ -9,6 +9,8 @@ import { closeClient } from '../../contracts/close-client.ts'
 import type { ClientState } from '../../core/results/client-record.ts'
 
 const CONTROL_INTERVAL_MS = 1_000
+/** These functions remove the element that they return, and answer null if they find none. */
+const TAKES = ['dequeue', 'pop']
 
 export type Keeping = {
   /** The client is stuck once the control has worked for this long without it. */
@@ -25,9 +27,11 @@ export type Trial = {
   /** The client got this many requests after the recovery. */
   requests: number
   lastError?: string | undefined
+  /** The client's last answer was ok with no element. A consumer that has lost its subscription answers so too. */
+  isEmpty?: boolean
   /** The control's next turn. It is set by a request to the client, so that the two alternate. */
   controlDueMs?: number | undefined
-  /** The time of the control's last answer, if that was ok. */
+  /** The time of the control's last answer, if that was a success. */
   controlOkMs?: number | undefined
   brokenMs: number
 }
@@ -37,6 +41,7 @@ export class KeptClient implements AsyncClient {
   readonly #keeping: Keeping
   readonly #trials = new Map<string, Trial>()
   #control: AsyncClient | undefined
+  readonly #closing: Promise<void>[] = []
   #isControlBusy = false
   #hasCrashed = false
 
@@ -71,6 +76,8 @@ export class KeptClient implements AsyncClient {
     this.#trials.set(f, trial)
     if (trial.state === 'worked') trial.state = 'waiting'
     const nowMs = this.#keeping.sinceRecoveryMs()
+    // An idle control could hold prefetched messages, which the final reads would then miss.
+    if (nowMs === undefined && !this.#isControlBusy) this.#closeControl()
     if (nowMs !== undefined && trial.state === 'waiting') {
       if (nowMs >= (trial.controlDueMs ?? Infinity) && !this.#isControlBusy)
         return this.#askControl(trial, request, deadlineMs)
@@ -80,17 +87,29 @@ export class KeptClient implements AsyncClient {
     // This waits beyond the deadline, so a late success counts.
     const completion = await this.#client.invoke(request, deadlineMs)
     this.#note(trial, completion, nowMs !== undefined)
-    return completion
+    const isSuspect =
+      trial.state === 'stuck' || (trial.state === 'waiting' && nowMs === undefined && trial.brokenMs > 0)
+    if (!isSuspect || !tookNothing(f, completion)) return completion
+    // Checkers would conclude from this answer that the remaining messages are lost.
+    const message = 'the client answered null, but it has received nothing since the recovery, while a control has'
+    return { type: 'fail', value, error: { code: 'NOT_RECEIVING', message } }
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#client.close(), this.#control?.close()])
+    await Promise.all([this.#client.close(), this.#control?.close(), ...this.#closing])
   }
 
-  #note(trial: Trial, { type, error }: Completion, isAfterRecovery: boolean): void {
+  #closeControl(): void {
+    if (this.#control !== undefined) this.#closing.push(closeClient(this.#control))
+    this.#control = undefined
+  }
+
+  #note(trial: Trial, completion: Completion, isAfterRecovery: boolean): void {
+    const { type, error } = completion
     if (error?.code === CLIENT_DIED) this.#hasCrashed = true
     if (trial.state !== 'waiting') return
-    if (type !== 'ok') trial.lastError = error?.message
+    trial.isEmpty = tookNothing(trial.f, completion)
+    if (type !== 'ok' || trial.isEmpty) trial.lastError = error?.message
     else if (isAfterRecovery) trial.state = 'recovered'
     else {
       // A client that is still working through older requests is slow, and not stuck.
@@ -100,22 +119,30 @@ export class KeptClient implements AsyncClient {
     }
   }
 
-  /** The history gets an unknown outcome, because the answer belongs to another session than the client's. */
+  /**
+   * The history gets an unknown outcome, because the answer belongs to another session than the client's. A dequeue or pop keeps
+   * its outcome, since the element that it took would otherwise be missing.
+   */
   async #askControl(trial: Trial, request: ClientRequest, deadlineMs: number): Promise<Completion> {
     this.#control ??= this.#keeping.openControl()
     this.#isControlBusy = true
-    const { type } = await this.#control.invoke(request, deadlineMs)
+    const answer = await this.#control.invoke(request, deadlineMs)
+    const { type } = answer
+    const hasWorked = type === 'ok' && !tookNothing(trial.f, answer)
     const nowMs = this.#keeping.sinceRecoveryMs() ?? 0
-    if (type === 'ok') trial.brokenMs += nowMs - (trial.controlOkMs ?? nowMs)
-    else {
-      await closeClient(this.#control)
-      this.#control = undefined
-    }
+    if (hasWorked) trial.brokenMs += nowMs - (trial.controlOkMs ?? nowMs)
+    if (type !== 'ok') this.#closeControl()
     this.#isControlBusy = false
     trial.controlDueMs = undefined
-    trial.controlOkMs = type === 'ok' ? nowMs : undefined
+    trial.controlOkMs = hasWorked ? nowMs : undefined
     if (trial.state === 'waiting' && trial.brokenMs >= this.#keeping.limitMs) trial.state = 'stuck'
+    const isTake = TAKES.includes(trial.f)
+    if (isTake && type === 'ok') return answer
     const message = `a control got this request in place of the client, and answered ${type}`
-    return { type: 'info', value: request.value, error: { code: 'CONTROL', message } }
+    return { type: isTake ? type : 'info', value: request.value, error: { code: 'CONTROL', message } }
   }
+}
+
+function tookNothing(f: string, { type, value }: Completion): boolean {
+  return TAKES.includes(f) && type === 'ok' && value === null
 }

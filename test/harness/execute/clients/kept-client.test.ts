@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { ClientObserver } from '../../../../harness/execute/clients/client-observer.ts'
 import { KeptClient } from '../../../../harness/execute/clients/kept-client.ts'
 
 /** Sends a request every half second, from 10 s before the recovery to 20 s after it. The two functions give the outcomes. */
@@ -47,4 +48,57 @@ describe('a client that is kept alive', () => {
     }
     expect(await stateAfter(slow, works)).toBe('undecided')
   })
+})
+
+describe('a consumer that is kept alive', () => {
+  const [MESSAGE, EMPTY, REFUSED] = [
+    { type: 'ok', value: 7 },
+    { type: 'ok', value: null },
+    { type: 'fail', value: null },
+  ]
+
+  /** Dequeues for 10 s after the recovery, and once more in the final phase. */
+  async function consume(answerAt, controlAnswer) {
+    let nowMs = 0
+    const control = { invoke: async () => controlAnswer, close: vi.fn(async () => {}) }
+    const keeping = { limitMs: 5_000, sinceRecoveryMs: () => nowMs, openControl: () => control }
+    const kept = new KeptClient({ invoke: async () => answerAt(nowMs) }, keeping)
+    const dequeue = () => kept.invoke({ f: 'dequeue', value: null }, 100)
+    const answers = []
+    for (; nowMs < 10_000; nowMs += 500) answers.push(await dequeue())
+    nowMs = undefined
+    return { state: kept.state, answers, final: await dequeue(), control }
+  }
+
+  it.each([MESSAGE, EMPTY, REFUSED])(
+    'records the control’s answer %j, and closes it for the final reads',
+    async (answer) => {
+      const { state, answers, control } = await consume((nowMs) => (nowMs < 3_000 ? REFUSED : MESSAGE), answer)
+      expect([state, answers[2]]).toMatchObject(['recovered', answer])
+      expect(control.close).toHaveBeenCalled()
+    },
+  )
+
+  it('is stuck if only the control gets messages, and cannot report the queue empty', async () => {
+    expect(await consume(() => EMPTY, MESSAGE)).toMatchObject({ state: 'stuck', final: REFUSED })
+  })
+
+  it('is not blamed, and hides no loss, if the control finds the queue empty too', async () => {
+    expect(await consume(() => EMPTY, EMPTY)).toMatchObject({ state: 'undecided', final: EMPTY })
+  })
+})
+
+it.each([
+  ['127.0.0.1', 'valid'],
+  ['127.0.0.2', 'unknown'],
+])('if the server at 127.0.0.1 comes back at %s, a kept TypeScript client is %s', async (address, verdict) => {
+  const node = { name: 'n1', address: '127.0.0.1' }
+  const run = { scenario: { keepsClients: true }, store: { path: (name) => name }, monotonicNs: () => 0 }
+  const observer = new ClientObserver(run)
+  const cluster = { addresses: () => [node], open: () => ({ invoke: async () => ({ type: 'ok' }) }) }
+  const client = observer.observe(cluster).open('n1')
+  node.address = address
+  await client.invoke({ f: 'read', value: null }, 100)
+  expect(observer.awaitsClients()).toBe(false)
+  expect((await observer.finish()).conclude().results).toMatchObject([{ verdict }])
 })
