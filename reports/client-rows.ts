@@ -8,6 +8,7 @@ import {
 } from '../harness/core/results/client-record.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { mergeVerdicts } from '../harness/core/verdict.ts'
+import { WORKLOADS } from '../harness/workloads/index.ts'
 import { keyName } from '../harness/workloads/numbered-keys.ts'
 import { count, counted } from './format.ts'
 import type { Row } from './labelled-rows.ts'
@@ -15,13 +16,14 @@ import { clipped } from './visible.ts'
 
 const COMMAND_LENGTH = 120
 
-/** Returns a row for each producer, and one on the crashes and replacements of all programs. */
+/** Returns a row for each producer, one on the crashes and replacements of all programs, and the workload's caveat. */
 export function clientRows(record: RunRecord): readonly Row[] {
   const { clientPrograms, scenario } = record
   if (clientPrograms === undefined) return []
   const { crashes, replacements } = clientPrograms
   const { producers = [], clientRecoveryMs } = scenario
   const isKept = clientRecoveryMs !== undefined
+  const caveat = WORKLOADS.find(({ name }) => name === scenario.workload)?.caveat
   const parts = [
     `${counted(crashes, 'crash', 'crashes')}, ${counted(replacements, 'replacement')}`,
     ...(isKept ? [`${formatDurationMs(clientRecoveryMs)} to recover`] : []),
@@ -34,6 +36,7 @@ export function clientRows(record: RunRecord): readonly Row[] {
       text: `${clipped(command, COMMAND_LENGTH)}: ${resultOf(record, keyName(i))}`,
     })),
     { label: 'clients', text: parts.join('; ') },
+    ...(caveat === undefined ? [] : [{ label: 'note', text: caveat }]),
   ]
 }
 

@@ -61,6 +61,8 @@ export type SystemFacts = {
    * docs/reference/plain-objects.md.
    */
   readonly plainValues?: true
+  /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/client-programs.md. */
+  readonly hasClientProgram?: true
   readonly options: OptionTable
   /** Describes how the system takes settings and configuration files in the vendor's own format, if it does. */
   readonly configuration?: Configurable

@@ -55,6 +55,8 @@ export type Workload = {
    * only on the other systems. By default it runs on both.
    */
   readonly plainValues?: boolean
+  /** Says what the workload does not check, although the author of a client program might expect it. Reports show it. */
+  readonly caveat?: string
   /**
    * The workload's defaults for the workers per node and the operations per second. Without them the general defaults
    * apply.

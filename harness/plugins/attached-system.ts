@@ -43,6 +43,7 @@ export function attachedSystem(
     })
   return {
     ...systemAt({}),
+    hasClientProgram: true,
     ...(called.length > 0 && {
       open: (node, ...rest) => systemAt(node).open(node, ...rest),
       ready: (node, deadlineMs) => systemAt(node).ready(node, deadlineMs),

@@ -15,7 +15,8 @@ import type { ClientOpener } from './system-definition.ts'
  */
 export function commandClient(command: readonly string[]): ClientOpener {
   const open = servicesClient(command)
-  return (server, folder, _settings, seeds) => open(server, folder, {}, seeds)
+  const opener: ClientOpener = (server, folder, _settings, seeds) => open(server, folder, {}, seeds)
+  return Object.assign(opener, { isProgram: true })
 }
 
 type Targets = { readonly [service: string]: ServerAddress }

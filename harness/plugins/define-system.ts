@@ -200,6 +200,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     functions: functions ?? [],
     ...(functions === undefined && { doesWhatIsAsked: true }),
     plainValues: true,
+    ...('isProgram' in client && { hasClientProgram: true }),
     ...(followsLeader === true && { followsLeader }),
     options: definition.options ?? {},
     promises: definition.promises ?? [],

@@ -8,9 +8,6 @@ import { WORKLOADS, workloadOn } from '../workloads/index.ts'
 export function defaultWorkload(system: System): Workload {
   if (system.usual?.workload !== undefined) return workloadOn(system, system.usual.workload)
   const usual = workloadOn(system, DEFAULTS.workload)
-  // A store's queue is held to linearizability unless the user asks for `queue`, which allows redelivery.
-  const others = WORKLOADS.map(({ name }) =>
-    workloadOn(system, name === 'queue' && system.plainValues ? 'plain-queue' : name),
-  )
+  const others = WORKLOADS.map(({ name }) => workloadOn(system, name))
   return [usual, ...others].find((workload) => unsupported(workload, system) === undefined) ?? usual
 }

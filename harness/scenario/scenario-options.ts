@@ -19,7 +19,7 @@ import { nodesWithClients, type Roles } from '../core/roles.ts'
 import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { familiesWith, type OwnNemeses } from '../plugins/load-nemeses.ts'
 import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.ts'
-import { workloadOn } from '../workloads/index.ts'
+import { workloadOfOption } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { partsWithProducers, withClientRecovery } from './client-options.ts'
@@ -46,7 +46,7 @@ export type RunningCluster = { readonly attached: AttachedCluster; readonly role
 /** Looks up the system and the workload that the options name. `own` holds the fault families of the files that `--nemesis` names. */
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
-  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOn(system, options.workload)
+  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOfOption(system, options.workload)
   return partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer)
 }
 

@@ -64,7 +64,11 @@ export function workloadNamed(name: string): Workload {
  * for example.
  */
 export function workloadOn({ plainValues }: Pick<System, 'plainValues'>, name: string): Workload {
-  if (plainValues === true && name === queue.name) return atLeastOnceQueue
   const plain = plainValues === true ? WORKLOADS.find((candidate) => candidate.name === `plain-${name}`) : undefined
   return plain ?? workloadNamed(name)
+}
+
+/** Resolves the option `--workload`. A client program usually calls a broker, so its `queue` allows redelivery. */
+export function workloadOfOption(system: System, name: string): Workload {
+  return system.hasClientProgram && name === queue.name ? atLeastOnceQueue : workloadOn(system, name)
 }

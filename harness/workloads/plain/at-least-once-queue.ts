@@ -30,6 +30,7 @@ export const atLeastOnceQueue: Workload = {
     },
   },
   plainValues: true,
+  caveat: 'order and duplicates are not checked; --workload plain-queue checks both',
   generator: ({ random }) => source({ random, state: 1, draw }),
   finalGenerator({ settings }) {
     const quietNs = (parseDurationMs(settings?.['quiet'] ?? QUIET) ?? 0) * 1e6

@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
+import { commandClient } from '../../../harness/plugins/command-system-client.ts'
+import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
 import { drawSchedule } from '../../../harness/scenario/check-scenario.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { partsOfOptions } from '../../../harness/scenario/scenario-options.ts'
+import { clientRows } from '../../../reports/client-rows.ts'
 
 const scenarioOf = async (options) => (await loadRunPreparer(options)).prepareOffline(1).scenario
 const KAFKA = { system: 'kafka', client: './p' }
@@ -31,6 +35,24 @@ it('never drops all replies during a kill, since nobody could then see the failo
 
 it('allows redelivery if a client program runs the workload queue', async () => {
   expect((await scenarioOf({ ...OWN, workload: 'queue' })).workload).toBe('at-least-once-queue')
+})
+
+it.each([
+  ['queue', true],
+  ['plain-queue', false],
+])('repeats the workload %s, and says whether it leaves the order unchecked', async (workload, isSaid) => {
+  const scenario = await scenarioOf({ ...OWN, workload })
+  expect((await scenarioOf(replayOptions(scenario))).workload).toBe(scenario.workload)
+  const rows = clientRows({ scenario, clientPrograms: { crashes: 0, replacements: 0 } })
+  expect(rows.some(({ text }) => /order .* not checked.*plain-queue/.test(text))).toBe(isSaid)
+})
+
+it.each([
+  ['plain-queue', 'a function', () => ({})],
+  ['at-least-once-queue', 'a program', commandClient(['./c'])],
+])('runs queue as %s if the client of a definition is %s', (name, _, client) => {
+  const ownSystems = [defineSystem({ name: 'mine', image: 'mine', port: 1, client })]
+  expect(partsOfOptions({ system: 'mine', ownSystems, workload: 'queue' }).workload.name).toBe(name)
 })
 
 it.each([
