@@ -110,7 +110,8 @@ function isOfStore({ node, isSetUp }: Outage): boolean {
 
 function hiddenText(outage: Outage): string {
   return (
-    `from ${(outage.fromNs / 1e9).toFixed(1)} s, the workload’s ${requestText(outage, 's')} went unserved for ${boundsText(outage)}, although probes succeeded. ` +
+    `from ${(outage.fromNs / 1e9).toFixed(1)} s, the workload’s ${requestText(outage, 's')} went unserved for ${boundsText(outage)}, ` +
+    'although probes succeeded. ' +
     'Its keys or its clients may have been stuck, so look at their errors in the report'
   )
 }
@@ -130,7 +131,10 @@ function adviceOn(doubt: Doubt, conditions: Conditions): string {
   if (doubt.isSetUp)
     return 'The workload may still have been setting up its topics, queues or sessions. Raise --max-outage'
   if (!isProbed(doubt, conditions))
-    return 'The run has no probes for these requests, so they show an outage only to within the deadline. Shorten --deadline, or raise --concurrency or --max-outage'
+    return (
+      'The run has no probes for these requests, so they show an outage only to within the deadline. ' +
+      'Shorten --deadline, or raise --concurrency or --max-outage'
+    )
   if ((conditions.clientStartNs ?? 0) > doubt.countedNs / 10)
     return 'A client’s start may hide a part of that time, so make the client start faster, or raise --max-outage'
   return 'Choose a limit that is further from this length'

@@ -141,7 +141,7 @@ const FAULTS = group('Faults:', RUNS, {
   nemesis: option(
     text('faults'),
     `kill:leader,pause or ./plan.yaml, all or none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis}, ` +
-      'and kill:all for real nodes that keep their data; kill,pause for one node)',
+      'and kill:all if real nodes keep data; one node: kill,pause)',
     { trust: 'indirect', common: true },
   ),
   intensity: option(
