@@ -6,6 +6,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
+import { isOwnCode } from '../../harness/core/own-code.ts'
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
@@ -91,8 +92,17 @@ export function banner(
     [expectation(record), stopped(record)],
     diagnosis !== undefined && !isOfOutage && [outageSentences(record), served],
     figures(record, faults),
-    [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record, typed(shrinkCommand(folder)))],
+    isOwnCode(record.scenario)
+      ? repeatOwnCode(record, hasPlanFile)
+      : [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record, typed(shrinkCommand(folder)))],
   ])
+}
+
+/** No command repeats such a run, because only the user's test has its code. */
+function repeatOwnCode(record: RunRecord, hasPlanFile = false): Markup {
+  const seed = html`To repeat the random choices, run your own code again with the seed ${record.scenario.seed}.`
+  const plan = html`<a href="plan.yaml">plan.yaml</a> has these faults. Give it to <code>during()</code>, or to <code>ordeal run --nemesis</code>.`
+  return html`<div class="acting">${note(seed)}${hasPlanFile && hasFaults(record) && note(plan)}</div>`
 }
 
 function replay(command: string): Markup {
