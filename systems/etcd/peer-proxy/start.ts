@@ -94,6 +94,7 @@ class ProxyProcess {
     // `detached` gives the proxy its own session, and so its own share of CPU time. See useBatchScheduling() in main.ts.
     this.#process = fork(entry, [], {
       detached: true,
+      execArgv: [], // A Node option of the user's program, such as --input-type, could keep the proxy from starting.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'json',
     })

@@ -29,7 +29,8 @@ export class Keeper {
     const here = import.meta.url
     const entry = fileURLToPath(new URL(`./keeper-main${here.slice(here.lastIndexOf('.'))}`, here))
     // The keeper is detached (setsid), so that a signal to the terminal's process group does not end it too.
-    const child = fork(entry, [], { detached: true, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
+    // It gets none of the Node options of the user's program, since some, such as --input-type, would keep it from starting.
+    const child = fork(entry, [], { detached: true, execArgv: [], stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
     child.on('error', () => {}) // Ignore the error here, because `watch` reports a keeper process that failed.
     if (child.pid === undefined) throw noKeeper('its process did not start')
     child.unref()
