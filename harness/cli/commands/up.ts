@@ -4,7 +4,7 @@ import { flagsText, quoted, replayOptions } from '../../core/replay-command.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { ordealCommand } from '../../execute/pasteable.ts'
 import { writeReport } from '../../fixture/report.ts'
-import { endpointsOf, exposed, type Servers, startServers } from '../../fixture/servers.ts'
+import { endpointsOf, exposed, type Servers, startTestServers } from '../../fixture/servers.ts'
 import { Session } from '../../fixture/session.ts'
 import { PLAN_FILE } from '../../run/store/store.ts'
 import { undoLater } from '../../runtime/host/cleanup.ts'
@@ -18,9 +18,9 @@ export type UpOptions = ScenarioOptions & { readonly out: string; readonly uses?
 
 export async function up({ out, uses, ...options }: UpOptions): Promise<number> {
   const terminal = openTerminal(() => 'removing the cluster')
-  const wishes = { out, uses: uses?.split(',') ?? [], hasQueues: true } as const
+  const setup = { out, uses: uses?.split(',') ?? [], hasQueues: true } as const
   try {
-    const servers = await startServers(options, wishes, terminal)
+    const servers = await startTestServers(options, setup, terminal)
     terminal.status.clear()
     const session = new Session(servers, `up-${servers.run.system.name}`)
     const end = undoLater(() => save(session, options).finally(servers.cluster.stop))
