@@ -76,7 +76,7 @@ export class Waits {
   }
 }
 
-/** The progress line's text for each stage of a run, shown only if the stage is slow. Stages not listed report their own progress. */
+/** The progress line shows these texts if a stage of the run is slow. The other stages report their own progress. */
 const DOING: { readonly [stage in RunStage]?: string } = {
   images: 'looking for the images',
   start: 'preparing the cluster',
