@@ -177,7 +177,12 @@ function failureIsFinal({ write }: Given): Finding {
         `the client reported the write as failed (“${error?.message ?? error?.code ?? ''}”), but it was committed later`,
         [shown(write)],
       )
-    : proved('the client reported the outcome of the write as unknown', [shown(write)])
+    : proved(
+        type === 'ok'
+          ? 'the write was acknowledged, and is committed'
+          : 'the client reported the outcome of the write as unknown',
+        [shown(write)],
+      )
 }
 
 function appliesOnce({ own: [read] }: Given): Finding {

@@ -3,14 +3,14 @@
  * the follower or its client sends it again without a serial number, the replaced value returns.
  */
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
-import type { Step } from '../../contracts/steps.ts'
+import type { Served, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { listed } from '../../core/listed.ts'
 import { opening } from './leader.ts'
 import { LATER, NEW } from './markers.ts'
 import { outOfReach, succeeds } from './races.ts'
-import { ANSWER_MS, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { ANSWER_MS, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** The write needs about this long to reach the leader's kernel. The pause must end before a follower campaigns. */
 const FORWARDING_MS = 40
@@ -28,8 +28,7 @@ export function* lostAnswer(store: Store): Step<void> {
   const pair = [leader, ...others]
   yield* store.link(pair)
   yield* store.wake('resume', [leader])
-  const reader = yield* visibleCommit(pair, PATIENCE_MS)
-  const { operation, completion } = yield* steps.firstToServe([reader], read(), ANSWER_MS)
+  const { node: reader, operation, completion } = yield* readAfterCommit(pair)
   if (steps.plainValue(completion.value) !== NEW) throw new NotReached(`${leader} did not commit the forwarded write`)
   store.note('write-committed-later', operation)
   store.note('later-write-acknowledged', yield* store.put(reader, write(LATER)))
@@ -43,8 +42,13 @@ export function* lostAnswer(store: Store): Step<void> {
   yield* store.link(rest)
   yield* steps.finish(written)
   store.show('write')
-  yield* store.get('write-applies-once', [yield* visibleCommit(rest, PATIENCE_MS)])
+  store.note('write-applies-once', (yield* readAfterCommit(rest)).operation)
   yield* store.say(`${listed(rest)} elect a leader while the client still waits. The later value stays.`, [
     'write-applies-once',
   ])
+}
+
+/** A stale read would look like a value that has returned, so this reads at a node that shows a newer commit. */
+function* readAfterCommit(among: Nodes): Step<Served> {
+  return yield* steps.firstToServe([yield* visibleCommit(among, PATIENCE_MS)], read(), ANSWER_MS)
 }

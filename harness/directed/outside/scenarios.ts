@@ -8,6 +8,7 @@ import { figure8 } from './figure-8.ts'
 import { lostAnswer } from './forwarded.ts'
 import { lateReplies, longerOlderLog } from './replication.ts'
 import { afterSnapshot } from './snapshot.ts'
+import { leaderStepsDown } from './stepping-down.ts'
 import { Store } from './store.ts'
 import { committedLater, leaderReturns, rollbackThenRestart, rolledBack } from './uncommitted.ts'
 import { raceVotes } from './votes.ts'
@@ -125,6 +126,10 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
         summary: 'the leader and one follower have the write, and that follower wins the next election',
         script: (store) => committedLater(store, 2),
       },
+      'leader-steps-down': optional(
+        'the leader is deposed while its client waits, and the next leader commits the write',
+        leaderStepsDown,
+      ),
     },
   ),
   scenario(

@@ -39,5 +39,6 @@ function control(out) {
 
 export const HAND_WRITTEN_CASES = {
   ...Object.fromEntries(Object.keys(CAUSES).map((mistake) => [`hand-written-${mistake}`, catches(mistake)])),
-  'hand-written-control': control,
+  'correct-hand-written-1': control,
+  'correct-hand-written-2': control,
 }

@@ -53,6 +53,6 @@ export function figuresOf(attempts) {
 }
 
 export function guarantees(args, out) {
-  const { record, seconds } = recorded(`guarantees ${args}`, out)
-  return { ...figuresOf(record.map((tries) => tries.map(summaryOf))), seconds }
+  const { record, status, seconds } = recorded(`guarantees ${args}`, out)
+  return { ...figuresOf(record.map((tries) => tries.map(summaryOf))), exitCode: status, seconds }
 }

@@ -9,7 +9,7 @@ import { formOf } from '../../../../reports/form-attempts.ts'
 import { catcherOf } from '../../../../scripts/outside/catches.ts'
 import { BUGS } from '../../../../systems/raft-kv/bugs/index.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
-import { answering, attempt, refutedIn } from './attempts.ts'
+import { answering, attempt, LATER, refutedIn } from './attempts.ts'
 
 const [KEPT, MAJORITY] = ['committed-write-not-overwritten', 'uncommitted-write-on-majority']
 const PLAIN = ['pre-vote=off', 'check-quorum=off']
@@ -57,6 +57,20 @@ describe('the forms for a hand-written Raft', () => {
         ),
     })
     expect(attempt(`${KEPT}:lost-answer`, { disguise }).stopped).toContain('does not forward writes')
+  })
+
+  it.each([
+    ['is found at a follower', {}, 'held'],
+    ['is not found at a follower', { findValues: () => [] }, 'not reached'],
+  ])('catch a deposed leader that refuses a write which %s', (_, files, outcome) => {
+    const refusing = answering((answer, { value }) =>
+      value === NEW ? { type: 'fail', value, error: { code: 'deposed' } } : answer,
+    )
+    const name = `${LATER}:leader-steps-down`
+    const record = attempt(name, { set: PLAIN, disguise: (real) => ({ ...files, ...refusing(real) }) })
+    expect(refutedIn(record)).toEqual(['failure-is-final'])
+    expect(diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv').causes).toEqual(['unknown-as-failure'])
+    expect(attempt(name, { set: PLAIN, disguise: () => files }).outcome).toBe(outcome)
   })
 
   it('follow slower elections', () => {
