@@ -9,6 +9,11 @@ export const KEPT = { passed: 3, failed: 10, unknown: 10, known: 3 }
 /** The number of a cell's runs of each outcome in this shard so far, and their longest outage. */
 export type Seen = typeof KEPT & { outageNs: number }
 
+export function countRun(seen: Seen, run: JudgedRun): void {
+  seen[outcomeOfRun(run)] += 1
+  seen.outageNs = Math.max(seen.outageNs, outageNsOf(run))
+}
+
 /** `firstShard` has the cell's first run. The cell's folders are dealt in turn from there, as its runs are. */
 export type Keeping = { readonly seen: Seen; readonly shard: Shard; readonly firstShard: number }
 

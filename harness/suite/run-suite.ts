@@ -7,7 +7,7 @@ import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
-import { type JudgedRun, outageNsOf, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
+import { type JudgedRun, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
@@ -15,7 +15,7 @@ import { isSystem } from './cell-options.ts'
 import { GuaranteePages } from './guarantee-pages.ts'
 import { appendToJournal, type JournalEntry } from './journal.ts'
 import type { CellRun } from './judged-run.ts'
-import { isKept, KEPT, type Keeping, type Seen } from './kept-runs.ts'
+import { countRun, isKept, KEPT, type Keeping, type Seen } from './kept-runs.ts'
 import type { Ending, Scheduler, Turn } from './scheduler.ts'
 import { requiredRuns, UNSHARDED } from './shard.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
@@ -36,6 +36,8 @@ export type Execution = ReadySuite & {
   readonly shard?: Shard
   /** Makes a run in another process. It is needed if the scheduler has several jobs. */
   readonly runInJob?: ((task: RunTask, observer: Observer) => Promise<CellRun>) | undefined
+  /** The entries of this shard's lost executions, which had the same first seed. Only what they left open is run. */
+  readonly earlier?: readonly JournalEntry[] | undefined
   /** The folder of the shard's journal and runs. */
   readonly directory: string
   /** The command that runs the suite again, with the options that change its runs. */
@@ -96,11 +98,13 @@ type Abortable = Observer & { readonly signal: AbortSignal }
  * journal file. A cell's images are got just before its first run, and the budget's clock stands still meanwhile.
  */
 export async function runShard(scheduler: Scheduler, execution: Execution, observer: Abortable): Promise<void> {
-  const { cells, budgetMs, directory, shard = UNSHARDED } = execution
+  const { cells, budgetMs, directory, shard = UNSHARDED, earlier = [] } = execution
   const { signal, onMessage = () => {} } = observer
   const budget = new Budget(budgetMs)
   const imagesOf = imageGetter(cells, budget)
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0, known: 0, outageNs: -1 }))
+  for (const entry of earlier) if ('status' in entry) countRun(counts[entry.cell] as Seen, entry)
+  scheduler.skip(earlier.filter((entry) => 'status' in entry || ('error' in entry && !entry.mayRetry)))
   const firstShards = requiredRuns(cells, shard.total).map(([first]) => first?.shard)
   const withPages = { ...execution, pages: new GuaranteePages(directory) }
   const running = new Map<Turn, Promise<unknown>>()
@@ -128,9 +132,8 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     if ('error' in attempt) onMessage(`! ${label}: ${attempt.error.split('\n')[0]}`)
     if (!('status' in attempt)) return
     done += 1
+    countRun(seen, attempt)
     const outcome = outcomeOfRun(attempt)
-    seen[outcome] += 1
-    seen.outageNs = Math.max(seen.outageNs, outageNsOf(attempt))
     if (seen[outcome] <= KEPT[outcome])
       onMessage(`${progressText(label, attempt, execution)}, ${attempt.seconds.toFixed(1)} s`)
   }

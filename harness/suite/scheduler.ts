@@ -36,7 +36,8 @@ export type Ending = 'verdict' | 'environment error' | 'other error'
 type Progress = ScheduledCell & {
   readonly cell: number
   /** The runs that are still due, as a stack with the next run last. */
-  readonly waiting: Pick<Turn, 'seed' | 'errors'>[]
+  waiting: Pick<Turn, 'seed' | 'errors'>[]
+  skipped?: ReadonlySet<number>
   drawn: number
   running: number
   spentMs: number
@@ -89,12 +90,23 @@ export class Scheduler {
     return this.#cells.filter((cell) => this.#hasWork(cell)).map(({ cell }) => cell)
   }
 
+  /** Leaves out the runs that a lost execution of this shard has made, and counts their time as used by their cells. */
+  skip(runs: readonly (Pick<Turn, 'cell' | 'seed'> & { readonly seconds?: number })[]): void {
+    for (const [cell, own] of Map.groupBy(runs, (run) => run.cell)) {
+      const progress = this.#cells[cell] as Progress
+      const skipped = new Set(own.map(({ seed }) => seed))
+      progress.skipped = skipped
+      progress.waiting = progress.waiting.filter(({ seed }) => !skipped.has(seed))
+      progress.spentMs = own.reduce((sum, { seconds = 0 }) => sum + seconds * 1000, 0)
+    }
+  }
+
   /**
    * Returns the next run to make (its cell, seed and start time), or undefined at the end, or if a run must finish first.
    * The start is in the future if all remaining cells are pausing after an error.
    */
   next(nowMs: number): Turn | undefined {
-    const { budgetMs = Number.POSITIVE_INFINITY, shard, firstSeed, jobs = 1 } = this.#options
+    const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1 } = this.#options
     const busy = this.#cells.filter(({ running }) => running > 0)
     if (busy.reduce((sum, { running }) => sum + running, 0) >= jobs) return undefined
     // Runs under way count too, and one that is alone uses the time of all jobs.
@@ -112,7 +124,7 @@ export class Scheduler {
     if (busy.some(({ runsAlone }) => runsAlone || chosen.runsAlone)) return undefined
     chosen.running += 1
     this.#turns += 1
-    const run = chosen.waiting.pop() ?? { seed: drawnSeed(shard, firstSeed, chosen.drawn++), errors: 0 }
+    const run = chosen.waiting.pop() ?? { seed: this.#draw(chosen), errors: 0 }
     return { ...run, cell: chosen.cell, startMs: startOf(chosen) }
   }
 
@@ -135,6 +147,13 @@ export class Scheduler {
     if (ending === 'other error' || errors >= this.#options.retries) return
     progress.waiting.push({ seed, errors: errors + 1 })
     progress.notBeforeMs = nowMs + Math.min(FIRST_PAUSE_MS * 5 ** errors, LONGEST_PAUSE_MS)
+  }
+
+  #draw(progress: Progress): number {
+    for (;;) {
+      const seed = drawnSeed(this.#options.shard, this.#options.firstSeed, progress.drawn++)
+      if (!progress.skipped?.has(seed)) return seed
+    }
   }
 
   #hasWork({ waiting, seeds, errorsInRow }: Progress): boolean {

@@ -67,3 +67,19 @@ it.each([
   expect(messages).toEqual(Array(4).fill(expect.stringContaining('it failed')))
   expect(getImages).toHaveBeenCalledTimes(times)
 })
+
+it('a shard that continues a lost execution makes only the open runs, and counts the folders that were kept', async () => {
+  const passed = { verdict: 'valid', status: 'passed' }
+  const earlier = [passed, passed, { error: 'final' }, { error: 'transient', mayRetry: true }, { cutOff: true }].map(
+    (ending, i) => ({ cell: 0, seed: i + 1, ...ending }),
+  )
+  const isKept = {}
+  const run = async (seed, { keeps }) => {
+    isKept[seed] = keeps(passed)
+    return { seed, ...passed }
+  }
+  const cells = [{ name: 'a', options: {}, system: {}, seeds: [1, 2, 3, 4, 5, 6], leastMs: 0, getImages() {}, run }]
+  const scheduler = new Scheduler(cells, { shard: { index: 1, total: 1 }, retries: 0, firstSeed: 1 })
+  await runShard(scheduler, { cells, earlier, directory: temporaryFolder() }, { signal: new AbortController().signal })
+  expect(isKept).toEqual({ 4: true, 5: false, 6: false })
+})

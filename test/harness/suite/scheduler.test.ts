@@ -71,6 +71,16 @@ describe('the scheduler', () => {
     ).toEqual([seeds, [9]])
   })
 
+  it('continues a lost execution with new seeds, and with the cell that has had less time', () => {
+    const options = { shard: UNSHARDED, budgetMs: 60_000, retries: 0, firstSeed: 1, jobs: 2 }
+    const scheduler = new Scheduler([{ leastMs: 5_000 }, { leastMs: 5_000 }], options)
+    scheduler.skip([0, 0, 1].map((cell, i) => ({ cell, seed: (i % 2) + 1, seconds: 1 })))
+    expect([scheduler.next(0), scheduler.next(0)]).toMatchObject([
+      { cell: 1, seed: 2 },
+      { cell: 0, seed: 3 },
+    ])
+  })
+
   it('retries only within the budget', () => {
     expect(attempted([{ ms: 1, seeds: [1], ending: () => 'environment error' }], { budgetMs: 3000 })).toEqual([[1, 1]])
   })
