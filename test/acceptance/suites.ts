@@ -6,6 +6,7 @@
 import { CASES as aimed } from './aimed.ts'
 import { CASES as allFaults } from './all-faults/cases.ts'
 import { CASES as ciSuites } from './ci-suites/cases.ts'
+import { SIDE_BY_SIDE_CASES } from './ci-suites/side-by-side.ts'
 import { CASES as clockHelper } from './clock-helper/cases.ts'
 import { CASES as clockSkew } from './clock-skew.ts'
 import { CASES as composeFiles } from './compose-files/cases.ts'
@@ -54,7 +55,7 @@ import { CASES as writtenPlans } from './written-plans.ts'
 export const SUITES = {
   aimed,
   'all-faults': allFaults,
-  'ci-suites': ciSuites,
+  'ci-suites': { ...ciSuites, ...SIDE_BY_SIDE_CASES },
   'compose-files': composeFiles,
   'clock-skew': clockSkew,
   'compose-project': composeProject,
