@@ -1,4 +1,5 @@
 /** The entry point of a child process of `--jobs` (see jobs.ts). It removes its cluster and exits when its parent hangs up or dies. */
+import { Worker } from 'node:worker_threads'
 import { dataOf } from '../campaign/pool-message.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -8,6 +9,12 @@ import { endOnErrors, printNotRemoved } from './terminal/interruptible.ts'
 import { tolerateClosedOutput } from './terminal/output.ts'
 
 const PROGRESS_MS = 100
+/** A job has this long to clean up after its parent has died. */
+const ORPHAN_MS = 60_000
+/** A job in an endless loop, such as a plugin's, never sees its parent hang up, and no Ctrl-C reaches it. So a thread ends it. */
+const WATCHDOG = `setInterval(() => {
+  if (process.ppid !== ${process.ppid}) setTimeout(() => process.kill(process.pid, 'SIGKILL'), ${ORPHAN_MS})
+}, 1000)`
 
 let doTask: ((task: unknown, observer: Observer) => Promise<unknown>) | undefined
 let current = { stopping: new AbortController(), runsAtOnce: 1, shownAtMs: 0 }
@@ -20,13 +27,14 @@ const observer: Observer = {
   onBegun: (text) => send({ kind: 'begun', text }),
   onMessage: (text) => send({ kind: 'message', text }),
   onStep: (text) => send({ kind: 'progress', text }),
-  onProgress(text) {
-    if (performance.now() - current.shownAtMs < PROGRESS_MS) return
+  onProgress(text, isUrgent = false) {
+    if (!isUrgent && performance.now() - current.shownAtMs < PROGRESS_MS) return
     current.shownAtMs = performance.now()
-    send({ kind: 'progress', text: text() })
+    send({ kind: 'progress', text: text(), isUrgent })
   },
 }
 
+new Worker(WATCHDOG, { eval: true, execArgv: [] }).unref()
 tolerateClosedOutput()
 endOnErrors()
 undoOnSignals(abort, printNotRemoved)

@@ -9,6 +9,8 @@ import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
+import { removeDeadRuns } from '../runtime/start.ts'
+import { printMessage } from './terminal/output.ts'
 
 /** `module` exports the function `prepareJob`, which takes `args`, and resolves with the function that does a task. */
 type Command = { readonly module: string; readonly args: readonly unknown[] }
@@ -16,7 +18,9 @@ export type JobOrder =
   | (Command & { readonly task: unknown })
   | { readonly runsAtOnce: number }
   | { readonly abort: true }
-export type JobNews = Answer | { readonly kind: 'begun' | 'message' | 'progress'; readonly text: string }
+export type JobNews =
+  | Answer
+  | { readonly kind: 'begun' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 
 /** A child exits with this code if it could not remove its cluster. */
 export const NOT_REMOVED = 75
@@ -31,6 +35,7 @@ class Jobs<Task, Result> {
   readonly #command: Command
   readonly #idle = new Set<ChildProcess>()
   readonly #busy = new Set<ChildProcess>()
+  readonly #ends = new WeakMap<ChildProcess, Promise<string>>()
   readonly #said = new Set<string>()
 
   constructor(command: Command) {
@@ -62,10 +67,10 @@ class Jobs<Task, Result> {
     child.on('message', (news: JobNews) => {
       if ('result' in news) return resolve(news.result as Result)
       if ('error' in news) return reject(errorOf(news.error))
-      const { kind, text } = news
+      const { kind, text, isUrgent } = news
       const [oldest] = this.#busy
       // The one status line follows the oldest task, since it would otherwise flicker.
-      if (kind === 'progress' && child === oldest) onProgress?.(() => `${text} · ${this.#busy.size} running`)
+      if (kind === 'progress' && child === oldest) onProgress?.(() => `${text} · ${this.#busy.size} running`, isUrgent)
       if (kind === 'begun') {
         directory = text
         onBegun?.(text)
@@ -74,14 +79,10 @@ class Jobs<Task, Result> {
         onMessage?.(text)
       }
     })
-    child.on('disconnect', () => {
+    child.on('disconnect', async () => {
+      const message = `the process of a job ${await this.#ends.get(child)}`
       const hint = 'Look for its error above. If there is none, memory may be short, so use fewer --jobs.'
-      reject(
-        finalIfRecorded(
-          new EnvironmentError('WORKER_ENDED', 'the process of a job ended by itself', { hint }),
-          directory,
-        ),
-      )
+      reject(finalIfRecorded(new EnvironmentError('WORKER_ENDED', message, { hint }), directory))
     })
     return promise
   }
@@ -90,12 +91,26 @@ class Jobs<Task, Result> {
     const main = workerModule(import.meta.url, './job-main')
     // The child is detached, so that Ctrl-C reaches only this process, which first writes the reports.
     const child = fork(main, { execArgv: nodeOptionsFor(main), detached: true, serialization: 'advanced' })
-    child.on('error', () => {}) // A message to a child that has ended fails, and `follow` reports that end.
-    const exited = new Promise((resolve) => child.on('exit', resolve)).finally(() => this.#idle.delete(child))
+    const ended = endOf(child)
+    this.#ends.set(child, ended)
+    child.on('exit', () => this.#idle.delete(child))
     undoLater(async () => {
       for (const each of [...this.#idle, ...this.#busy]) if (each.connected) each.disconnect()
-      if ((await exited) === NOT_REMOVED) throw new Error('see the lines above')
+      await ended
+      if (child.exitCode === NOT_REMOVED) throw new Error('see the lines above')
     }, 'what a job has started; remove it with: ordeal clean')
     return child
   }
+}
+
+/** Resolves with the words for how the child ended. If it was killed, its cluster is removed first. */
+async function endOf(child: ChildProcess): Promise<string> {
+  const how = await new Promise<string>((resolve) => {
+    child.on('exit', (code, signal) => resolve(signal ? `was killed by ${signal}` : `ended with exit code ${code}`))
+    // Other errors come from messages to a child that has ended.
+    child.on('error', ({ message }) => child.pid === undefined && resolve(`did not start: ${message}`))
+  })
+  // This fails on a machine without an engine, where there is nothing to remove.
+  if (child.signalCode !== null) await removeDeadRuns(() => {}, printMessage).catch(() => {})
+  return how
 }

@@ -91,9 +91,8 @@ async function* realForms(
   const { repeat, out, stopOnViolation, jobs = 1, attemptInJob = executeAttempt } = options
   const checked = new Set<string>()
   const running = new Map<Promise<Tries>, OpenForm>()
-  const isStopped = ({ attempts }: OpenForm) =>
-    stopOnViolation && attempts.some((tries) => tries.at(-1)?.record.verdict === 'invalid')
-  const needsMore = (open: OpenForm) => open.begun < repeat && !isStopped(open)
+  let isStopped = false
+  const needsMore = (open: OpenForm) => open.begun < repeat && !isStopped
   const openNext = async (): Promise<OpenForm | undefined> => {
     const [next] = waiting
     if (next === undefined || next.system.runtime === 'sim') return undefined
@@ -108,7 +107,7 @@ async function* realForms(
   }
   let latest: OpenForm | undefined
   for (;;) {
-    while (running.size < jobs) {
+    while (running.size < jobs && !isStopped) {
       const open: OpenForm | undefined = latest && needsMore(latest) ? latest : await openNext()
       if (open === undefined) break
       latest = open
@@ -123,6 +122,7 @@ async function* realForms(
     running.delete(attempt)
     const { form, attempts, begun } = open
     attempts.push(await attempt)
+    if (stopOnViolation && attempts.at(-1)?.at(-1)?.record.verdict === 'invalid') isStopped = true
     if (attempts.length === begun && !needsMore(open))
       yield { attempts: formOf(form.spec, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
   }

@@ -23,3 +23,11 @@ it.each([
   expect([most, ended.map(({ json }) => json.length)]).toEqual([2, attempts])
   expect(onLeftOut).toHaveBeenCalledTimes(leftOut)
 })
+
+it('with stopOnViolation, no form begins while the other attempts of a violated form are ending', async () => {
+  const forms = prepareAttempts([], { system: 'etcd', by: 'packets' }, 1).slice(0, 3)
+  const record = { verdict: 'invalid', outcome: 'violated', timings: {}, facts: [], results: [] }
+  const attemptInJob = vi.fn(() => setImmediate([{ record, folder: '.' }]))
+  await Array.fromAsync(runForms(forms, { repeat: 5, stopOnViolation: true, jobs: 2, attemptInJob }, {}))
+  expect(attemptInJob).toHaveBeenCalledTimes(2)
+})
