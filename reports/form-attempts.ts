@@ -3,8 +3,10 @@
 import { expectedText } from '../harness/core/option-values.ts'
 import { isExpected, kindsOf } from '../harness/core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
+import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
 import { mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
+import { totalsText } from './total-sentences.ts'
 
 /** A try whose files were kept. `folder` holds these files and the report. */
 export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
@@ -13,7 +15,7 @@ export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
 export type Tries = readonly KeptTry[]
 
 /** The result of one attempt, with the number of tries that it needed. */
-export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations'> & {
+export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations' | 'totals'> & {
   readonly tries: number
   readonly seconds: number
   /** For each try that had to be repeated, the reason why it did not reach the scenario's intended situation. */
@@ -43,13 +45,14 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
     results: attempts.flatMap((tries) => {
       const record = tries.at(-1)?.record
       if (record === undefined) return []
-      const { outcome, verdict, timings, violations } = record
+      const { outcome, verdict, totals, timings, violations } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
       const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
       return [
         {
           outcome,
           verdict,
+          totals,
           tries: tries.length,
           seconds,
           missed,
@@ -77,6 +80,17 @@ export function foundIn(forms: readonly FormAttempts[]): {
     verdict: mergeVerdicts(all.map(({ verdict }) => verdict)),
     kinds: [...new Set(all.flatMap(({ kinds = [] }) => kinds))],
   }
+}
+
+/** Adds up the totals of all attempts. Tries that had to be repeated do not count. */
+export function totalsOfForms(forms: readonly FormAttempts[]): Totals | undefined {
+  return addedTotals(forms.flatMap(({ results }) => results.map(({ totals }) => totals)))
+}
+
+/** Returns one sentence with the totals, or none if the records come from a release that kept no totals. */
+export function totalsLines(forms: readonly FormAttempts[]): readonly string[] {
+  const totals = totalsOfForms(forms)
+  return totals === undefined ? [] : [`Totals: ${totalsText(totals)}.`]
 }
 
 export type Compared = { readonly isMet: boolean; readonly sentence: string }

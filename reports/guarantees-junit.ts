@@ -1,7 +1,7 @@
 /** Renders directed scenarios as JUnit XML, with a test case for each configuration of a scenario. junit.ts explains the conventions. */
 import { isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { diagnosisOfForms } from './diagnosis/raft-diagnosis.ts'
-import { type Compared, type FormAttempts, formOf, foundIn } from './form-attempts.ts'
+import { type Compared, type FormAttempts, formOf, foundIn, totalsLines } from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
 import { evidenceLine } from './guarantee-limits.ts'
 import { type Case, caseLines, countAttributes } from './junit.ts'
@@ -44,10 +44,13 @@ function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): Ca
   const attributes = { time: results.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3) }
   const { verdict, text: counts } = resultOf(form)
   const evidence = shown && evidenceLine(shown.record)
-  if (verdict === 'valid') return { name, attributes, result: 'passed', ...(evidence && { text: evidence }) }
+  const totals = totalsLines([form])
+  const remarks = totals.concat(evidence ?? []).join('\n')
+  if (verdict === 'valid') return { name, attributes, result: 'passed', ...(remarks && { text: remarks }) }
   const message = [counts, findingOf(form) ?? []].flat().join(': ')
   const diagnosis = verdict === 'invalid' ? diagnosisOfForms(diagnosed, plan.system)?.paragraphs : []
   const text = [
+    totals,
     message,
     diagnosis,
     shown && firstGuess(shown.record),

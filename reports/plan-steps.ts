@@ -1,4 +1,5 @@
 /** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
+import { placeText } from '../harness/core/plan/text.ts'
 import { PLAN_CHECKER, type RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { count, counted, duration, listed, seconds } from './format.ts'
@@ -55,7 +56,7 @@ export function lateSteps(steps: readonly StepRecord[]): readonly StepRecord[] {
 export function placeOf({ place, plan }: StepRecord): string {
   if (place === undefined) return clipped(plan, 60)
   const file = clipped(place.file.replace(/^.*[/\\]/, ''), 60)
-  return place.line === undefined ? file : `${file}:${place.line}`
+  return placeText({ ...place, file })
 }
 
 export function stepTitle({ did, text }: StepRecord): string {

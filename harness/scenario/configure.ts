@@ -112,7 +112,9 @@ function sortOut(
     const isSafety = isSetting(entry) && safetyKeys.includes(name)
     const isUnresolved = rule.kind === 'refused' && PLACEHOLDER.test(value)
     const reason = isUnresolved ? UNRESOLVED : rule.reason
-    if (rule.kind === 'refused' && (isSafety || !isUnresolved)) throw notApplied(name, reason, placeOf(entry))
+    // --set can help only if the rule refuses this value, and not the key with any value.
+    if (rule.kind === 'refused' && (isSafety || !isUnresolved))
+      throw notApplied(name, reason, placeOf(entry), ruleOf(name, '1') === undefined)
     const isNamed = isSafety || isUnresolved || rule.isNotable
     if (entry.isForeign || !isNamed) dropped.push(entry)
     // A key whose value was read, such as a command with flags, does not count as left out.
@@ -262,15 +264,14 @@ function withImplied({ aliases }: Configurable, settings: Settings, entries: rea
 }
 
 /** Returns the error for a setting that cannot be applied. `file` is given if the setting came from one, and may end with the line. */
-export function notApplied(name: string, reason: string, file?: string): UsageError {
-  return new UsageError(
-    'SETTING_NOT_APPLIED',
-    `${file === undefined ? '' : `${file}: `}${name} cannot be applied, because ${reason}`,
-    {
-      hint:
-        file === undefined
-          ? 'Correct it or leave it out. docs/reference/configuration.md says what is applied.'
-          : `A run without it would not test the file. Change it there, or override it with --set ${name}=VALUE.`,
-    },
-  )
+export function notApplied(name: string, reason: string, file?: string, canOverride = false): UsageError {
+  const remedy = canOverride
+    ? `Change it there, or override it with --set ${name}=VALUE.`
+    : 'To test the rest, remove it from a copy of the file.'
+  const hint =
+    file === undefined
+      ? 'Correct it or leave it out. docs/reference/configuration.md says what is applied.'
+      : `A run without it would not test the file. ${remedy}`
+  const place = file === undefined ? '' : `${file}: `
+  return new UsageError('SETTING_NOT_APPLIED', `${place}${name} cannot be applied, because ${reason}`, { hint })
 }

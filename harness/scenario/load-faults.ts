@@ -1,4 +1,5 @@
 /** Loads what the items of `--nemesis` name beyond the built-in families: the user's families, and plans of faults. */
+
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, isAbsolute, join, parse, relative, resolve } from 'node:path'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
@@ -9,6 +10,7 @@ import { unknownName } from '../core/nearest.ts'
 import { AIMED } from '../core/plan/aimed.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
+import { INLINE } from '../core/plan/text.ts'
 import type { PlanRequest } from '../core/scenario.ts'
 import { parseData } from '../plugins/data-file.ts'
 import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
@@ -18,7 +20,7 @@ import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrustedCode, requireTrustedCommands } from '../plugins/trust.ts'
 import { storedKind } from '../run/store/store.ts'
 import { UNDRAWN } from './aimed-nemesis.ts'
-import { freeName, INLINE, placesOfItem, valueOfItem } from './nemesis-items.ts'
+import { freeName, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
 /** The plans, by the item of `--nemesis` that names each. */

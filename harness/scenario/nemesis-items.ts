@@ -7,11 +7,9 @@ import { createHash } from 'node:crypto'
 import { isPlan, type Plan } from '../contracts/plan.ts'
 import { messageOf } from '../core/errors.ts'
 import { planMistake } from '../core/plan/mistake.ts'
+import { INLINE } from '../core/plan/text.ts'
 import type { PlaceOf } from '../core/plan/written.ts'
 import { isInline } from '../plugins/plan-file.ts'
-
-/** The name that error messages give to a plan that has no file. */
-export const INLINE = 'inline plan'
 
 /** A quotation mark opens a string only where a YAML value can begin, so the apostrophe in `log: can't` opens none. */
 const TOKEN = /(?<=[[{,:]\s*)(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*')|[[\]{},]/g

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
+import { type FormAttempts, foundIn, totalsOfForms } from '../../reports/form-attempts.ts'
 import { counted } from '../../reports/format.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
@@ -191,7 +191,9 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
       const held = records.filter((each) => each.verdict === 'valid').length
       const open = [...untested.map(({ plan }) => plan.form), ...(spec.weakReads ? ['the freshness of reads'] : [])]
       const rest = open.length === 0 ? '' : `; not tested: ${open.join(', ')}`
-      const figures = { headline: `Held in ${held} of ${counted(plans.length, 'forced situation')}${rest}` }
+      const headline = `Held in ${held} of ${counted(plans.length, 'forced situation')}${rest}`
+      const totals = totalsOfForms(forms)
+      const figures = { headline, ...(totals && { totals }) }
       const isCutShort = forms.length + untested.length < plans.length
       const found = { seed, verdict, records, figures, isCutShort }
       const run = {

@@ -20,7 +20,8 @@ import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
 import { countingHeadline } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import { type Contradiction, contradictionOf } from './contradiction.ts'
-import { promiseSentences } from './disk-promises.ts'
+import { unpromised } from './disk-promises.ts'
+import { downSentences, endOf, faultSentences, hasDropped, withDataLoss } from './dropped-data.ts'
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { patternGuess } from './event-patterns.ts'
@@ -32,9 +33,8 @@ import {
   spelledOut,
 } from './evidence-sentences.ts'
 import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
-import { whyAndNext } from './next-step.ts'
+import { generalStep, safeSettingsStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
-import { downSentences, endOf, faultSentences, hasDropped, withPowerLoss } from './power-loss.ts'
 import { defectSentences } from './setting-sentences.ts'
 import { watchCause } from './watch-cause.ts'
 
@@ -46,7 +46,7 @@ export type Diagnosis = {
   /** If true, the headline counts the cases, and `what` describes one of them. */
   readonly isExample?: boolean
   /** What the reader should do next. */
-  readonly next?: string
+  readonly next?: string | undefined
   /** What the evidence shows of the cause, or else what came before the violation. It is absent if nothing is known. */
   readonly why?: string
   /** The usual cause and fix for this kind of violation. It is only a guess: nothing in the run proves that it applies. */
@@ -91,14 +91,17 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const faults =
     blamed?.faults ??
     (cause && faultsOfCause(record, views, cause)) ??
-    withPowerLoss(record, views, guessed(), lead.anomaly.name, pair ?? operations)
+    withDataLoss(record, views, guessed(), lead.anomaly.name, pair ?? operations)
+  // A checker's own cause without any operation, such as a crash, has nothing to do with the settings.
+  const isApart = lead.anomaly.cause !== undefined && operations.length === 0
+  const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations)
   const evidence = [
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
     ...insideSentences(record, write, copies, lead.anomaly),
-    ...consumerSentences(record, history, lead.anomaly),
+    ...consumerSentences(record, history, lead.anomaly, rows),
   ]
-  const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence })
+  const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence, promises })
   const guess = patternGuess(record)
   const counted = countingHeadline(totalsOf(record), worst.anomaly.name)
   return {
@@ -109,7 +112,8 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
       contradiction === undefined
         ? sentenceOf(record, lead)
         : contradictionText(lead.anomaly.key, contradiction, isLost),
-    ...whyAndNext(record, lead.anomaly, why),
+    ...(why && { why }),
+    next: safeSettingsStep(isApart ? [] : rows) ?? generalStep(record, lead.anomaly),
     ...(guess === undefined ? {} : { guess }),
     lead,
     ...(contradiction === undefined ? {} : { contradiction }),
@@ -133,12 +137,12 @@ type Grounds = {
   /** Sentences that say which faults lost or duplicated requests, if `--nemesis crash-points` has found that out. */
   readonly ofFaults: readonly string[] | undefined
   readonly evidence: readonly string[]
+  readonly promises: readonly string[]
 }
 
 /** Explains the violation. Faults are listed by time and node alone, so if no evidence links them to it, the text says that first. */
 function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView[], grounds: Grounds): string {
-  const { faults, ofFaults, evidence } = grounds
-  const promises = promiseSentences(record, faults, lead.name, witness)
+  const { faults, ofFaults, evidence, promises } = grounds
   if (lead.cause !== undefined)
     return [lead.cause, ...(witness.length === 0 ? [] : [...promises, ...faultSentences(record, faults)])].join(' ')
   // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
@@ -177,8 +181,9 @@ function transactionDiagnosis(
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
   const views = faultViews(record).map(fromItsBeginning)
   const guessed = explainingFaults(record, views, operations, undefined, undefined)
-  const faults = withPowerLoss(record, views, guessed, lead.anomaly.name, operations)
+  const faults = withDataLoss(record, views, guessed, lead.anomaly.name, operations)
   const isPromisedLevel = (record.scenario.settings['check'] ?? 'promised') === 'promised'
+  const { sentences, rows } = unpromised(record, faults, lead.anomaly.name, operations, isPromisedLevel)
   const why = [
     ...(cycle.length === 0 ? [] : [conclusion]),
     ...(isForkedByNode(cycle, operations)
@@ -187,18 +192,12 @@ function transactionDiagnosis(
     ...monitorSentences(record),
     ...levelSentences(record),
     ...(faults.length === 0 ? ['No fault was in force.'] : faultSentences(record, faults)),
-    ...promiseSentences(record, faults, lead.anomaly.name, operations, isPromisedLevel),
+    ...sentences,
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')
   const headline = isolationHeadline(record, lead.anomaly, witness)
-  return {
-    headline,
-    names: [lead.anomaly.name],
-    what,
-    ...whyAndNext(record, lead.anomaly, why.join(' ')),
-    lead,
-    faults,
-  }
+  const next = safeSettingsStep(rows) ?? generalStep(record, lead.anomaly)
+  return { headline, names: [lead.anomaly.name], what, why: why.join(' '), next, lead, faults }
 }
 
 /** Returns true for a long fork in which transactions see the writes of their own node, but miss those of other nodes. */

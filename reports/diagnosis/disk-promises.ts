@@ -7,16 +7,19 @@ import { DISK_FAMILIES, lostDataSentence } from '../disk-sentences.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
+import { endOf } from './dropped-data.ts'
 import { familyIn } from './fault-sentence.ts'
-import { endOf } from './power-loss.ts'
-import { canExplain, givenUp, safeValues, settingSentences, type Violation } from './setting-sentences.ts'
+import { blamedRows, canExplain, settingSentences, type Violation } from './setting-sentences.ts'
 
 export type DiskPromise = {
   readonly family?: string
   readonly sentence: string
   readonly citation?: string
-  readonly guarantee?: string
+  /** The row that withholds the guarantee or leaves it open. */
+  readonly row?: PromiseRow
 }
+
+export type Unpromised = { readonly sentences: readonly string[]; readonly rows: readonly PromiseRow[] }
 
 /** Returns a sentence for each kind of disk fault of the `violation`, or else of the run, that goes beyond what the system promises. */
 export function diskPromises(record: RunRecord, violation?: Violation): readonly DiskPromise[] {
@@ -36,8 +39,7 @@ function listedPromises(record: RunRecord, violation: Violation | undefined): re
     const named = rows.filter((row) => row.faults.includes(family) && canExplain(row, acted))
     const isMade = named.some(({ promised }) => promised === 'promised')
     const row = named.find(({ promised }) => promised === 'not promised') ?? (isMade ? undefined : named[0])
-    if (row !== undefined)
-      return [{ family, sentence: rowSentence(name, family, row), citation: row.citation, guarantee: row.guarantee }]
+    if (row !== undefined) return [{ family, sentence: rowSentence(name, family, row), citation: row.citation, row }]
     const isDamage = !isMade && familyIn(record, family)?.beyondPromises === true
     return isDamage ? [{ family, sentence: `No promise of ${name} is known to cover the fault ${family}.` }] : []
   })
@@ -47,21 +49,21 @@ function rowSentence(system: string, family: string, row: PromiseRow): string {
   const { promised, guarantee, settings } = row
   const [article, condition] = settings.length === 0 ? ['The', ''] : ['the', `With ${listed(settings)}, `]
   return promised === 'not promised'
-    ? `${condition}${system} does not promise “${guarantee}” under the fault ${family}.${safeValues([row])}`
+    ? `${condition}${system} does not promise “${guarantee}” under the fault ${family}.`
     : `${condition}${article} documentation of ${system} leaves open whether “${guarantee}” holds under the fault ${family}.`
 }
 
 /**
- * Returns sentences on the guarantees that the settings give up, and on at most one that a disk fault voids. All faults before
+ * Returns the guarantees that the settings give up, and at most one that a disk fault voids. All faults before
  * the violation count, except that a disk fault without lasting damage must be among the suspects in `explaining`.
  */
-export function promiseSentences(
+export function unpromised(
   record: RunRecord,
   explaining: readonly FaultView[],
   anomaly: string,
   witness: readonly OperationView[],
   isPromisedLevel = false,
-): readonly string[] {
+): Unpromised {
   const lastNs = endOf(anomaly, witness)
   const earlier = record.faults.filter(
     ({ type, phases: { applied } }) =>
@@ -72,10 +74,10 @@ export function promiseSentences(
   const faults = familiesOf(record, [...explaining.map(({ summary }) => summary), ...earlier])
   // If the promised isolation level was violated, it is no explanation that the settings give up a stronger level.
   const violation = { anomaly, ...faults, needsFault: isPromisedLevel }
-  const ofSettings = settingSentences(record.scenario, violation, record.declared)
-  const [named] = givenUp(record.scenario, violation, declaredFor(record.scenario, record.declared))
-  const promise = diskPromises(record, violation).find(({ guarantee }) => !named || guarantee !== named.guarantee)
-  return promise === undefined ? ofSettings : [...ofSettings, promise.sentence]
+  const sentences = settingSentences(record.scenario, violation, record.declared)
+  const rows = blamedRows(record.scenario, violation, record.declared)
+  const ofDisk = diskPromises(record, violation).find(({ row }) => !row || row.guarantee !== rows[0]?.guarantee)
+  return { sentences: sentences.concat(ofDisk?.sentence ?? []), rows: rows.concat(ofDisk?.row ?? []) }
 }
 
 function familiesOf({ scenario }: RunRecord, faults: RunRecord['faults']): Pick<Violation, 'faults' | 'onAllNodes'> {

@@ -2,6 +2,7 @@
 
 import { isOfRaftMonitor } from '../../checkers/meanings.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import type { PromiseRow } from '../../harness/core/results/declared.ts'
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
@@ -75,8 +76,14 @@ function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: En
   return `At ${seconds(election.timeNs)} ${listed(election.nodes)} became leader without ${held}.`
 }
 
-/** Returns a sentence about the consumer that ended while a lost message was due to be delivered, if there was one. */
-export function consumerSentences(record: RunRecord, history: History, anomaly: Anomaly): readonly string[] {
+/** Returns a sentence about the consumer that ended while a lost message was due to be delivered, unless the blamed settings lose it anyway. */
+export function consumerSentences(
+  record: RunRecord,
+  history: History,
+  anomaly: Anomaly,
+  blamed: readonly PromiseRow[],
+): readonly string[] {
+  if (blamed.length > 0 && !blamed.some(({ explains }) => explains?.whenConsumerEnds)) return []
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
   return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.description}.`]
 }

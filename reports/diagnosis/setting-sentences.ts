@@ -20,7 +20,7 @@ export type Violation = {
 
 export function settingSentences(tested: Tested, violation?: Violation, stored?: Declared): readonly string[] {
   return [
-    ...weakerGuarantee(tested, violation, declaredFor(tested, stored)),
+    ...weakerGuarantee(tested, blamedRows(tested, violation, stored), declaredFor(tested, stored)),
     ...defectSentences(tested),
     ...unfenced(tested),
   ]
@@ -44,7 +44,7 @@ export function canExplain(
 }
 
 /** Returns the guarantees that the chosen settings give up, and that can explain the violation. */
-export function givenUp(tested: Tested, violation: Violation | undefined, declared: Declared): readonly PromiseRow[] {
+function givenUp(tested: Tested, violation: Violation | undefined, declared: Declared): readonly PromiseRow[] {
   const chosen = chosenSettings(tested, declared)
   return (declared.promises ?? [])
     .filter((row) => (violation === undefined ? row.explains?.anomalies === undefined : canExplain(row, violation)))
@@ -56,12 +56,18 @@ export function givenUp(tested: Tested, violation: Violation | undefined, declar
     )
 }
 
-function weakerGuarantee(tested: Tested, violation: Violation | undefined, declared: Declared): readonly string[] {
-  const others = givenUp(tested, violation, declared)
+/** Returns the rows of the one guarantee whose loss explains the violation best. */
+export function blamedRows(tested: Tested, violation?: Violation, stored?: Declared): readonly PromiseRow[] {
+  const others = givenUp(tested, violation, declaredFor(tested, stored))
   const missing = others.find(({ explains, instead }) => instead && explains?.anomalies) ?? others[0]
   if (missing === undefined) return []
   // Each of several unsafe settings may be the cause, so all must change.
-  const rows = [missing, ...others.filter(({ guarantee, instead }) => instead && guarantee === missing.guarantee)]
+  return [missing, ...others.filter(({ guarantee, instead }) => instead && guarantee === missing.guarantee)]
+}
+
+function weakerGuarantee(tested: Tested, rows: readonly PromiseRow[], declared: Declared): readonly string[] {
+  const [missing] = rows
+  if (missing === undefined) return []
   const settings = [...new Set(rows.flatMap((row) => row.settings))]
     .filter((setting) => setting !== 'bug=none')
     .map((setting) => {
@@ -69,19 +75,10 @@ function weakerGuarantee(tested: Tested, violation: Violation | undefined, decla
       return meaning === undefined ? setting : `${setting} (${meaning})`
     })
   return [
-    `With ${listed(settings)}, ${tested.system} does not promise “${missing.guarantee}”.${safeValues(rows)}`,
+    `With ${listed(settings)}, ${tested.system} does not promise “${missing.guarantee}”.`,
     ...omittedKeySentences(rows, declared),
   ]
 }
-
-/** Returns a sentence that names the safe settings, with a leading space, or '' if there are none. */
-export function safeValues(rows: readonly PromiseRow[]): string {
-  const safe = [...new Set(rows.flatMap(({ instead }) => instead ?? []))]
-  return safe.length === 0 ? '' : ` The safe ${safe.length === 1 ? 'value is' : 'values are'} ${listed(safe)}.`
-}
-
-/** Matches the sentence of `safeValues`, and captures its settings. A run's report shows them as the next step instead. */
-export const SAFE_VALUES = / The safe (?:value is|values are) (.+?)\.(?= |$)/g
 
 export function defectSentences({ system, settings: { bug } }: Tested): readonly string[] {
   if (bug === undefined || bug === 'none') return []

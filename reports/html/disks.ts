@@ -49,8 +49,9 @@ function hasContent(record: RunRecord): boolean {
 export function diskSection(record: RunRecord): Content {
   if (!hasContent(record)) return undefined
   const totals = diskTotals(record)
-  const promises = diskPromises(record).map(({ sentence, citation }) => [
+  const promises = diskPromises(record).map(({ sentence, citation, row }) => [
     sentence,
+    row?.instead && ` The safe value is ${row.instead}.`,
     citation !== undefined && html` <span class="soft">Source: ${citation}</span>`,
   ])
   const body = ownLines(

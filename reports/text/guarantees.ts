@@ -6,7 +6,15 @@ import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import type { AttemptSpec } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
-import { type AttemptResult, countsOf, type FormAttempts, formOf, type KeptTry, type Tries } from '../form-attempts.ts'
+import {
+  type AttemptResult,
+  countsOf,
+  type FormAttempts,
+  formOf,
+  type KeptTry,
+  type Tries,
+  totalsLines,
+} from '../form-attempts.ts'
 import { asSentence, counted, wrapped } from '../format.ts'
 import {
   findingOf,
@@ -64,6 +72,7 @@ export function formsTable(
       ? []
       : [`${[...wrapped(title, WIDTH).map((line) => painted(colour, '1', line)), ...rows].join('\n')}\n`]
   return [
+    ...totalsLines(forms).map((line) => `${folded(line).join('\n')}\n`),
     ...HEADINGS.flatMap((heading) => block(heading.title, formsUnder(heading, forms).flatMap(rowOf))),
     ...block('Evidence', evidenceOfForms(forms).map(asSentence).flatMap(paragraph)),
     ...block('Not tested', notTested(forms, leftOut).flatMap(paragraph)),
@@ -94,7 +103,12 @@ export function formText(
   const { scenario, form, version, image, nodes, seed } = plan
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
-  const remarks = [...warningLines(shown), ...unreachedViolations(results), ...retryLines(results)].flatMap(folded)
+  const remarks = [
+    ...totalsLines([attempts]).flatMap(paragraph),
+    ...warningLines(shown),
+    ...unreachedViolations(results),
+    ...retryLines(results),
+  ].flatMap(folded)
   const closing = [
     shown && firstGuess(shown.record),
     shown && evidenceLine(shown.record),

@@ -175,12 +175,12 @@ function ofProducer({ acks, idempotent, retries, client }: Combination['settings
   if (acks !== 'all')
     return {
       message: `an idempotent producer waits for all replicas in sync: idempotent=on excludes acks=${acks}`,
-      hint: 'Leave out --set acks, or --set idempotent.',
+      hint: 'Give --set acks=all or --set idempotent=off.',
     }
   if (client === 'kafkajs' && retries !== 'on')
     return {
       message: 'kafkajs makes no idempotent producer that may not send again: idempotent=on needs retries=on',
-      hint: 'Add --set retries=on, or leave out --set client=kafkajs.',
+      hint: 'Add --set retries=on, or choose another library with --set client.',
     }
   return undefined
 }
@@ -210,7 +210,7 @@ function ofSteps({ version, settings, functions }: Combination): Refusal | undef
   if (acks !== 'all')
     return {
       message: `the producers of transactions and groups are idempotent, which excludes acks=${acks}`,
-      hint: 'Leave out --set acks.',
+      hint: 'Give --set acks=all.',
     }
   if (!functions.includes('subscribe') || consumers === 'assign') return undefined
   if (client !== 'java')
@@ -221,6 +221,6 @@ function ofSteps({ version, settings, functions }: Combination): Refusal | undef
   if (settings['group-protocol'] !== 'consumer' || !isBefore(version, '4.0')) return undefined
   return {
     message: `Kafka ${version} has group-protocol=consumer only as a preview, which ordeal does not switch on`,
-    hint: 'Take Kafka 4.0 or later, or leave out --set group-protocol.',
+    hint: 'Take Kafka 4.0 or later, or give --set group-protocol=classic.',
   }
 }

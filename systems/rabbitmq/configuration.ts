@@ -85,7 +85,7 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
       'refused',
       'queue',
       'x-ha-mode',
-      'ordeal does not mirror classic queues, which RabbitMQ 4 cannot do; --set queue-type=quorum tests their successor',
+      'ordeal does not mirror classic queues, which RabbitMQ 4 cannot do; quorum queues are their successor',
     ),
     rule('not applied', 'queue', LACKING_KEYS[type] ?? '', `a queue of the type ${type} has no such setting`),
     ...(type === 'classic'

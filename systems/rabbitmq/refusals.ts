@@ -51,13 +51,13 @@ function queueTypeRefusal({ settings, functions }: Combination): Refusal | undef
   if (!isLogWorkload && type === 'stream')
     return {
       message: 'a stream is a log: to consume takes nothing from it, so it is no queue',
-      hint: 'Take --workload log, or leave out --set queue-type=stream.',
+      hint: 'Take --workload log, or give --set queue-type=quorum.',
     }
   const name = type === 'quorum' ? undefined : named(isLogWorkload ? NOT_FOR_STREAMS : QUORUM_ONLY, settings)
   if (name === undefined) return undefined
   return {
     message: `a ${isLogWorkload ? 'stream' : `${type} queue`} has no ${name}=${settings[name]}`,
-    hint: `Leave out --set ${name}.`,
+    hint: `Remove the setting ${name}.`,
   }
 }
 
@@ -83,7 +83,7 @@ function mnesiaRefusal(version: string | undefined, settings: Settings): Refusal
   if (name === undefined || !hasKhepriAlone(version)) return undefined
   return {
     message: `RabbitMQ ${version} has no ${name}=${settings[name]}: Mnesia and its partition handling ended with 4.2`,
-    hint: `Leave out --set ${name}, or take a version before 4.3, such as 4.0.5.`,
+    hint: `Remove the setting ${name}, or take a version before 4.3, such as 4.0.5.`,
   }
 }
 
@@ -98,12 +98,12 @@ function storeRefusal(version: string | undefined, settings: Settings): Refusal 
   if (settings['metadata'] === 'khepri')
     return {
       message: `${start}: with metadata=khepri it has no effect`,
-      hint: `Leave out --set ${name}, or --set metadata=khepri.`,
+      hint: `Remove the setting ${name}, or give --set metadata=mnesia.`,
     }
   if (!prefersKhepri(version)) return undefined
   return {
     message: `${start}: RabbitMQ ${version} uses Khepri by default, where it has no effect`,
-    hint: `Leave out --set ${name}, or add --set metadata=mnesia.`,
+    hint: `Remove the setting ${name}, or add --set metadata=mnesia.`,
   }
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
-import { whyAndNext } from '../../reports/diagnosis/next-step.ts'
-import { safeValues } from '../../reports/diagnosis/setting-sentences.ts'
+import { safeSettingsStep } from '../../reports/diagnosis/next-step.ts'
+import { risks } from '../../systems/rabbitmq/promises.ts'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 import { lostMessageRun } from '../support/sample-lives.ts'
 import { invalidRun } from '../support/sample-run.ts'
@@ -43,11 +43,21 @@ describe('the explanation of the cause in a report', () => {
     expect(diagnosisOf({ ...record, faults }, history)?.why).toMatch(/was killed .* down for the restore of a backup/)
   })
 
-  it('asks to remove a setting that has no safe value', () => {
-    const why = `A message expired.${safeValues([{ instead: 'no queue.x-message-ttl' }])}`
-    expect(whyAndNext(lostMessageRun().record, {}, why).next).toBe(
-      'Remove queue.x-message-ttl, and run the test again.',
-    )
+  it('asks for each safe value once, even one with a comma or a full stop', () => {
+    const rows = ['peers=a, b. c', 'no ttl', 'no ttl'].map((instead) => ({ instead }))
+    expect(safeSettingsStep(rows)).toBe('Set peers=a, b. c, remove ttl, and run the test again.')
+  })
+
+  it.each([
+    ['queue.x-message-ttl', false, 'Remove queue.x-message-ttl'],
+    ['queue.x-max-length', false, 'Set queue.x-overflow=reject-publish'],
+    ['queue.x-delivery-limit', true, 'Set queue.x-delivery-limit=-1'],
+  ])('names a crashed consumer only if the limit needs one to lose a message: %s', (key, namesCrash, change) => {
+    const { record, history } = lostMessageRun()
+    const scenario = { ...record.scenario, system: 'rabbitmq', settings: { [key]: '5' } }
+    const declared = { defaults: {}, meanings: {}, promises: risks(scenario.settings) }
+    const { why, next } = diagnosisOf({ ...record, scenario, declared }, history)
+    expect([why.includes('crashed'), next]).toEqual([namesCrash, `${change}, and run the test again.`])
   })
 
   it('says that two nodes acted as leaders', async () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { settingSentences } from '../../reports/diagnosis/setting-sentences.ts'
+import { safeSettingsStep } from '../../reports/diagnosis/next-step.ts'
+import { blamedRows } from '../../reports/diagnosis/setting-sentences.ts'
 import { ordealHere } from '../support/ordeal-command.ts'
 import { argsOf } from '../support/plan-runs.ts'
 
@@ -58,10 +59,10 @@ it.each([
 })
 
 it.each([
-  [{ replication: '1', 'min-insync-replicas': '1' }, 'lost-write', 'The safe values are replication=3 and'],
-  [{ isolation: 'uncommitted' }, 'aborted-read', 'The safe value is isolation=committed'],
+  [{ replication: '1', 'min-insync-replicas': '1' }, 'lost-write', 'Set replication=3 and'],
+  [{ isolation: 'uncommitted' }, 'aborted-read', 'Set isolation=committed'],
 ])('a violation under %o gets the right advice', (settings, anomaly, advice) => {
-  expect(settingSentences({ system: 'kafka', settings }, { anomaly, faults: ['wipe'] })[0]).toContain(advice)
+  expect(safeSettingsStep(blamedRows({ system: 'kafka', settings }, { anomaly, faults: ['wipe'] }))).toContain(advice)
 })
 
 it.each([

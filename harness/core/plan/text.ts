@@ -4,9 +4,13 @@ import { listed } from '../listed.ts'
 import { durationText, quantityText, shortName } from './quantity.ts'
 import type { Action, NodeChoice, Place, Trigger } from './step.ts'
 
+/** The `file` of a plan that has none. Its `line` is then the number of a step. */
+export const INLINE = 'inline plan'
+
 /** Formats a location in a plan file, such as 'x.yaml:3'. */
 export function placeText({ file, line }: Place): string {
-  return line === undefined ? file : `${file}:${line}`
+  if (line === undefined) return file
+  return file === INLINE ? `step ${line} of the plan` : `${file}:${line}`
 }
 
 /** Describes a step's target nodes, such as 'n1 and n2' or 'follower (not n1)'. */

@@ -27,8 +27,14 @@ export type PromiseRow = {
   readonly exposedBy?: Exposure
   /** If set, only this workload tests the guarantee, so reports of other workloads never blame an anomaly on its absence. */
   readonly workload?: string
-  /** Reports blame the lack of this guarantee only for these `anomalies`, and with `onAllNodes` only if the fault hit all nodes. */
-  readonly explains?: { readonly anomalies?: readonly string[]; readonly onAllNodes?: true }
+  readonly explains?: {
+    /** Reports blame the lack of this guarantee only for these anomalies. */
+    readonly anomalies?: readonly string[]
+    /** If set, they blame it only if the fault hit all nodes. */
+    readonly onAllNodes?: true
+    /** If set, a message is lost only when its consumer ends, so they name that consumer. */
+    readonly whenConsumerEnds?: true
+  }
   /** The document, and the place in it, that says whether the system promises the guarantee. */
   readonly citation: string
 }

@@ -14,6 +14,7 @@ import type { Sequence } from '../sequence.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { Declared } from './declared.ts'
+import type { Totals } from './totals.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
 
@@ -110,6 +111,8 @@ export type ScriptRecord = Retrying & {
    * valid if the guarantee held, and unknown in all other cases.
    */
   readonly verdict: Verdict
+  /** What was acknowledged and damaged. Records of earlier releases lack it. */
+  readonly totals?: Totals | undefined
   /** What an invalid attempt from outside has shown. The list is empty if it is something else, such as a write applied twice. */
   readonly violations?: readonly Violation[]
   /** If the closing reads got different values under different leaders, this says what a restart of all nodes did to that. */

@@ -109,6 +109,8 @@ const COUNTERS: { readonly [checker: string]: (source: Source) => Counted } = {
   'durable-writes': ({ stat }) => ({ lost: stat('keysWithLoss') }),
   // The search ends at the first violation of each key, so it can only count none.
   linearizability: ({ result }) => (result.verdict === 'valid' ? { lost: 0, stale: 0 } : {}),
+  // These reads cover only a sample of the writes.
+  'closing-reads': () => ({ lost: 0, isLowerBound: true }),
   isolation: ({ calls }) => ({ noun: 'transaction', verb: 'committed', acknowledged: calls['transaction']?.ok }),
 }
 

@@ -29,7 +29,7 @@ import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attemp
 
 type JudgedTry = Pick<
   ScriptRecord,
-  'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings' | 'triesMax' | 'violations'
+  'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings' | 'triesMax' | 'violations' | 'totals'
 >
 
 /**
@@ -60,7 +60,7 @@ export function simulate(
   const form = prepared.scenario.forms.find(({ name }) => name === prepared.spec.form)
   for (let attempt = 1; ; attempt++) {
     const judged = judgeTry({ ...prepared, spec: { ...prepared.spec, attempt } })
-    const { outcome, verdict, timings } = judged
+    const { outcome, verdict, totals, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
     // Simulated tries are cheap, so only an optional form, which may miss every time, can limit them.
@@ -73,7 +73,7 @@ export function simulate(
       ...(judged.violations && { violations: judged.violations }),
       ...(isByMonitors && { isByMonitors }),
     }
-    return { outcome, verdict, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
+    return { outcome, verdict, totals, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
   }
 }
 

@@ -21,6 +21,7 @@ import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdic
 import { workloadNamed } from '../../workloads/index.ts'
 import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
+import { attemptTotals } from './attempt-totals.ts'
 import { withDefaultFacts } from './default-facts.ts'
 import { judgeClosing, violationsOf, withoutStaleness } from './judge-closing.ts'
 import { logMoments } from './log-moments.ts'
@@ -34,7 +35,10 @@ export type FinishedAttempt = Attempted & {
 }
 
 /** The result of an attempt, without the details that only its report needs. */
-export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results' | 'triesMax' | 'violations'>
+export type Judgement = Pick<
+  ScriptRecord,
+  'outcome' | 'verdict' | 'facts' | 'results' | 'triesMax' | 'violations' | 'totals'
+>
 
 /**
  * The history and the members' logs are judged however the attempt ended. The scenario's own checks are judged if the script ran
@@ -68,7 +72,16 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
   const violations = isFromOutside(judged) && verdict === 'invalid' && { violations: violationsOf({ facts, results }) }
-  return { outcome, verdict, ...violations, facts, results: [...results, ...silent], ...(triesMax && { triesMax }) }
+  const totals = attemptTotals({ verdict, results, ...violations }, evidence.history, checks.facts.schema)
+  return {
+    outcome,
+    verdict,
+    totals,
+    ...violations,
+    facts,
+    results: [...results, ...silent],
+    ...(triesMax && { triesMax }),
+  }
 }
 
 function statedFacts({ scenario, spec, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
@@ -96,7 +109,7 @@ function withoutRecovery(stated: Fact): Fact {
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, spec, details, evidence } = judged
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
-  const { outcome, verdict, facts, results, triesMax, violations } = judgeAttempt(judged)
+  const { outcome, verdict, totals, facts, results, triesMax, violations } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   // Under load, AppendEntries would crowd elections out of the report, so they are shown only if the scenario tracks a specific entry.
   const numbers = spec.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
@@ -127,6 +140,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(details.isHopeless && { isHopeless: true }),
     ...(isFromOutside(judged) && { evidence: gradeOf(notes, facts) }),
     verdict,
+    totals,
     ...(violations && { violations }),
     ...(details.closing?.divergence && { divergence: details.closing.divergence }),
     facts,

@@ -2,8 +2,10 @@
  * Renders the static page of `ordeal guarantees`: committed entries survive, and uncommitted ones are rolled back or committed
  * later. For each outcome it shows the systems side by side, each with the steps of one run and links to that run's evidence.
  */
+
 import { mergeVerdicts } from '../../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../../diagnosis/raft-diagnosis.ts'
+import { totalsOfForms } from '../../form-attempts.ts'
 import { asSentence, capitalized, counted, dateText, listed } from '../../format.ts'
 import {
   caseOf,
@@ -21,7 +23,7 @@ import {
 import { EVIDENCE, evidenceOfForms, gradeOf, notTested, systemsOf } from '../../guarantee-limits.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
-import { bulletList, card, definition, details, note, scrollable, tag, verdictCard } from '../blocks.ts'
+import { bulletList, card, definition, details, note, scrollable, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
@@ -68,12 +70,17 @@ export function guaranteesPage(page: GuaranteesPage): string {
   const headline = isOpen ? 'The command was interrupted before all scenarios had run' : headlineOf(forms)
   const attempts = forms.reduce((sum, { results }) => sum + results.length, 0)
   const subtitle = `${counted(forms.length, 'forced situation')} · ${counted(attempts, 'attempt')} in all`
+  const totals = totalsOfForms(forms)
   return htmlDocument({
     title: `${VERDICT_SYMBOL[verdict]} ${headline}`,
     brand: ['guarantees', dateText(startedAt)],
     styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, PAGE_STYLE],
     main: ownLines(
-      verdictCard(verdict, headline, subtitle, [forms.length > 0 && matrix(headings, forms), limits(page)]),
+      verdictCard(verdict, headline, subtitle, [
+        totals && totalFigures(totals),
+        forms.length > 0 && matrix(headings, forms),
+        limits(page),
+      ]),
       ...headings.map((heading) => section(heading, page)),
     ),
     footer:

@@ -4,13 +4,14 @@ import { CHECKERS_FACT, concludeFacts, type ScenarioOutcome } from '../../../har
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
-import { settingSentences } from '../../diagnosis/setting-sentences.ts'
+import { safeSettingsStep } from '../../diagnosis/next-step.ts'
+import { blamedRows, settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
 import { firstGuess, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
-import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
+import { definition, keyFigure, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { safetySummary } from '../settings.ts'
@@ -77,7 +78,7 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    [safetySummary(record), explanation(record)],
+    [record.totals && totalFigures(record.totals), safetySummary(record), explanation(record)],
     meaning !== '' && html`<p class="lead">${meaning}</p>`,
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
@@ -110,6 +111,7 @@ function explanation(record: ScriptRecord): Markup {
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')
+  const next = safeSettingsStep(blamedRows(plan, undefined, record.declared))
   const sequence = html`<ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol>`
   const namesEntry = steps.length === 0 && record.sequence === undefined && T !== undefined && i !== undefined
   const [guess, evidence] = [firstGuess(record), evidenceText(record)]
@@ -119,6 +121,7 @@ function explanation(record: ScriptRecord): Markup {
     steps.length > 0 && definition('Sequence', sequence),
     found.length > 0 && definition('Found', found),
     verdict === 'invalid' && why !== '' && definition('Why', why),
+    verdict === 'invalid' && next !== undefined && definition('Next', next),
     guess !== undefined && definition('Hint', guess),
     evidence !== undefined && definition('Evidence', capitalized(evidence)),
     namesEntry && definition('The entry', `(${T}, ${i}): the entry of term ${T} at index ${i}`),

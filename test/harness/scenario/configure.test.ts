@@ -15,7 +15,8 @@ import { cellRunner } from '../../../harness/suite/cell-runner.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
 import { ownSettings, vendorSettings } from '../../../reports/declared.ts'
-import { settingSentences } from '../../../reports/diagnosis/setting-sentences.ts'
+import { safeSettingsStep } from '../../../reports/diagnosis/next-step.ts'
+import { blamedRows, settingSentences } from '../../../reports/diagnosis/setting-sentences.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { javaSender } from '../../../systems/kafka/java.ts'
 import { queueArguments } from '../../../systems/rabbitmq/declare.ts'
@@ -36,8 +37,10 @@ const started = ({ system, settings, version }) =>
   systemNamed(system).container({ run: 'r', nodes: NODES, settings, version }, NODES[0])
 const declared = (scenario, nodes?) =>
   declaredBy(partsOfScenario(scenario), { ...scenario, readBack: nodes && { nodes, ignored: [] } })
-const why = (scenario, nodes?, anomaly = 'lost') =>
-  settingSentences(scenario, { anomaly, faults: ['power'] }, declared(scenario, nodes)).join()
+const why = (scenario, nodes?, anomaly = 'lost') => {
+  const grounds = [scenario, { anomaly, faults: ['power'] }, declared(scenario, nodes)]
+  return [...settingSentences(...grounds), safeSettingsStep(blamedRows(...grounds)) ?? []].flat().join(' ')
+}
 
 function file(text, name = 'settings') {
   const path = join(temporaryFolder(), name)
@@ -235,14 +238,12 @@ describe('the settings in force', () => {
     ['rabbitmq', 'client.acknowledge-mode=none', 'client.acknowledge-mode=manual'],
     ['rabbitmq', 'queue.x-max-length=5', 'queue.x-overflow=reject-publish'],
   ])('explain a loss on %s by %s, and name %s', (system, unsafe, safe) => {
-    expect(why(planned(system, { set: [unsafe] }))).toMatch(
-      new RegExp(`^With ${unsafe}.* The safe value is ${safe}\\.$`),
-    )
+    expect(why(planned(system, { set: [unsafe] }))).toMatch(new RegExp(`^With ${unsafe}.* Set ${safe}, and run`))
   })
 
   it('explain a duplicate by the retries, and blame nothing in a safe file', () => {
     expect(why(planned('kafka', { set: ['client.acks=1'] }), undefined, 'duplicate')).toContain(
-      'is client.enable.idempotence=true',
+      'Set client.enable.idempotence=true',
     )
     for (const [system, files] of Object.entries(PRODUCTION)) expect(why(planned(system, files))).toBe('')
   })
@@ -315,5 +316,16 @@ describe('reading etcd’s settings back', () => {
     const lines = [RUNS, { msg: 'unrecognized environment variable', 'environment-variable': 'ETCD_PREVOTE=false' }]
     const reading = readFrom(lines, planned('etcd', { set: ['server.prevote=false'] }))
     await expect(reading).rejects.toThrow('server.prevote cannot be applied, because these servers ignore it')
+  })
+})
+
+describe('the hint of a refused setting', () => {
+  it.each([
+    ['kafka', 'log.cleanup.policy=compact', /override it with --set server.log.cleanup.policy=/],
+    ['rabbitmq', 'net_ticktime = 5\nmetadata_store = khepri', /remove it from a copy of the file\.$/],
+  ])('offers --set only if another value would be accepted: %s', (system, text, hint) => {
+    expect(() => planned(system, { serverConfig: file(text) })).toThrow(
+      expect.objectContaining({ hint: expect.stringMatching(hint) }),
+    )
   })
 })

@@ -179,7 +179,7 @@ describe('the validation of RabbitMQ versions and settings', () => {
     const [[name, value] = []] = Object.entries(given)
     expect(refusal(version, given)).toEqual({
       message: `RabbitMQ ${version} has no ${name}=${value}: Mnesia and its partition handling ended with 4.2`,
-      hint: `Leave out --set ${name}, or take a version before 4.3, such as 4.0.5.`,
+      hint: `Remove the setting ${name}, or take a version before 4.3, such as 4.0.5.`,
     })
   })
 

@@ -89,6 +89,7 @@ describe('a simulated attempt', () => {
     expect(judgeAttempt(finished)).toEqual({
       outcome: record.outcome,
       verdict: record.verdict,
+      totals: record.totals,
       facts: record.facts,
       results: record.results,
     })

@@ -1,6 +1,6 @@
 /**
- * Connects a violation on real nodes to a power loss. ordeal does not know which bytes held an operation, so the sentences say only what
- * was dropped after it, and never that this was the cause.
+ * Connects a violation on real nodes to a fault that dropped data: a power loss, a wipe or a restore. ordeal does not know which bytes
+ * held an operation, so the sentences say only what was dropped after it, and never that this was the cause.
  */
 import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { losesData } from '../../harness/core/faults/mishaps.ts'
@@ -36,7 +36,7 @@ function lossesOf({ disks }: RunRecord, { summary }: FaultView) {
  * have dropped data on a majority, soon after one of the anomaly's operations succeeded and before the anomaly was observed. For a loss,
  * a wipe or a restore in that time fits too.
  */
-export function withPowerLoss(
+export function withDataLoss(
   record: RunRecord,
   all: readonly FaultView[],
   guessed: readonly FaultView[],
