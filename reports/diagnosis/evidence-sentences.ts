@@ -83,7 +83,7 @@ export function consumerSentences(
   anomaly: Anomaly,
   blamed: readonly PromiseRow[],
 ): readonly string[] {
-  if (blamed.length > 0 && !blamed.some(({ explains }) => explains?.whenConsumerEnds)) return []
+  if (blamed.length > 0 && blamed.every(({ explains }) => explains?.byBroker)) return []
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
   return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.description}.`]
 }

@@ -10,8 +10,10 @@ export function loggedWriteSentence(
     const isWhole = logs.every(({ problem }) => problem === undefined)
     return isWhole ? `No log has the write ${write}.` : `The readable parts of the logs lack the write ${write}.`
   }
-  const holders = keptBy.length === logs.length ? 'every node' : listed(keptBy) || 'no node'
+  const holders = listed(keptBy) || 'no node'
   const overwritten = overwrittenBy.length === 0 ? '' : `${listed(overwrittenBy)} overwrote it, and `
   const where = place === undefined ? '' : ` of term ${entry.term} (${place.node}, ${place.file}:${place.offset})`
+  if (keptBy.length === logs.length)
+    return `The write ${write} was replicated to every node, as log entry ${entry.index}${where}.`
   return `The write ${write} is log entry ${entry.index}${where}; ${overwritten}${holders} had it at the end.`
 }

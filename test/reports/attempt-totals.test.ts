@@ -24,9 +24,13 @@ describe('the totals of directed scenarios', () => {
     expect(record).toMatchObject({ verdict: 'invalid', totals: { lost: NONE_PROVED } })
   })
 
-  it('do not count a lost write as a stale read too', () => {
-    const [{ record }] = simulatedForms(['committed-write-survives:holders-crash'], 'ack-on-leader-write')
-    expect(record.totals).toMatchObject({ lost: { count: 1, isExact: false }, stale: NONE_PROVED })
+  it.each([
+    ['committed-write-survives:holders-crash', 1, 0],
+    ['minority-write-rolled-back:packets', 1, 0],
+    ['minority-write-committed-later:follower-wins', 0, 1],
+  ])('tell a lost write from one that was only read stale: %s', (form, lost, stale) => {
+    const [{ record }] = simulatedForms([form], 'ack-on-leader-write')
+    expect(record.totals).toMatchObject({ lost: { count: lost, isExact: false }, stale: { count: stale } })
   })
 
   it('are absent for the records of earlier releases', () => {

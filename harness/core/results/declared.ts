@@ -32,8 +32,8 @@ export type PromiseRow = {
     readonly anomalies?: readonly string[]
     /** If set, they blame it only if the fault hit all nodes. */
     readonly onAllNodes?: true
-    /** If set, a message is lost only when its consumer ends, so they name that consumer. */
-    readonly whenConsumerEnds?: true
+    /** If set, the broker drops the message by itself, so they blame no consumer's crash. */
+    readonly byBroker?: true
   }
   /** The document, and the place in it, that says whether the system promises the guarantee. */
   readonly citation: string

@@ -1,16 +1,18 @@
 /** Counts what one attempt of a directed scenario acknowledged and damaged. */
-import type { History } from '../../core/history/history.ts'
+import { whyUnreadable } from '../../../checkers/raft/log-view.ts'
+import { brokenDurability } from '../../../checkers/raft/oracle/durability.ts'
+import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
-import type { ScriptRecord, Violation } from '../../core/results/script-record.ts'
+import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { type Totals, totalsOf } from '../../core/results/totals.ts'
 import { summarize } from '../judge/summary.ts'
 
 export function attemptTotals(
   { verdict, results, violations }: Pick<ScriptRecord, 'verdict' | 'results' | 'violations'>,
-  history: History,
+  evidence: ScriptEvidence,
   schema: OpSchema,
 ): Totals {
-  const calls = Object.entries(summarize(history).counts.byFunction).filter(([f]) => !schema[f]?.outsideModel)
+  const calls = Object.entries(summarize(evidence.history).counts.byFunction).filter(([f]) => !schema[f]?.outsideModel)
   // A refuted fact may show damage in the nodes' files that no client saw, so the checkers' counts are then only lower bounds.
   const isUnseen = verdict === 'invalid' && results.every((each) => each.isMonitor || each.verdict !== 'invalid')
   const totals = totalsOf({
@@ -18,12 +20,24 @@ export function attemptTotals(
     verdict: isUnseen ? 'unknown' : verdict,
     counts: { byFunction: Object.fromEntries(calls) },
   })
-  if (violations === undefined) return totals
-  // From outside, the closing reads tell a loss from a stale read, which linearizability alone cannot.
-  const atLeast = (violation: Violation) => ({ count: Number(violations.includes(violation)), isExact: false })
+  if (violations === undefined && !totals.stale?.count) return totals
+  // To linearizability, a lost write looks like a stale read. The closing reads or the members' logs tell them apart.
+  const lost = violations ? Number(violations.includes('lost-write')) : lostInLogs(evidence)
+  const isStale = violations?.includes('stale-read') ?? lost === 0
   return {
     ...totals,
-    lost: totals.lost?.count ? totals.lost : atLeast('lost-write'),
-    stale: totals.stale && atLeast('stale-read'),
+    lost: totals.lost?.count ? totals.lost : { count: lost, isExact: false },
+    stale: isStale && totals.stale?.count ? totals.stale : totals.stale && { count: Number(isStale), isExact: false },
   }
+}
+
+function lostInLogs({ history, raft, logged }: ScriptEvidence): number {
+  if (!raft.atRest || raft.members.length === 0 || raft.members.some((member) => whyUnreadable(member))) return 0
+  // A removed member's log stays behind, so a missing majority proves nothing. Only a write that every log lacks counts.
+  const [first = [], ...others] = raft.members.map((member) =>
+    brokenDurability(history, { ...raft, members: [member] }, logged).flatMap(({ name, ops }) =>
+      name === 'lost-write' ? ops : [],
+    ),
+  )
+  return first.filter((op) => others.every((ops) => ops.includes(op))).length
 }

@@ -72,7 +72,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
   const violations = isFromOutside(judged) && verdict === 'invalid' && { violations: violationsOf({ facts, results }) }
-  const totals = attemptTotals({ verdict, results, ...violations }, evidence.history, checks.facts.schema)
+  const totals = attemptTotals({ verdict, results, ...violations }, evidence, checks.facts.schema)
   return {
     outcome,
     verdict,

@@ -69,6 +69,9 @@ describe('the page of the guarantees', () => {
 describe('the terminal table of the guarantees', () => {
   it('puts each form under its guarantee, with a sentence on its situation or on what was found', () => {
     expect(formsTable([HELD[4], ...BROKEN], false).split('\n')).toEqual([
+      'Totals: 7 writes acknowledged, at least 1 lost, none proved read stale;',
+      '  duplicates not checked.',
+      '',
       'A committed entry survives its leader’s crash',
       expect.stringMatching(/^✗ violated 1\/1 {2}leader-crash-after-commit:full /),
       expect.stringMatching(/^ {2}n\d voted for n\d, whose log was behind its own\.$/),
