@@ -1,10 +1,12 @@
 /** Executes the runs of `--nemesis risks`, and gives them one verdict. */
 
+import { countingHeadline } from '../../reports/total-sentences.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn } from '../core/results/expectation.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { RISKS, type Risk, type RiskTrial, risksIn, SAFE_RISKS } from '../core/results/risks.ts'
+import { totalsOf } from '../core/results/totals.ts'
 import { risksCommand } from '../core/risk-warnings.ts'
 import { hideInStoredError } from '../core/secrets.ts'
 import { unknown } from '../core/verdict.ts'
@@ -95,6 +97,7 @@ function outcomeOf(risk: Risk, record: RunRecord, isSafe: boolean): Pick<RiskTri
   const rival = inForce.find(
     (each, i) => !isTried(each) && record.risks?.inForce[i]?.couldShow && explains(each, damage.name),
   )
-  if (rival === undefined) return { outcome: 'exposed', detail: headlineOf(damage) }
-  return { outcome: 'invalid', detail: `${headlineOf(damage)}, but ${rival.settings.join(' with ')} may be the cause` }
+  const detail = countingHeadline(totalsOf(record), damage.name) ?? headlineOf(damage)
+  if (rival === undefined) return { outcome: 'exposed', detail }
+  return { outcome: 'invalid', detail: `${detail}, but ${rival.settings.join(' with ')} may be the cause` }
 }

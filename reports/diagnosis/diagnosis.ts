@@ -98,7 +98,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const evidence = [
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
-    ...insideSentences(record, write, copies, lead.anomaly),
+    ...insideSentences(record, write, copies, lead.anomaly, rows),
     ...consumerSentences(record, history, lead.anomaly, rows),
   ]
   const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence, promises })
@@ -158,7 +158,7 @@ function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView
     ...(isOwn ? promises : []),
     ...(isExplained ? circumstances : observed.length > 0 ? [NO_CAUSE, ...observed] : []),
     ...downSentences(record, lead.name),
-    ...(isCalm(record, endOf(lead.name, witness)) ? ['It happened before the first fault.'] : []),
+    ...(isCalm(record, endOf(lead.name, witness)) ? ['This case happened before the first fault.'] : []),
     ...evidence,
     ...(isExplained ? prelude : []),
     ...(evidence.length === 0 && witness.length > 0 && !lead.whiteBox ? monitorSentences(record) : []),

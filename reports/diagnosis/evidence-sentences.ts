@@ -24,6 +24,7 @@ export function insideSentences(
   write: string | undefined,
   copies: EntryCopies | undefined,
   lead: Anomaly,
+  blamed: readonly PromiseRow[],
 ): readonly string[] {
   if (inside !== undefined && copies !== undefined)
     return [lossSentence(inside, copies, `log entry ${copies.index} (${write})`)]
@@ -35,12 +36,15 @@ export function insideSentences(
   if (inside !== undefined) return loss
   if (finalLogs?.transaction !== undefined) return [`Compared with the markers: ${finalLogs.transaction}.`]
   // The place of one copy does not explain why there is another.
-  if (lead.name === 'duplicate') return []
-  if (finalLogs?.log !== undefined && finalLogs.writes.length === 1)
-    return finalLogs.writes.map((each) => loggedWriteSentence(each, finalLogs))
-  if (finalLogs === undefined || write === undefined) return []
-  return finalLogs.writes
-    .filter((each) => isWrite(each.write, write))
+  if (lead.name === 'duplicate' || finalLogs === undefined) return []
+  const isOnly = finalLogs.log !== undefined && finalLogs.writes.length === 1
+  // The reader knows the write by the workload's key, without the prefix that the client stores it under.
+  const writes = isOnly
+    ? finalLogs.writes
+    : finalLogs.writes.flatMap((each) => (write && isWrite(each.write, write) ? { ...each, write } : []))
+  // If a setting explains the violation, intact logs would only distract from it.
+  return writes
+    .filter(({ keptBy }) => blamed.length === 0 || keptBy.length < finalLogs.logs.length)
     .map((each) => loggedWriteSentence(each, finalLogs))
 }
 
@@ -83,7 +87,8 @@ export function consumerSentences(
   anomaly: Anomaly,
   blamed: readonly PromiseRow[],
 ): readonly string[] {
-  if (blamed.length > 0 && blamed.every(({ explains }) => explains?.byBroker)) return []
+  if (blamed.length > 0 && blamed.every(({ explains }) => explains?.byBroker))
+    return ['The broker itself drops messages under these settings.']
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
   return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.description}.`]
 }

@@ -14,6 +14,6 @@ export function loggedWriteSentence(
   const overwritten = overwrittenBy.length === 0 ? '' : `${listed(overwrittenBy)} overwrote it, and `
   const where = place === undefined ? '' : ` of term ${entry.term} (${place.node}, ${place.file}:${place.offset})`
   if (keptBy.length === logs.length)
-    return `The write ${write} was replicated to every node, as log entry ${entry.index}${where}.`
+    return `By the end, the write ${write} was replicated to every node, as log entry ${entry.index}${where}.`
   return `The write ${write} is log entry ${entry.index}${where}; ${overwritten}${holders} had it at the end.`
 }

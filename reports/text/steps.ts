@@ -1,4 +1,5 @@
 /** Formats the steps of a run's plans as a table for the terminal. */
+import { INLINE } from '../../harness/core/plan/text.ts'
 import type { StepRecord } from '../../harness/core/results/step-record.ts'
 import { count, duration, seconds, wrapped } from '../format.ts'
 import { latenessNs, lateSteps, NOTABLE_NS, placeOf, stepNotes, stepTitle, withNodes } from '../plan-steps.ts'
@@ -59,7 +60,8 @@ function tableOf(steps: readonly StepRecord[], width: number): readonly string[]
     `${head}  step`,
     ...steps.flatMap((step, i) => {
       const what = withNodes(stepTitle(step), clipped(step.nodes.join(', '), 80))
-      const text = visibleLine([`${placeOf(step)} ${what}`, ...stepNotes(step), ...slowness(step)].join('; '))
+      const placed = step.place?.file === INLINE ? what : `${placeOf(step)} ${what}`
+      const text = visibleLine([placed, ...stepNotes(step), ...slowness(step)].join('; '))
       return wrapped(text, room).map(
         (part, k) => `${(k === 0 ? (starts[i] ?? '') : '').padEnd(head.length)}  ${clipped(part, room)}`,
       )

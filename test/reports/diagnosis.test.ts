@@ -25,8 +25,21 @@ describe('the explanation of the cause in a report', () => {
     const logs = [{ node: 'n1', term: 2, commit: 9, lastIndex: 9, snapshotIndex: 0, overwritten: 1, entries: [] }]
     const writes = [{ write: 'r/r9=951', entry: { term: 1, index: 7 }, keptBy: [], overwrittenBy: ['n1'] }]
     expect(diagnosisOf({ ...record, finalLogs: { logs, writes, indexes: [] } }, history)?.why).toContain(
-      'The write r/r9=951 is log entry 7; n1 overwrote it, and no node had it at the end.',
+      'The write r9=951 is log entry 7; n1 overwrote it, and no node had it at the end.',
     )
+  })
+
+  it('mentions intact logs only if no setting explains the violation', () => {
+    const { record, history } = invalidRun()
+    const writes = [{ write: 'r/r9=951', entry: { term: 1, index: 7 }, keptBy: ['n1'], overwrittenBy: [] }]
+    const finalLogs = { logs: [{ node: 'n1' }], writes }
+    const why = (reads) =>
+      diagnosisOf(
+        { ...record, finalLogs, scenario: { ...record.scenario, system: 'etcd', settings: { reads } } },
+        history,
+      ).why
+    expect(why('linearizable')).toContain('replicated to every node')
+    expect(why('serializable')).not.toContain('replicated')
   })
 
   it('picks the fault that stopped a node out of hundreds, if the node lost its vote in the restart', async () => {

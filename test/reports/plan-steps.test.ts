@@ -27,6 +27,14 @@ describe('the report of a run with a plan', () => {
     expect(text).toContain('cut n1 -> n2; 25 flaps, 24 confirmed')
   })
 
+  it('names a step by its number if its plan has no file', () => {
+    const { record, history } = planRun()
+    const steps = record.steps.map((step) => ({ ...step, place: { ...step.place, file: 'inline plan' } }))
+    const text = terminal({ record: { ...record, steps }, history }).replace(/\s+/g, ' ')
+    expect(text).toContain('40.0 ms late (step 2 of the plan)')
+    expect(text).toContain('40.0 ms kill leader')
+  })
+
   it('lists each step on the page, and names each fault by what its step asked for', () => {
     expect(section(planRun(), 'plan')).toContain(
       'planned 8.000 s began 9.240 s 40.0 ms late took 9.0 ms kill leader (not old) waited 1.2 s for a node with its role on n2 fault 1 failover.yaml:2',

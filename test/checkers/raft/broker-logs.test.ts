@@ -159,7 +159,7 @@ describe("the summary of a broker's logs", () => {
   it('names the file and position of a message that clients missed although the nodes have it', () => {
     const final = summary(both('E1:0=7 E1:1=8'))
     expect(loggedWriteSentence(final.writes[0], final)).toBe(
-      'The write k=7 was replicated to every node, as log entry 0 of term 1 (n1, wal:0).',
+      'By the end, the write k=7 was replicated to every node, as log entry 0 of term 1 (n1, wal:0).',
     )
   })
 

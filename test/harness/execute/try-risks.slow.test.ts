@@ -41,6 +41,12 @@ describe('--nemesis risks', () => {
     expect(readFileSync(join(finished.directory, 'report.html'), 'utf8')).toContain('--nemesis risks:safe')
   })
 
+  it('counts the losses in the table', async () => {
+    const promises = [risk('bug=ack-on-leader-write', 'bug=none', { nemesis: 'failover' })]
+    const { record } = await tried({ system: { ...store(), promises }, settings: { bug: 'ack-on-leader-write' } })
+    expect(record.riskTrials.rows[0].detail).toMatch(/\d+ of \d+ acknowledged writes were lost/)
+  })
+
   it('is valid with the safe values', async () => {
     const finished = await tried({ nemesis: 'risks:safe' })
     expect(textOf(finished)).toContain('reads=linearizable none')

@@ -93,7 +93,7 @@ export const FAULT_CLAIMS = [
     const led = run.trace.at(from.from).some(({ node, role }) => node === nodes[0] && role === 'leader')
     return faultOf(run, [type], from, to, nodes) && (leader === '' || led)
   }),
-  claim('It happened before the first fault', ({ faults, operations, lead }) => {
+  claim('This case happened before the first fault', ({ faults, operations, lead }) => {
     const witness = operations.filter(({ call }) => lead.ops.includes(call))
     return witness.every(({ start, end, outcome }) =>
       faults.every(({ from }) => (outcome === 'info' ? start : end) < from),
