@@ -66,6 +66,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   asksOnlyDurability: 1,
   effects: 1,
   keepsClients: 1,
+  windows: 1,
   forbidsDuplicates: 1,
   forbidsReordering: 1,
   isNotRecovered: 1,

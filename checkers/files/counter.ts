@@ -52,7 +52,7 @@ function wrongSum(adds: readonly FileOperation[], read: FileOperation, steps: nu
   const seen = integerOf(read, read.answered)
   if (seen >= least && seen <= least + width) {
     if (width > SUMS_MAX || (width * open.length) / SUMS_PER_STEP > steps)
-      return 'the adds of unknown outcome have more possible sums than the budget allows'
+      return 'the adds of unknown outcome have more possible sums than the search may try; --steps gives it more'
     const sums = open.reduce((bits, each) => bits | (bits << BigInt(Math.abs(each))), 1n)
     if (((sums >> BigInt(seen - least)) & 1n) === 1n) return []
   }

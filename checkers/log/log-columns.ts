@@ -3,6 +3,7 @@
  * and the garbage collector takes longer than all the rules. A send, poll or record is named by its row, and an
  * operation by the index of its invocation.
  */
+import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
 import type { LogHistory } from './log-history.ts'
 
 /** This stands for a missing offset, row or operation. */
@@ -113,10 +114,10 @@ export class LogColumns {
   }
 }
 
-export function columnsOf({ sends, polls }: LogHistory): LogColumns {
+export function columnsOf({ sends, polls }: LogHistory, windows: Windows | undefined): LogColumns {
   const log = new LogColumns()
   for (const { value, offset = NO, invocation, process, outcome } of sends)
-    log.addSend(value, offset, invocation, process, STATE_OF[outcome])
+    log.addSend(value, offset, invocation, clientOf(process, windows), STATE_OF[outcome])
   for (const { invocation, completion, from, next, records } of polls) {
     for (let i = 0; i < records.length; i += 2) log.addRecord(records[i] as number, records[i + 1] as number)
     log.addPoll(invocation, completion, from, next, invocation)

@@ -51,7 +51,8 @@ export const logChecker: Checker = {
   applies: ({ schema }) =>
     schema[SEND] === undefined || schema[POLL] === undefined ? 'the workload has no logs' : true,
   check: judged,
-  twin: (history, _run, keys) => (hasSteps(history) ? [history] : partsOf(history, keys)).flatMap(recheckLog),
+  twin: (history, { windows }, keys) =>
+    (hasSteps(history) ? [history] : partsOf(history, keys)).flatMap((part) => recheckLog(part, windows)),
 }
 
 function judged(history: History, run: RunFacts): CheckResult {
@@ -74,7 +75,7 @@ function judgedPlain(history: History, run: RunFacts, finalPhase: number): Check
     const split = logHistories(part)
     if (split.type === 'problem') return unknown(NAME, `the history has no log's values: ${split.problem}`)
     for (const log of split.logs) {
-      const table = new LogTable(new LogValues(columnsOf(log), () => true))
+      const table = new LogTable(new LogValues(columnsOf(log, run.windows), () => true))
       const oddities = odditiesOf(log, table, run)
       logs.push({ name: log.name, oddities, damage: damageOf(table, oddities, finalPhase) })
       figures = added(figures, { ...figuresOf([table.values]), unread: unreadIn(log, table, finalPhase) })
@@ -97,7 +98,7 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
   return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
 }
 
-function odditiesOf(log: LogHistory, table: LogTable, { keepsClients }: RunFacts): readonly Oddity[] {
+function odditiesOf(log: LogHistory, table: LogTable, { keepsClients, windows }: RunFacts): readonly Oddity[] {
   return [
     ...missedRecords(table, log.polls.keys()),
     ...overwrittenRecords(table),
@@ -106,7 +107,7 @@ function odditiesOf(log: LogHistory, table: LogTable, { keepsClients }: RunFacts
     ...duplicates(table),
     ...unsentReads(table),
     ...pollOrder(log, keepsClients),
-    ...sendOrder(table),
+    ...sendOrder(table, windows && 'client'),
   ]
 }
 

@@ -3,7 +3,7 @@
  * - `nonmonotonic-poll`: offsets do not increase within a poll, or a client that should have continued went back.
  * - `poll-skip`: a client that should have continued skipped some offsets.
  * - `nonmonotonic-send`: the offsets of acknowledged records do not increase from one send of a process to its next. If
- *   an acknowledgement has no offset, the offset is taken from polls.
+ *   an acknowledgement has no offset, the offset is taken from polls. With windows, this holds across all processes of a client.
  *
  * Jepsen distinguishes anomalies within one operation (prefix int-) from those between two. Here both have the same
  * name.
@@ -52,7 +52,7 @@ function orderBetween(before: Poll | undefined, poll: Poll): readonly Oddity[] {
   return [{ name, description, invocations: [...(before === undefined ? [] : [before.invocation]), poll.invocation] }]
 }
 
-export function sendOrder(table: LogTable): readonly Oddity[] {
+export function sendOrder(table: LogTable, sender = 'process'): readonly Oddity[] {
   const { log } = table
   const { by, producer, state } = log.sends
   const last = new Map<number, number>()
@@ -64,7 +64,7 @@ export function sendOrder(table: LogTable): readonly Oddity[] {
     last.set(producer.get(send), send)
     if (before === undefined || table.placeOf(before) < offset) continue
     const which = state.get(send) === OK ? 'an acknowledged' : 'a committed'
-    const description = `${which} record is at offset ${offset}, and one that the same process sent before at ${table.placeOf(before)}`
+    const description = `${which} record is at offset ${offset}, and one that the same ${sender} sent before at ${table.placeOf(before)}`
     found.push({ name: 'nonmonotonic-send', description, invocations: [by.get(before), by.get(send)] })
   }
   return found

@@ -8,6 +8,7 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../harness/core/history/op.ts'
+import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
 import { callsWithSteps } from './recheck-rows.ts'
 import { recheckSteps } from './recheck-steps.ts'
 
@@ -22,17 +23,18 @@ type Log = { readonly sends: Send[]; readonly polls: Poll[] }
  */
 type Claim = { readonly offset: number; readonly value: number; readonly rank: number }
 
-export function recheckLog(history: History): readonly RecheckFinding[] {
+export function recheckLog(history: History, windows?: Windows): readonly RecheckFinding[] {
   const calls = callsWithSteps(history)
-  return calls === undefined ? recheckPlain(history) : recheckSteps(calls)
+  return calls === undefined ? recheckPlain(history, windows) : recheckSteps(calls)
 }
 
-function recheckPlain(history: History): readonly RecheckFinding[] {
+function recheckPlain(history: History, windows: Windows | undefined): readonly RecheckFinding[] {
   const logs = new Map<string | undefined, Log>()
   const open = new Map<number, (end: ClientOp) => void>()
   for (const op of history.ops()) {
     if (!isClientOp(op) || (op.f !== 'send' && op.f !== 'poll')) continue
-    if (op.type === 'invoke') open.set(op.process, begun(logAt(logs, op.key), op))
+    if (op.type === 'invoke')
+      open.set(op.process, begun(logAt(logs, op.key), { ...op, process: clientOf(op.process, windows) }))
     else open.get(op.process)?.(op)
   }
   return [...logs].flatMap(([key, log]) =>

@@ -109,7 +109,7 @@ function judge(
   })
   const doubt = doubtOf(history, {
     ...received,
-    publishes: due.map(({ emit: { event, invocation } }) => ({ message: event, invocation, outcome: 'ok' as const })),
+    publishes: due.map(({ emit }) => emit),
   })
   const lost = missed.map(
     ({ emit, knownBy }): Found => ({

@@ -8,12 +8,15 @@ import type { Checker } from '../../harness/contracts/checker.ts'
 import { type History, NO_NAME, type Operation } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
+import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
 import type { Json } from '../../harness/core/json.ts'
 
 /** One attempt to publish a message. `invocation` is the index of its invoke op. */
 export type Publish = {
   readonly message: number
   readonly invocation: number
+  /** The first process of the client that sent it. */
+  readonly publisher: number
   /** The outcome `sent` means that the client sent the message without asking for a confirm, so its fate is unknown. */
   readonly outcome: 'ok' | 'fail' | 'info' | 'sent'
 }
@@ -79,17 +82,18 @@ export const applies: Checker['applies'] = ({ schema }) =>
 export function judgeQueues<Judged>(
   history: History,
   judge: (history: History, queue: QueueHistory) => Judged,
+  windows: Windows | undefined,
 ): readonly Judged[] | string {
   const judged: Judged[] = []
   for (const part of partsOf(history)) {
-    const read = queueHistories(part)
+    const read = queueHistories(part, windows)
     if (read.type === 'problem') return `the history has no queue's values: ${read.problem}`
     for (const queue of read.queues) judged.push(judge(history, queue))
   }
   return judged
 }
 
-export function queueHistories(history: History): QueueHistories {
+export function queueHistories(history: History, windows?: Windows): QueueHistories {
   const { columns } = history
   const queues = new Map<number, Growing>()
   for (const { invocation, completion, outcome } of history.operations()) {
@@ -100,7 +104,8 @@ export function queueHistories(history: History): QueueHistories {
     if (f === 'publish' || f === 'enqueue') {
       const message = columns.value[invocation]
       if (!isCount(message)) return problem(invocation, f, message)
-      queue.publishes.push({ message, invocation, outcome: code === 'UNCONFIRMED' ? 'sent' : outcome })
+      const publisher = clientOf(columns.process[invocation] as number, windows)
+      queue.publishes.push({ message, invocation, publisher, outcome: code === 'UNCONFIRMED' ? 'sent' : outcome })
     } else if (f === 'dequeue') {
       noteDequeue(queue, { invocation, completion, outcome }, columns.value[completion ?? invocation])
     } else if (outcome === 'ok' && completion !== undefined) {

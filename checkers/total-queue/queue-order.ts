@@ -1,17 +1,19 @@
 /**
  * Checks that a consumer receives the messages of one publisher in the order of publication, except for redelivered
- * ones. A publisher is a process, which sends one message after another, and a consumer is one consume operation. Two
+ * ones. A publisher is a client, which sends its messages on one channel, and a consumer is one consume operation. Two
  * consumers may each receive some of the messages, and their interleaving is not checked. The cost is O(publishes +
  * deliveries).
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import { partsOf } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { unknown } from '../../harness/core/verdict.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { ORDER_ANOMALIES } from './declared.ts'
 import { applies, judgeQueues, type Publish, type QueueHistory } from './queue-history.ts'
+import { recheckOrder } from './recheck.ts'
 
 const NAME = 'queue-order'
 const REPORTED_MAX = 10
@@ -21,8 +23,9 @@ export const queueOrder: Checker = {
   summary: 'a consumer receives the messages of one publisher in order, except redelivered ones',
   anomalies: ORDER_ANOMALIES,
   applies,
-  check(history) {
-    const judged = judgeQueues(history, inversions)
+  twin: (history, { windows }, keys) => partsOf(history, keys).flatMap((part) => recheckOrder(part, windows)),
+  check(history, { windows }) {
+    const judged = judgeQueues(history, inversions, windows)
     if (typeof judged === 'string') return unknown(NAME, judged)
     const compared = judged.reduce((sum, each) => sum + each.compared, 0)
     const anomalies = judged.flatMap((each) => each.anomalies)
@@ -36,7 +39,6 @@ export const queueOrder: Checker = {
 type Inversions = { readonly compared: number; readonly anomalies: readonly KnownAnomaly[] }
 
 function inversions(history: History, { key, publishes, deliveries }: QueueHistory): Inversions {
-  const { process } = history.columns
   const published = new Map(publishes.map((publish) => [publish.message, publish]))
   const anomalies: KnownAnomaly[] = []
   let compared = 0
@@ -52,7 +54,7 @@ function inversions(history: History, { key, publishes, deliveries }: QueueHisto
     }
     const publish = published.get(message)
     if (redelivered || publish === undefined) continue
-    const publisher = process[publish.invocation] as number
+    const { publisher } = publish
     const before = latest.get(publisher)
     if (before !== undefined) compared++
     if (before === undefined || before.invocation < publish.invocation) latest.set(publisher, publish)
@@ -61,7 +63,7 @@ function inversions(history: History, { key, publishes, deliveries }: QueueHisto
         name: 'out-of-order',
         sentence:
           `${whoWhen(history, invocation)} received message ${message} after message ${before.message}, ` +
-          `which the same publisher, process ${publisher}, sent later`,
+          `which the same publisher, process ${history.columns.process[before.invocation]}, sent later`,
         ops: opsOf(history, [publish.invocation, before.invocation, invocation]),
         ...(key === undefined ? {} : { key }),
       })

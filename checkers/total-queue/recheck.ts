@@ -7,6 +7,7 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
+import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
 
 type Fate = 'under way' | 'ok' | 'fail' | 'info' | 'sent'
 
@@ -32,7 +33,7 @@ type Queue = {
  * also reports how many messages are still waiting (`ready`) or unacknowledged (`held`).
  */
 type Received = {
-  readonly deliveries: readonly (readonly [number])[]
+  readonly deliveries: readonly (readonly [message: number, redelivered?: number])[]
   readonly deadLetters?: readonly (readonly [number])[]
   readonly ready: unknown
   readonly held: unknown
@@ -128,4 +129,24 @@ function queueAt(queues: Map<string | undefined, Queue>, key: string | undefined
   }
   queues.set(key, fresh)
   return fresh
+}
+
+/** The recheck of queue-order. It groups what one consumer received by publisher, and compares neighbours. */
+export function recheckOrder(history: History, windows: Windows | undefined): readonly RecheckFinding[] {
+  const calls = history
+    .ops()
+    .filter(isClientOp)
+    .filter(({ type }) => type === 'invoke')
+  return [...Map.groupBy(calls, ({ key }) => key)].flatMap(([key, ofQueue]) => {
+    const publishes = new Map(ofQueue.filter(({ f }) => f === 'publish').map((call) => [call.value, call]))
+    const isDisordered = ofQueue.some(({ f, index }) => {
+      const answer = history.columns.value[history.columns.pair[index] as number] as Partial<Received> | null
+      const received = f === 'publish' ? [] : (answer?.deliveries ?? [])
+      const sent = received.flatMap(([message, again]) => (again === 1 ? [] : (publishes.get(message) ?? [])))
+      return Map.groupBy(sent, ({ process }) => clientOf(process, windows))
+        .values()
+        .some((own) => own.some((call, i) => call.index < (own[i - 1]?.index ?? 0)))
+    })
+    return isDisordered ? [{ name: 'out-of-order', ...(key !== undefined && { key }) }] : []
+  })
 }

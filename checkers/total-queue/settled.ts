@@ -5,11 +5,13 @@
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { QueueHistory, Report } from './queue-history.ts'
 
+type Drained = Omit<QueueHistory, 'publishes'> & { readonly publishes: readonly { readonly invocation: number }[] }
+
 /**
  * Returns the reason why an undelivered message need not be lost. Returns undefined if every consume and drain
  * answered, and the last drain on each node, after the last publish, found the queue empty. The cost is O(operations).
  */
-export function doubtOf(history: History, { publishes, reports, unaccounted }: QueueHistory): string | undefined {
+export function doubtOf(history: History, { publishes, reports, unaccounted }: Drained): string | undefined {
   const { columns } = history
   const lastPublish = publishes.at(-1)?.invocation ?? -1
   const lastReports = new Map<number, Report>()

@@ -52,8 +52,8 @@ export const totalQueue: Checker = {
   anomalies: QUEUE_ANOMALIES,
   applies: (run) => ('enqueue' in run.schema && 'dequeue' in run.schema) || applies(run),
   twin: (history, _run, keys) => partsOf(history, keys).flatMap(recheckQueue),
-  check(history) {
-    const judged = judgeQueues(history, judge)
+  check(history, { windows }) {
+    const judged = judgeQueues(history, judge, windows)
     if (typeof judged === 'string') return unknown(NAME, judged)
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
@@ -86,8 +86,8 @@ function judge(history: History, queue: QueueHistory): Judged {
     else if (publish.outcome === 'fail') odd.push({ delivery, kind: THOUGH_FAILED })
   }
   const delivered = new Set(deliveries.keys())
-  const lost = lossesOf(history, queue, delivered, 'ok')
-  const lostSent = lossesOf(history, queue, delivered, 'sent')
+  const lost = lossesOf(queue, delivered, 'ok')
+  const lostSent = lossesOf(queue, delivered, 'sent')
   const missing = lost.length + lostSent.length
   const mayBeTaken = missing > 0 && missing <= queue.unknownDequeues
   const doubt = mayBeTaken
@@ -171,20 +171,9 @@ type Loss = { readonly publish: Publish; readonly place: Place }
  * whereas a lost prefix or middle has another cause. If all messages of a publisher are lost, they count as a prefix.
  * `claim` selects the confirmed messages (`ok`) or those sent without a confirm (`sent`). The cost is O(publishes).
  */
-function lossesOf(
-  { columns }: History,
-  { publishes }: QueueHistory,
-  delivered: ReadonlySet<number>,
-  claim: 'ok' | 'sent',
-): readonly Loss[] {
-  const byPublisher = new Map<number, Publish[]>()
-  for (const publish of publishes) {
-    if (publish.outcome !== claim) continue
-    const process = columns.process[publish.invocation] as number
-    const row = byPublisher.get(process)
-    if (row === undefined) byPublisher.set(process, [publish])
-    else row.push(publish)
-  }
+function lossesOf({ publishes }: QueueHistory, delivered: ReadonlySet<number>, claim: 'ok' | 'sent'): readonly Loss[] {
+  const claimed = publishes.filter(({ outcome }) => outcome === claim)
+  const byPublisher = Map.groupBy(claimed, ({ publisher }) => publisher)
   const losses: Loss[] = []
   for (const row of byPublisher.values()) {
     const isDelivered = ({ message }: Publish) => delivered.has(message)

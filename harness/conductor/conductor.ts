@@ -23,6 +23,8 @@ const BREACHES_KEPT = 50
 const EXHAUSTED: Generator = { next: () => ({ type: 'done' }), update: () => EXHAUSTED }
 
 type OpenInvocation = { readonly process: number; readonly request: OpRequest; readonly node: string }
+/** The invocations of a window's messages, by place. An acknowledged one leaves a gap. */
+type OpenWindow = (OpenInvocation | undefined)[]
 
 export class Conductor {
   readonly #program: Program
@@ -36,6 +38,7 @@ export class Conductor {
   readonly #process: number[]
   /** The open invocation of each client worker. */
   readonly #open: (OpenInvocation | undefined)[] = []
+  readonly #windows: (OpenWindow | undefined)[] = []
   #nextProbeProcess = FIRST_PROBE
   #openProbes = 0
   #index = 0
@@ -73,13 +76,15 @@ export class Conductor {
     this.#ops = shortList()
     this.#commands = shortList()
     if (event.type === 'completed') this.#complete(event.worker, event.process, event.completion)
+    else if (event.type === 'acknowledged') this.#acknowledge(event.worker, event.first, event.results)
     else if (event.type === 'fault')
       this.#record<FaultOp>({ process: 'nemesis', type: 'info', f: event.family, value: event.value })
     else if (event.type === 'nemesis-done') this.#nemesisDone()
     // A timer may fire early, so forget the wake-up time: a generator that is still pending must be able to request it
     // again.
     else this.#wakeAtNs = undefined
-    if (!this.#finished) this.#proceed()
+    // An acknowledgement frees no worker, so no generator needs to be asked.
+    if (!this.#finished && event.type !== 'acknowledged') this.#proceed()
     return { ops: this.#ops, commands: this.#commands }
   }
 
@@ -190,14 +195,35 @@ export class Conductor {
 
   /** Records a client's invocation, and returns the command that sends it. */
   #begin(worker: number, request: OpRequest): Command & { type: 'invoke' } {
+    const { nodes, concurrency, inFlight = 1 } = this.#program
+    const { f, value, key, values } = request
+    const process = this.#process[worker] as number
+    const node = nodes[worker % nodes.length] as string
+    const open = { process, request, node }
+    this.#open[worker] = open
+    const clientRequest = key === undefined ? { f, value } : { f, value, key }
+    const command = { type: 'invoke', worker, process, node, request: clientRequest } as const
+    if (values === undefined) {
+      this.#recordInvocation(open)
+      return command
+    }
+    if (values.length > inFlight) throw this.#generatorBreach(request, 'the window is larger than --in-flight')
+    const messages = values.map((value, place) => ({
+      process: process + place * concurrency,
+      request: { ...request, value },
+      node,
+    }))
+    for (const message of messages) this.#recordInvocation(message)
+    this.#windows[worker] = messages
+    return { ...command, values }
+  }
+
+  #recordInvocation({ process, request, node }: OpenInvocation): void {
     const { f, value, key } = request
     const problem = schemaProblem(this.#program.schema, f, 'invoke', value)
     if (problem !== undefined) throw this.#generatorBreach(request, problem)
     const keyed = this.#program.schema[f]?.keyed === true
     if (keyed !== (key !== undefined)) throw this.#generatorBreach(request, keyed ? 'lacks a key' : 'takes no key')
-    const process = this.#process[worker] as number
-    const node = this.#program.nodes[worker % this.#program.nodes.length] as string
-    this.#open[worker] = { process, request, node }
     const index = this.#index++
     const time = this.#timeNs
     this.#recordClientOp(
@@ -205,8 +231,18 @@ export class Conductor {
         ? { index, time, process, type: 'invoke', f, value, node }
         : { index, time, process, type: 'invoke', f, value, node, key },
     )
-    const clientRequest = key === undefined ? { f, value } : { f, value, key }
-    return { type: 'invoke', worker, process, node, request: clientRequest }
+  }
+
+  #acknowledge(worker: number, first: number, results: readonly Json[]): void {
+    const messages = this.#windows[worker] ?? []
+    for (const [i, value] of results.entries()) {
+      const message = messages[first + i]
+      if (message === undefined) this.#breach(`worker ${worker}: acknowledgement of a message that is not open`)
+      if (message === undefined || this.#judge(message, { type: 'ok', value }).type !== 'ok') continue
+      messages[first + i] = undefined
+      this.#recordCompletion(message, { type: 'ok', value })
+      this.#notify('ok', message.request, value, true)
+    }
   }
 
   #complete(worker: number, process: number, completion: Completion): void {
@@ -216,11 +252,24 @@ export class Conductor {
       return
     }
     this.#open[worker] = undefined
-    const { request, node } = open
+    const { concurrency, inFlight = 1 } = this.#program
+    const rest = this.#windows[worker]?.filter((message) => message !== undefined)
+    this.#windows[worker] = undefined
+    const judged = this.#judge(open, completion, rest?.length)
+    const { type } = judged
+    for (const each of rest ?? [open]) this.#recordCompletion(each, judged)
+    // After an unknown outcome the operation may still be in progress, so its process never acts again.
+    if (type === 'info')
+      this.#process[worker] = isProbe(process) ? this.#nextProbeProcess++ : process + concurrency * inFlight
+    if (isProbe(process)) this.#openProbes -= 1
+    else this.#setFree(worker)
+    this.#notify(type, open.request, type === 'ok' ? judged.value : open.request.value)
+  }
+
+  #recordCompletion({ process, request, node }: OpenInvocation, completion: Completion): void {
     const { f, key } = request
-    const judged = this.#judge(open, completion)
-    const value = judged.type === 'ok' ? judged.value : request.value
-    const { type, error } = judged
+    const { type, error } = completion
+    const value = type === 'ok' ? completion.value : request.value
     const index = this.#index++
     const time = this.#timeNs
     const op: ClientOp =
@@ -228,12 +277,6 @@ export class Conductor {
         ? { index, time, process, type, f, value, node }
         : { index, time, process, type, f, value, node, key }
     this.#recordClientOp(error === undefined ? op : { ...op, error })
-    // After an unknown outcome the operation may still be in progress, so its process never acts again.
-    if (type === 'info')
-      this.#process[worker] = isProbe(process) ? this.#nextProbeProcess++ : process + this.#program.concurrency
-    if (isProbe(process)) this.#openProbes -= 1
-    else this.#setFree(worker)
-    this.#notify(type, request, value)
   }
 
   #recordClientOp(op: ClientOp): void {
@@ -245,14 +288,13 @@ export class Conductor {
   }
 
   /** Returns the completion if it satisfies the contract. Otherwise it records the breach and returns an info. */
-  #judge(open: OpenInvocation, completion: Completion): Completion {
+  #judge(open: OpenInvocation, completion: Completion, unacknowledged = 0): Completion {
     const { f, value } = open.request
-    const problem =
-      completion.type === 'ok'
-        ? schemaProblem(this.#program.schema, f, 'ok', completion.value)
-        : completion.type === 'fail' || completion.type === 'info'
-          ? undefined
-          : `illegal completion type '${String(completion.type)}'`
+    let problem: string | undefined
+    if (completion.type === 'ok' && unacknowledged > 0) problem = 'ok, although a part of its window is unacknowledged'
+    else if (completion.type === 'ok') problem = schemaProblem(this.#program.schema, f, 'ok', completion.value)
+    else if (completion.type !== 'fail' && completion.type !== 'info')
+      problem = `illegal completion type '${String(completion.type)}'`
     if (problem === undefined) return completion
     this.#breach(`op ${this.#index}, process ${open.process}, ${f}: ${problem}`)
     return { type: 'info', value, error: { code: 'contract-breach', message: problem } satisfies OpError }
@@ -272,9 +314,14 @@ export class Conductor {
     this.#free = this.#free.toSpliced(before === -1 ? this.#free.length : before, 0, worker)
   }
 
-  /** The generators of later phases receive every event too, so that final reads know which keys were used. Only the last one learns of probes. */
-  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
-    const first = worker !== 'nemesis' && worker >= this.#program.concurrency ? this.#generators.length - 1 : 0
+  /**
+   * The generators of later phases receive every event too, so that final reads know which keys were used. Only the last one learns of
+   * probes, and of the single messages of a window.
+   */
+  #notify(type: GeneratorEvent['type'], request: Omit<OpRequest, 'value'>, value: Json, isOfWindow = false): void {
+    const { worker, f, key } = request
+    const isOfProbe = worker !== 'nemesis' && worker >= this.#program.concurrency
+    const first = isOfProbe || isOfWindow ? this.#generators.length - 1 : 0
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }

@@ -2,10 +2,12 @@
  * The protocol between the conductor and its driver: events go in, and commands come out. The asynchronous driver and
  * the simulator's driver both use only this protocol.
  */
+
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import type { Generator } from '../contracts/generator.ts'
 import type { ClientOp, FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
+import type { Json } from '../core/json.ts'
 
 /** The phases of a run. A phase begins when the previous one has ended and every worker is free. */
 export type Program = {
@@ -13,6 +15,8 @@ export type Program = {
   readonly schema: OpSchema
   /** The number of client workers. They are numbered from 0. */
   readonly concurrency: number
+  /** The most messages in a worker's window (core/history/windows.ts). The default is 1. */
+  readonly inFlight?: number | undefined
   /** Worker w talks to the node at index w modulo the number of nodes. */
   readonly nodes: readonly string[]
   /** If true, a worker's client may call any node, so its ops are recorded without a node. */
@@ -46,6 +50,14 @@ export type ConductorEvent =
       readonly process: number
       readonly completion: Completion
     }
+  /** Messages of a worker's open window have succeeded, from the place `first` on. */
+  | {
+      readonly type: 'acknowledged'
+      readonly timeNs: number
+      readonly worker: number
+      readonly first: number
+      readonly results: readonly Json[]
+    }
   /**
    * The nemesis reports the progress of a fault, such as applied, verified or healed. The conductor records it in the
    * history unchanged.
@@ -64,6 +76,7 @@ export type Command =
       readonly process: number
       readonly node: string
       readonly request: ClientRequest
+      readonly values?: readonly number[]
       /** If set, this replaces the run's deadline. */
       readonly deadlineMs?: number
     }

@@ -10,6 +10,7 @@ import type { OwnFamilies } from '../core/faults/conduct.ts'
 import type { History } from '../core/history/history.ts'
 import type { CompletionType, Op, OpError } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
+import type { Windows } from '../core/history/windows.ts'
 import type { Json } from '../core/json.ts'
 import type { Conditions } from '../core/outages/outage.ts'
 import type { RaftEvidence } from '../core/raft/evidence.ts'
@@ -68,6 +69,8 @@ export type RunFacts = {
   readonly effects?: EffectRules
   /** If set, a client outlives an unknown outcome, so a new process of the history inherits its state. */
   readonly keepsClients?: true
+  /** If set, each client had many messages in flight, and so has many processes. */
+  readonly windows?: Windows
   /** If set, a producer's message must not be stored twice. */
   readonly forbidsDuplicates?: true
   /** If set, a producer's messages must be stored in the order in which it got them. */

@@ -12,6 +12,18 @@ export type ClientRequest = {
   readonly f: string
   readonly value: Json
   readonly key?: string
+  /** Only the clients of a system with `sendsWindows` get this. */
+  readonly window?: MessageWindow
+}
+
+/**
+ * Messages that the client must send in this order, in place of the request's value, without waiting for one another. The completion of
+ * the request stands for all that it has not acknowledged by then, so it is `fail` only if each of those has definitely failed.
+ */
+export type MessageWindow = {
+  readonly values: readonly number[]
+  /** Reports, as soon as it is known, that the messages from the place `first` on have succeeded with these results. */
+  acknowledge(first: number, results: readonly Json[]): void
 }
 
 /**

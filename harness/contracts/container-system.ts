@@ -222,6 +222,8 @@ export type ContainerSystem = SystemFacts & {
   readonly storesQueuesWithinMs?: number
   /** If set, the client works with queues or logs of any name, so a long run moves on to fresh ones by default. */
   readonly acceptsAnyQueue?: true
+  /** If set, the client obeys the `window` of a `send` or `publish`, so a run can have `--in-flight`. */
+  readonly sendsWindows?: true
   /**
    * Checks that a cluster's data and behaviour fit the planned run, and rejects with UsageError otherwise. It is called
    * once, when all nodes are first ready.

@@ -22,6 +22,11 @@ export type OpRequest = {
   readonly f: string
   readonly value: Json
   readonly key?: string
+  /**
+   * If set, the worker sends these values as one window, and each is an operation of the history. `value` is the first of them. The final
+   * generator is notified of every success, and the others only of the window as a whole.
+   */
+  readonly values?: readonly number[]
 }
 
 export type Context = {

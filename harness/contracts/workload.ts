@@ -20,6 +20,8 @@ export type WorkloadContext = {
   readonly random: Random
   /** The number of client workers. */
   readonly concurrency: number
+  /** The most `values` that a request may have. The default is 1. */
+  readonly inFlight?: number | undefined
   /**
    * The number of nodes with clients. Worker w calls node w modulo this number. By default each worker has its own
    * node.
@@ -44,6 +46,20 @@ export type WorkloadContext = {
   readonly mayRefuse?: boolean
 }
 
+/** How much disk and memory a workload needs. The shipped figures were measured on healthy runs, and rounded up. */
+export type WorkloadCost = {
+  /** The bytes that one operation adds to the history. */
+  readonly bytesPerOperation?: number
+  /** The share by which the history grows through the final reads of one client. */
+  readonly finalShare?: number
+  /** The bytes of heap that the checkers and the page need for each byte of history that they hold at once. */
+  readonly checkFactor?: number
+  /** The bytes of heap that a simulated cluster keeps for each byte of history. */
+  readonly simulatorFactor?: number
+  /** The workload replaces its keys by itself, and its checkers take a few keys at a time. */
+  readonly retiresKeys?: boolean
+}
+
 export type Workload = {
   readonly name: string
   /** A one-line description of the workload, for `ordeal list workloads`. */
@@ -63,6 +79,10 @@ export type Workload = {
    * apply.
    */
   readonly pace?: { readonly workersPerNode: number; readonly rate: number }
+  /** The figures from which ordeal estimates whether a run fits. Each has a cautious default. */
+  readonly cost?: WorkloadCost
+  /** If true, the generator fills windows of `inFlight` messages, so a run can have `--in-flight`. */
+  readonly fillsWindows?: boolean
   /**
    * Returns the fewest workers per node that the workload needs, given the client's functions. A run with fewer is
    * refused.

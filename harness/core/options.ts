@@ -216,6 +216,9 @@ const CLIENTS = group('Clients:', RUNS, {
     `in total, or per node as in 2n (default: ${DEFAULTS.workersPerNode}n)`,
     { storedAt: 'concurrency', trust: 'none' },
   ),
+  inFlight: option(count(1, 1_000), 'messages that a client of Kafka or RabbitMQ sends without waiting (default: 1)', {
+    field: 'inFlight',
+  }),
   deadline: option(DURATION, `after it an operation's outcome is unknown (default: ${DEFAULTS.deadline})`, {
     storedAt: 'deadlineMs',
   }),

@@ -8,13 +8,13 @@ import { dirname, resolve } from 'node:path'
 import { bytes as sizeText } from '../../reports/disk-sentences.ts'
 import type { Budget } from '../contracts/checker.ts'
 import { defaultsOfLength } from '../contracts/options.ts'
+import type { WorkloadCost } from '../contracts/workload.ts'
 import { EVENTS_MAX } from '../core/raft/evidence.ts'
 import type { Cut } from '../run/drive/early-end.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { LONG_BYTES } from '../run/store/reader.ts'
 import { heapAlive, heapLimit, heapUsed, largerHeap } from '../runtime/host/heap.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
-import { type Cost, costOf } from '../workloads/costs.ts'
 
 /** The size of a history. `bytes` does not include the final reads. */
 type Size = { readonly bytes: number; readonly operations: number; readonly timeMs: number }
@@ -22,6 +22,7 @@ type Run = Pick<PreparedRun, 'scenario' | 'system' | 'workload'>
 type Needs = { readonly disk: number; readonly heap: number; readonly memory: number }
 type Shortage = { readonly what: string; readonly remedy: string; readonly isOfMemory?: true }
 
+const USUAL_COST = { bytesPerOperation: 400, finalShare: 0.02, checkFactor: 6, simulatorFactor: 5, retiresKeys: false }
 /** A history keeps these bytes for each operation, however long it is. Most of them lie outside the heap. */
 const COLUMN_BYTES = { inHeap: 10, outside: 45 }
 const HEAP_PER_LOG_EVENT = 500
@@ -40,7 +41,7 @@ const NOTED_BYTES = 1e9
 export class Room {
   readonly #run: Run
   readonly #out: string
-  readonly #cost: Cost
+  readonly #cost: Required<WorkloadCost>
   readonly #heapLimit = heapLimit()
   readonly #memory = Math.min(totalmem(), process.constrainedMemory() || Infinity)
   /** The forecast of the longest run, if this one has the defaults of long runs. Its growth does not predict that of a shorter one. */
@@ -52,7 +53,7 @@ export class Room {
   constructor(run: Run, out: string) {
     this.#run = run
     this.#out = out
-    this.#cost = costOf(run.workload)
+    this.#cost = { ...USUAL_COST, ...run.workload.cost }
   }
 
   /** Returns a warning if the run may not fit, and a note if it is merely large. */
@@ -131,7 +132,8 @@ export class Room {
     const { finalShare, checkFactor, retiresKeys } = this.#cost
     const { retirement } = workload
     const isReal = system.runtime !== 'sim'
-    const final = bytes * finalShare * (retirement ? scenario.nodes : scenario.concurrency)
+    const readers = retirement || (scenario.inFlight ?? 1) > 1 ? scenario.nodes : scenario.concurrency
+    const final = bytes * finalShare * readers
     const partShare = retirement ? Math.min(1, retirement.afterMs / Math.max(1, timeMs)) : retiresKeys ? 0 : 1
     const share = factsOfRun(this.#run).asksOnlyDurability ? 1 : partShare
     const held = Math.max(Math.min(bytes + final, LONG_BYTES), share * (bytes + final))

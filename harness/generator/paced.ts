@@ -35,7 +35,8 @@ export function paced(pace: Pace, inner: Generator): Generator {
       if (step.type === 'done') return DONE
       if (step.type === 'pending') return followedBy(step, paced({ ...pace, dueNs }, step.next))
       const sinceNs = Math.max(dueNs, context.timeNs - pace.catchUpNs)
-      const later = { ...pace, dueNs: sinceNs + pace.intervals.ns, intervals: pace.intervals.rest() }
+      const operations = step.op.values?.length ?? 1
+      const later = { ...pace, dueNs: sinceNs + operations * pace.intervals.ns, intervals: pace.intervals.rest() }
       return followedBy(step, paced(later, step.next))
     },
     update: (event) => paced(pace, inner.update(event)),

@@ -58,6 +58,7 @@ export function withClientRecovery(scenario: Scenario): Scenario {
 /** Throws UsageError NOT_TOGETHER if the run cannot test its clients as the options ask. */
 export function checkClients(run: ResolvedScenario, hasHolders: boolean): void {
   const { scenario, system, workload } = run
+  if ((scenario.inFlight ?? 1) > 1) checkWindows(run)
   if (scenario.producers !== undefined) checkProducers(run, scenario.producers.length)
   else if (scenario.keepsClients === undefined && scenario.clientRecoveryMs !== undefined)
     throw refused('--client-recovery is about clients that are kept alive', 'Add --keep-client.')
@@ -68,6 +69,21 @@ export function checkClients(run: ResolvedScenario, hasHolders: boolean): void {
     throw refused(
       `the workload '${workload.name}' ends a client to give up its lock after an unknown outcome`,
       'Leave out --keep-client.',
+    )
+}
+
+function checkWindows({ scenario, system, workload }: ResolvedScenario): void {
+  if (scenario.producers !== undefined)
+    throw refused("--in-flight configures ordeal's own client, and would not reach your producer", 'Leave it out.')
+  if (system.runtime === 'sim' || !system.sendsWindows)
+    throw refused(
+      `the client of ${system.name} sends one request at a time`,
+      'Leave out --in-flight, and raise --concurrency.',
+    )
+  if (!workload.fillsWindows)
+    throw refused(
+      `the workload '${workload.name}' sends one request at a time`,
+      'Leave out --in-flight, or take the workload log or queue.',
     )
 }
 

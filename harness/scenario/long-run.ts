@@ -10,6 +10,8 @@ import type { ResolvedScenario } from './parts.ts'
 const OPERATIONS_PER_GENERATION = 200_000
 /** A queue should live through many faults, and each further queue slows down a broker's restart. */
 const SHORTEST_MS = 120_000
+/** With windows, two minutes have more messages than a check can hold at once. */
+const SHORTEST_MS_WITH_WINDOWS = 15_000
 const GENERATIONS_MAX = 500
 
 /** `faults` are the families that the run injects. Throws UsageError NOT_TOGETHER if the run cannot obey `--retire-after`. */
@@ -39,8 +41,10 @@ export function longRunWarnings(run: ResolvedScenario, faults: readonly FaultFam
   return warnings
 }
 
-function wantedBy({ scenario: { timeMs, rate, retireAfterMs }, workload }: ResolvedScenario): Retirement | undefined {
-  const leastMs = retireAfterMs ?? Math.max(SHORTEST_MS, (1000 * OPERATIONS_PER_GENERATION) / rate)
+function wantedBy({ scenario, workload }: ResolvedScenario): Retirement | undefined {
+  const { timeMs, rate, retireAfterMs, inFlight = 1 } = scenario
+  const shortestMs = inFlight > 1 ? SHORTEST_MS_WITH_WINDOWS : SHORTEST_MS
+  const leastMs = retireAfterMs ?? Math.max(shortestMs, (1000 * OPERATIONS_PER_GENERATION) / rate)
   const generations = Math.min(GENERATIONS_MAX, Math.floor(timeMs / leastMs))
   if (generations < 2) return undefined
   return { afterMs: Math.ceil(timeMs / generations), atOnce: workload.queues?.length ?? 1, generations }

@@ -39,6 +39,8 @@ export type ScenarioOptions = TypedOptions & SystemOptions
  */
 const CONCURRENCY_MAX = 1_000
 const RATE_MAX = 1_000_000
+/** The default rate grows with `--in-flight` up to this. A minute then has about a gigabyte of history. */
+const WINDOWS_RATE_MAX = 50_000
 
 /** A cluster that was already running, with the roles of its nodes if they differ. */
 export type RunningCluster = {
@@ -90,7 +92,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const { system, workload, refusals, randomSeed, own, running, plans } = loaded
   const fields = readFields(options)
   const { nodes: asked, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
-  const rate = options.rate === undefined ? (workload.pace ?? DEFAULTS).rate : rateOf(options.rate)
+  const rate = options.rate === undefined ? usualRate(workload, fields.inFlight) : rateOf(options.rate)
   const table = optionsOfRun(system, workload)
   // Assume no default version for a cluster that the user started, since it may run any version.
   const version = running !== undefined && options.version === undefined ? undefined : versionOf(system, options)
@@ -219,6 +221,11 @@ function concurrencyOf(
   const perNode = /^(\d+)n$/.exec(text)
   const total = perNode === null ? text : String(Number(perNode[1]) * nodes)
   return integer('concurrency', total, 1, CONCURRENCY_MAX, text)
+}
+
+function usualRate({ pace }: Parts['workload'], inFlight = 1): number {
+  const { rate } = pace ?? DEFAULTS
+  return inFlight === 1 ? rate : Math.min(rate * inFlight, WINDOWS_RATE_MAX)
 }
 
 function rateOf(text: string): number {

@@ -9,7 +9,7 @@ import { hasFields } from './cell-options.ts'
 
 /** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
 export function identityOfRun({ scenario, system, workload, trials }: PreparedRun): CellIdentity {
-  const { version, upgradeTo, image, nodes, attached, nemeses, plans, producers } = scenario
+  const { version, upgradeTo, image, nodes, attached, nemeses, plans, producers, inFlight } = scenario
   // A node's kind follows from the compose file, and the baselines of earlier releases were made without it.
   const roles = scenario.roles?.map(({ kind: _, ...role }) => role)
   const { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace } = scenario
@@ -27,7 +27,7 @@ export function identityOfRun({ scenario, system, workload, trials }: PreparedRu
       producers,
       isSafe: trials?.isSafe,
     },
-    { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace },
+    { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace, inFlight },
   )
 }
 

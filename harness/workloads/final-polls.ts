@@ -1,6 +1,6 @@
 /**
  * The final reads of the log workload, for one worker. It polls each log from the beginning until it has reached every
- * offset that any operation reported, and has seen every record that was acknowledged without an offset. Wrap it in
+ * offset that any operation reported, and has seen each worker's last record that was acknowledged without one. Wrap it in
  * `eachWorker`, so that every client reads every log.
  *
  * It always terminates: polls that fail or return nothing new are retried after a pause, a limited number of times. The
@@ -15,19 +15,14 @@ import { pending } from '../generator/steps.ts'
 const EMPTY_POLLS_MAX = 20
 const PAUSE_NS = 500_000_000
 
-/**
- * The values that were acknowledged without an offset, newest first. It is an immutable linked list, so adding costs
- * O(1).
- */
-type WithoutOffset = { readonly value: Json; readonly before: WithoutOffset | undefined }
-
 type Goal = {
   /** The offset after the highest one that any operation reported. */
   readonly end: number
-  readonly withoutOffset: WithoutOffset | undefined
+  /** By worker, the last value that was acknowledged without an offset. The worker's earlier ones precede it in the log. */
+  readonly withoutOffset: { readonly [worker: string]: Json }
 }
 
-const NOTHING: Goal = { end: 0, withoutOffset: undefined }
+const NOTHING: Goal = { end: 0, withoutOffset: {} }
 
 /** For each log by name, the offset that the final polls must reach and the values that they must see. */
 type Goals = ReadonlyMap<string, Goal>
@@ -65,7 +60,7 @@ function pollOn(goals: Goals, progress: Progress): Generator {
       if (progress.polling !== undefined) return pending(this, undefined)
       const [key, goal] = [...goals.entries()].sort(([a], [b]) => (a < b ? -1 : 1))[progress.log] ?? []
       if (key === undefined || goal === undefined) return DONE
-      const { unseen = valuesOf(goal.withoutOffset) } = progress
+      const { unseen = Object.values(goal.withoutOffset) } = progress
       const isRead = progress.isAnswered === true && progress.next >= goal.end && unseen.length === 0
       if (isRead || progress.emptyPolls >= EMPTY_POLLS_MAX)
         return pollOn(goals, { log: progress.log + 1, next: 0, emptyPolls: 0, notBeforeNs: context.timeNs }).next(
@@ -93,28 +88,22 @@ function polled({ polling: _, ...before }: Progress, { type, value, timeNs }: Ge
   return { ...progress, next, unseen: (progress.unseen ?? []).filter((each) => !shown.has(each)), emptyPolls: 0 }
 }
 
-function learn(goals: Goals, { type, f, key, value }: GeneratorEvent): Goals {
+function learn(goals: Goals, { type, f, key, value, worker }: GeneratorEvent): Goals {
   if (key === undefined) return goals
   const known = goals.get(key)
   if (type !== 'ok') return known === undefined ? new Map(goals).set(key, NOTHING) : goals
-  const goal = f === 'send' ? afterSend(known ?? NOTHING, value) : upTo(known ?? NOTHING, nextOf(value))
+  const goal = f === 'send' ? afterSend(known ?? NOTHING, value, worker) : upTo(known ?? NOTHING, nextOf(value))
   return goal === known ? goals : new Map(goals).set(key, goal)
 }
 
-function afterSend(goal: Goal, answer: Json): Goal {
+function afterSend(goal: Goal, answer: Json, worker: Worker): Goal {
   const [offset, value] = Array.isArray(answer) ? (answer as readonly Json[]) : []
   if (typeof offset === 'number') return upTo(goal, offset + 1)
-  return value === undefined ? goal : { ...goal, withoutOffset: { value, before: goal.withoutOffset } }
+  return value === undefined ? goal : { ...goal, withoutOffset: { ...goal.withoutOffset, [worker]: value } }
 }
 
 function upTo(goal: Goal, end = 0): Goal {
   return end > goal.end ? { ...goal, end } : goal
-}
-
-function valuesOf(withoutOffset: WithoutOffset | undefined): readonly Json[] {
-  const values: Json[] = []
-  for (let each = withoutOffset; each !== undefined; each = each.before) values.push(each.value)
-  return values
 }
 
 function nextOf(value: Json): number | undefined {

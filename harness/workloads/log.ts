@@ -7,10 +7,11 @@
 import type { Workload } from '../contracts/workload.ts'
 import type { Random } from '../core/random.ts'
 import { eachWorker } from '../generator/each-worker.ts'
-import { clients } from '../generator/route.ts'
+import { clients, onWorkers } from '../generator/route.ts'
 import { source } from '../generator/source.ts'
 import { finalPolls } from './final-polls.ts'
 import { LOG_SCHEMA } from './log-schema.ts'
+import { nextMessages } from './next-messages.ts'
 import { keyName } from './numbered-keys.ts'
 
 const LOGS = 2
@@ -32,8 +33,12 @@ export const log: Workload = {
     'sends integers to logs, polls them, replays them from the beginning, and at the end reads them whole by every client',
   schema: LOG_SCHEMA,
   queues: TOPICS,
-  generator: ({ random }) => source({ random, state: 1, draw }),
-  finalGenerator: () => clients(eachWorker(finalPolls())),
+  cost: { finalShare: 0.08 },
+  fillsWindows: true,
+  generator: ({ random, inFlight = 1 }) => source({ random, state: 1, draw: (...drawn) => draw(inFlight, ...drawn) }),
+  // Windows make the logs so long that only one client of each node reads them.
+  finalGenerator: ({ inFlight = 1, nodes = Infinity }) =>
+    clients(onWorkers((worker) => inFlight === 1 || Number(worker) < nodes, eachWorker(finalPolls()))),
   probes: (number) =>
     TOPICS.flatMap((key) => [
       { f: 'send', value: number, key },
@@ -43,11 +48,11 @@ export const log: Workload = {
 }
 
 /** Draws a random send or poll. `next` is the next unused value to send. */
-function draw(next: number, random: Random, worker: number) {
+function draw(inFlight: number, next: number, random: Random, worker: number) {
   const key = keyName(random.integer(0, LOGS - 1))
   const die = random.integer(1, OUT_OF)
   const value = die <= CRASHES ? 'after-crash' : die <= CRASHES + REPLAYS ? 'beginning' : 'next'
   const mayPoll = next <= LONG_LOGS || (worker === 0 && value === 'next')
-  if (die > POLLS + REPLAYS + CRASHES || !mayPoll) return { request: { f: 'send', value: next, key }, state: next + 1 }
+  if (die > POLLS + REPLAYS + CRASHES || !mayPoll) return nextMessages('send', key, next, inFlight)
   return { request: { f: 'poll', value, key }, state: next }
 }

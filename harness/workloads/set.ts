@@ -31,6 +31,7 @@ export const set: Workload = {
     { f: 'append', value: number, key: keyName(0) },
     { f: 'read-list', value: null, key: keyName(0) },
   ],
+  cost: { bytesPerOperation: 3_000, finalShare: 0.003, checkFactor: 3, simulatorFactor: 14, retiresKeys: true },
   checkers: ['set-full', 'stats'],
 }
 

@@ -185,7 +185,10 @@ export function tested(record: RunRecord): Markup {
       ? [['Clients', 'your own code'] as const]
       : ([
           ['Faults', [...planNames(record).map((name) => `plan ${name}`), ...nemeses].join(', ') || 'none'],
-          ['Clients', `${counted(scenario.concurrency, 'worker')}, ${scenario.rate} operations a second together`],
+          [
+            'Clients',
+            `${counted(scenario.concurrency, 'worker')}${scenario.inFlight ? ` with ${scenario.inFlight} in flight each` : ''}, ${scenario.rate} operations a second together`,
+          ],
           [
             'Time',
             `${scenario.timeMs / 1000} s of work and faults${longer}; an operation is given up after ${scenario.deadlineMs / 1000} s`,

@@ -1,5 +1,5 @@
 /**
- * Implements the client of one Kafka node. It sends one record, or polls one log from its current position (with
+ * Implements the client of one Kafka node. It sends a record or a window of them, or polls one log from its current position (with
  * assign, never subscribe). It asks its own node for the log's leader and then talks to that leader, which directed
  * scenarios can also query. It never retries unless the settings tell the library to, and only outcomes.ts decides
  * whether an error means `fail` or `info`.
@@ -18,7 +18,7 @@ import { codesIn, errorOf } from './error-codes.ts'
 import { classify, UNACKNOWLEDGED } from './outcomes.ts'
 import { polled } from './records.ts'
 import { type Library, senderOf } from './sender.ts'
-import { brokerAt, type Sender, Session, type SessionOptions } from './session.ts'
+import { type Batch, brokerAt, type Sender, Session, type SessionOptions } from './session.ts'
 import { createTopic } from './topics.ts'
 
 const OFFSET_OUT_OF_RANGE = 1
@@ -66,7 +66,7 @@ class KafkaClient implements AsyncClient {
       const error = { code: 'NO_ANSWER', message: `no answer within ${deadlineMs} ms` }
       resolve({ type: stage.maySend ? 'info' : 'fail', value, error })
     }, deadlineMs)
-    const answer = this.#carryOut(f, key, value, stage)
+    const answer = this.#carryOut(key, request, stage)
     const completion = await Promise.race([answer, timeUp])
     clearTimeout(timer)
     // The connections are dropped after an error, but not after a send with acks=0, whose record may not have left yet.
@@ -81,10 +81,11 @@ class KafkaClient implements AsyncClient {
     await old?.session.close()
   }
 
-  #carryOut(f: string, log: string, value: Json, stage: Stage): Promise<Completion> {
+  #carryOut(log: string, request: ClientRequest, stage: Stage): Promise<Completion> {
+    const { f, value } = request
     if (f === 'leader') return this.#leader(log, value)
     if (f === 'create') return this.#create(log, value, stage)
-    return f === 'poll' ? this.#poll(log, value, stage) : this.#send(log, value, stage)
+    return f === 'poll' ? this.#poll(log, value, stage) : this.#send(log, request, stage)
   }
 
   #current(): Open {
@@ -92,7 +93,7 @@ class KafkaClient implements AsyncClient {
     return this.#open
   }
 
-  async #send(log: string, value: Json, stage: Stage): Promise<Completion> {
+  async #send(log: string, { value, window }: ClientRequest, stage: Stage): Promise<Completion> {
     invariant(typeof value === 'number' && Number.isSafeInteger(value), 'a log holds integers')
     const { session, sender } = this.#current()
     try {
@@ -103,9 +104,25 @@ class KafkaClient implements AsyncClient {
     }
     if (stage.isLate) return { type: 'fail', value, error: { code: 'NO_LEADER', message: 'known too late to send' } }
     stage.maySend = true
+    const values = window?.values ?? [value]
+    let place = 0
+    const outcomes = await Promise.all(
+      sender.send(log, values).map((batch) => {
+        const first = place
+        place += batch.values.length
+        return this.#outcomeOf(batch, (results) => window?.acknowledge(first, results))
+      }),
+    )
+    const worst = outcomes.find(({ type }) => type === 'info') ?? outcomes.find(({ type }) => type === 'fail')
+    return worst ?? (outcomes[0] as Completion)
+  }
+
+  async #outcomeOf(batch: Batch, acknowledge: (results: readonly Json[]) => void): Promise<Completion> {
+    const value = batch.values[0] as number
     try {
-      const offset = await sender.send(log, Buffer.from(String(value)))
+      const offset = await batch.offset
       if (!this.#isAnswered) return { type: 'info', value, error: { code: UNACKNOWLEDGED, message: 'sent' } }
+      acknowledge(batch.values.map((each, i) => [offset === undefined ? null : offset + i, each]))
       return { type: 'ok', value: [offset ?? null, value] }
     } catch (error) {
       return { type: classify(codesIn(error), this.#attempts), value, error: errorOf(error, 'SEND') }

@@ -114,10 +114,14 @@ export function javaSender(program: ClientProgram, target: string, options: Sess
   )
   return {
     prepare: async () => {},
-    async send(log, value) {
-      const offset = (await client.call('send', { log, value: value.toString() })) as number
-      return offset < 0 ? undefined : offset
-    },
+    // The library makes its own batches, so each record has its own answer.
+    send: (log, values) =>
+      values.map((value) => ({
+        values: [value],
+        offset: client
+          .call('send', { log, value: String(value) })
+          .then((offset) => (Number(offset) < 0 ? undefined : Number(offset))),
+      })),
     close: () => client.close(),
   }
 }

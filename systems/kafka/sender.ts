@@ -23,6 +23,10 @@ import {
 /** The client library that sends records. */
 export type Library = 'platformatic' | 'kafkajs' | 'java'
 
+/** A connection carries this many requests at once by default, in @platformatic/kafka as in Java. */
+const REQUESTS_IN_FLIGHT = 5
+const BATCH_MIN = 100
+
 export function senderOf(library: Library, session: Session, target: string, options: SessionOptions): Sender {
   if (library === 'kafkajs') return kafkajsSender(target, options)
   if (library === 'java') {
@@ -31,7 +35,14 @@ export function senderOf(library: Library, session: Session, target: string, opt
   }
   return {
     prepare: async () => {},
-    send: (log, value) => session.send(log, value),
+    send(log, all) {
+      // The library numbers and retries each call by itself, so concurrent calls would not keep an idempotent producer's order.
+      const size = options.idempotent ? all.length : Math.max(BATCH_MIN, Math.ceil(all.length / REQUESTS_IN_FLIGHT))
+      return Array.from({ length: Math.ceil(all.length / size) }, (_, batch) => {
+        const values = all.slice(batch * size, (batch + 1) * size)
+        return { values, offset: session.send(log, ...values.map((value) => Buffer.from(String(value)))) }
+      })
+    },
     close: async () => {},
   }
 }
@@ -87,11 +98,13 @@ function kafkajsSender(target: string, { acks, idempotent, retries, via }: Sessi
       connected ??= producer.connect()
       return connected
     },
-    async send(log, value) {
-      const messages = [{ partition: PARTITION, value }]
-      const [answer] = await producer.send({ topic: log, acks, messages })
-      const offset = answer?.baseOffset
-      return offset === undefined ? undefined : Number(offset)
+    // kafkajs promises no order between concurrent calls, so a window is one batch.
+    send(log, values) {
+      const messages = values.map((value) => ({ partition: PARTITION, value: String(value) }))
+      const offset = producer
+        .send({ topic: log, acks, messages })
+        .then(([answer]) => (answer?.baseOffset === undefined ? undefined : Number(answer.baseOffset)))
+      return [{ values, offset }]
     },
     async close() {
       drop()

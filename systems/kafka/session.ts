@@ -31,11 +31,14 @@ export type SessionOptions = {
   readonly settings?: Settings
 }
 
+/** `offset` is that of the first record. It is undefined if no acknowledgement was requested. */
+export type Batch = { readonly values: readonly number[]; readonly offset: Promise<number | undefined> }
+
 export interface Sender {
   /** Does the setup that sending needs. If this fails, no record was sent. */
   prepare(): Promise<void>
-  /** Sends a record and returns its offset, or undefined if no acknowledgement was requested. */
-  send(log: string, value: Buffer): Promise<number | undefined>
+  /** Sends records in order, without waiting for one another. Returns the consecutive parts that succeed or fail as a whole. */
+  send(log: string, values: readonly number[]): readonly Batch[]
   /** Closes the sender and never rejects. */
   close(): Promise<void>
 }
@@ -102,13 +105,13 @@ export class Session {
   }
 
   /**
-   * Appends one record and returns its offset, or undefined if no acknowledgement was requested. Once `leader` has been
+   * Appends records and returns the first offset, or undefined if no acknowledgement was requested. Once `leader` has been
    * called, this sends a single Produce request.
    */
-  async send(log: string, value: Buffer): Promise<number | undefined> {
+  async send(log: string, ...values: readonly Buffer[]): Promise<number | undefined> {
     const { acks, idempotent } = this.#options
     const { offsets } = await this.#producer.send({
-      messages: [{ topic: log, partition: PARTITION, value }],
+      messages: values.map((value) => ({ topic: log, partition: PARTITION, value })),
       ...(!idempotent && { acks }),
     })
     const offset = offsets?.[0]?.offset

@@ -79,6 +79,7 @@ export const kafka: ContainerSystem = {
   refuses,
   runtime: 'containers',
   acceptsAnyQueue: true,
+  sendsWindows: true,
   clientPort: CLIENT_PORT,
   versions,
   moments: kafkaMoments,

@@ -35,7 +35,7 @@ export class Receiver {
   readonly #consumption: Consumption
   readonly #settle: (end: End) => void
   readonly #beganMs = performance.now()
-  #idle: NodeJS.Timeout | undefined
+  readonly #idle: NodeJS.Timeout
   #state: 'taking' | 'ending' | 'closed' = 'taking'
 
   constructor(channel: Channel, consumption: Consumption, auto: boolean) {
@@ -45,7 +45,7 @@ export class Receiver {
     this.auto = auto
     this.end = promise
     this.#settle = resolve
-    this.#restartIdleTimer()
+    this.#idle = setTimeout(() => resolve('idle'), consumption.idleMs)
   }
 
   take(message: ConsumeMessage | null): void {
@@ -59,7 +59,7 @@ export class Receiver {
     const { redelivered } = message.fields
     this.deliveries.push([messageIn(message.content), redelivered ? 1 : 0, timeMs, isAcknowledged ? 1 : 0])
     if (this.#state !== 'taking') return
-    this.#restartIdleTimer()
+    this.#idle.refresh()
     if (!isLast) return
     if (crash) this.close()
     this.#settle(crash ? 'crashed' : 'taken')
@@ -72,11 +72,6 @@ export class Receiver {
 
   close(): void {
     this.#state = 'closed'
-  }
-
-  #restartIdleTimer(): void {
-    clearTimeout(this.#idle)
-    this.#idle = setTimeout(() => this.#settle('idle'), this.#consumption.idleMs)
   }
 
   #acknowledge(message: ConsumeMessage): boolean {

@@ -3,8 +3,10 @@
  * nothing. A record's offset is known only from its deliveries, not from the confirm. A record is sent once, and
  * outcomes.ts decides what a missing reply means.
  */
-import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
+
+import type { ClientRequest, Completion, MessageWindow } from '../../harness/contracts/client.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { declareStream } from './declare.ts'
@@ -38,8 +40,14 @@ export async function send(
 ): Promise<Completion> {
   const refused = await withStream(connection, settings, request, memory, endMs)
   if (refused !== undefined) return refused
-  const answer = await publish(connection, settings, request, endMs)
+  const window = request.window && { window: withoutOffsets(request.window) }
+  const answer = await publish(connection, settings, { ...request, ...window }, endMs)
   return answer.type === 'ok' ? { type: 'ok', value: [null, request.value] } : answer
+}
+
+function withoutOffsets({ values, acknowledge }: MessageWindow): MessageWindow {
+  const withoutOffset = (value: Json) => [null, value]
+  return { values, acknowledge: (first, confirmed) => acknowledge(first, confirmed.map(withoutOffset)) }
 }
 
 export async function poll(

@@ -44,6 +44,7 @@ export const rabbitmq: ContainerSystem = {
   refuses,
   runtime: 'containers',
   acceptsAnyQueue: true,
+  sendsWindows: true,
   clientPort: CLIENT_PORT,
   versions,
   moments: rabbitmqMoments,

@@ -7,6 +7,7 @@ import type { Host } from '../../conductor/ask.ts'
 import type { Conductor } from '../../conductor/conductor.ts'
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
+import type { MessageWindow } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Restarts } from '../judge/effort.ts'
@@ -163,10 +164,19 @@ class AsyncDriver {
     }
   }
 
-  #invoke({ worker, process, node, request, deadlineMs = this.#drive.deadlineMs }: Command & { type: 'invoke' }): void {
-    const call = { node, request, deadlineMs, session: { worker, process } }
+  #invoke(command: Command & { type: 'invoke' }): void {
+    const { worker, process, node, values, deadlineMs = this.#drive.deadlineMs } = command
+    let isOpen = true
+    // An acknowledgement after the deadline must not be taken for one of the worker's next window.
+    const acknowledge: MessageWindow['acknowledge'] = (first, results) => {
+      if (isOpen) this.#dispatch({ type: 'acknowledged', worker, first, results })
+    }
+    const request = values === undefined ? command.request : { ...command.request, window: { values, acknowledge } }
     this.#clients
-      .call(call, (completion) => this.#dispatch({ type: 'completed', worker, process, completion }))
+      .call({ node, request, deadlineMs, session: { worker, process } }, (completion) => {
+        isOpen = false
+        this.#dispatch({ type: 'completed', worker, process, completion })
+      })
       .catch((error: unknown) => this.#end(error))
   }
 

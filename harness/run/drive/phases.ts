@@ -49,13 +49,14 @@ export type LiveParts = {
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
   const { scenario, workload, system } = subject
-  const { concurrency, seed, settings } = scenario
+  const { concurrency, inFlight, seed, settings } = scenario
   const nodeOf = (worker: number): string => nodes[worker % nodes.length] as string
   const onlyReads = (worker: number) => system?.onlyReads?.(nodeOf(worker)) === true
   const election = electionOf(subject)
   const context = (name: string) => ({
     random: Random.stream(seed, name),
     concurrency,
+    inFlight,
     settings,
     onlyReads,
     nodes: nodes.length,
@@ -88,6 +89,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     ],
     schema: workload.schema,
     concurrency,
+    inFlight,
     nodes,
     ...(followsLeader && { followsLeader }),
   }

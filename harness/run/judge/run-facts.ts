@@ -6,6 +6,7 @@ import type { ReadBack } from '../../core/configuration.ts'
 import { USUAL_ELECTION } from '../../core/election.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
+import { windowsOf } from '../../core/history/windows.ts'
 import type { Declared } from '../../core/results/declared.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
@@ -46,6 +47,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
   const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised : check) : undefined
   const election = 'leads' in workload.schema && (declared.election ?? scenario.election ?? USUAL_ELECTION)
   const readsMayBeOld = scenario.settings['reads'] === 'serializable' || declared.readsMayBeOld === true
+  const windows = windowsOf(scenario)
   const missesNodes = notRecovered !== undefined || scenario.concurrency < serverCount(scenario)
   return {
     schema: workload.schema,
@@ -58,6 +60,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),
+    ...(windows && { windows }),
     ...(scenario.keepsClients && { keepsClients: true }),
     ...(scenario.settings['duplicates'] === 'forbidden' && { forbidsDuplicates: true }),
     ...(scenario.settings['reordering'] === 'forbidden' && { forbidsReordering: true }),

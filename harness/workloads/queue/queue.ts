@@ -16,6 +16,7 @@ import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
+import { nextMessages } from '../next-messages.ts'
 import { keyName } from '../numbered-keys.ts'
 import { drainUntilEmpty, heldMessages } from './drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './schema.ts'
@@ -23,6 +24,7 @@ import { QUEUE_SCHEMA } from './schema.ts'
 const QUEUE = keyName(0)
 /** One in this many operations is a consume, which takes 50 messages on average. */
 const OPERATIONS_PER_CONSUME = 60
+const REQUESTS_PER_CONSUME_MIN = 3
 /** One in this many consumers crashes. */
 const CONSUMES_PER_CRASH = 4
 const CREDITS: readonly number[] = [1, 10, 100]
@@ -40,9 +42,14 @@ export const queue: Workload = {
   // The pace is high because publishers wait for each confirm, and faults keep the queue down for much of a run.
   pace: { workersPerNode: 8, rate: 4_000 },
   queues: [QUEUE],
-  generator: generatorWith((random) =>
-    random.integer(1, OPERATIONS_PER_CONSUME) === 1 ? drawConsumption(random) : undefined,
-  ),
+  cost: { bytesPerOperation: 300, finalShare: 0.005, checkFactor: 2 },
+  fillsWindows: true,
+  generator: generatorWith((random, _, inFlight) => {
+    // Consumers keep up with windows by coming more often, and beyond that by taking more.
+    const requests = Math.max(REQUESTS_PER_CONSUME_MIN, Math.round(OPERATIONS_PER_CONSUME / inFlight))
+    if (random.integer(1, requests) > 1) return undefined
+    return drawConsumption(random, (inFlight * (requests - 1)) / (OPERATIONS_PER_CONSUME - 1))
+  }),
   finalGenerator: () => clients(eachWorker(drainUntilEmpty(QUEUE))),
   awaited: heldMessages,
   probes: (number) => [
@@ -58,6 +65,8 @@ export const failingConsumers: Workload = {
   name: 'failing-consumers',
   summary: 'as queue, but every consumer crashes at its first delivery, so that messages pile up until the final drain',
   pace: { workersPerNode: 4, rate: 1_000 },
+  // With windows, the backlog would outgrow the final drain.
+  fillsWindows: false,
   // Only one worker consumes, so that the same messages are delivered each time. Concurrent consumers would take turns with several.
   generator: generatorWith((random, worker) =>
     worker === 0 && random.integer(0, 1) === 1 ? { ...TAKE_ONE, credit: 10, crash: true } : undefined,
@@ -66,17 +75,19 @@ export const failingConsumers: Workload = {
 }
 
 /** `consumption` returns the arguments of a consume, or undefined if the worker should publish. */
-function generatorWith(consumption: (random: Random, worker: number) => Json | undefined): Workload['generator'] {
+function generatorWith(
+  consumption: (random: Random, worker: number, inFlight: number) => Json | undefined,
+): Workload['generator'] {
   /** Draws a random publish or consume. `next` is the next unused message to publish. */
-  function draw(next: number, random: Random, worker: number) {
-    const value = consumption(random, worker)
-    if (value === undefined) return { request: { f: 'publish', value: next, key: QUEUE }, state: next + 1 }
+  function draw(inFlight: number, next: number, random: Random, worker: number) {
+    const value = consumption(random, worker, inFlight)
+    if (value === undefined) return nextMessages('publish', QUEUE, next, inFlight)
     return { request: { f: 'consume', value, key: QUEUE }, state: next }
   }
-  return ({ random }) =>
+  return ({ random, inFlight = 1 }) =>
     sequence(
       untilOk(concurrencyLimit(1, source({ random: random.copy(), state: null, draw: declaration }))),
-      source({ random, state: 1, draw }),
+      source({ random, state: 1, draw: (...drawn) => draw(inFlight, ...drawn) }),
     )
 }
 
@@ -85,10 +96,10 @@ function declaration() {
 }
 
 /** Draws the arguments of a consume operation. */
-export function drawConsumption(random: Random) {
+export function drawConsumption(random: Random, scale = 1) {
   return {
-    credit: random.pick(CREDITS),
-    take: random.integer(1, TAKE_MAX),
+    credit: Math.ceil(scale * random.pick(CREDITS)),
+    take: Math.ceil(scale * random.integer(1, TAKE_MAX)),
     idleMs: IDLE_MS,
     crash: random.integer(1, CONSUMES_PER_CRASH) === 1,
   }

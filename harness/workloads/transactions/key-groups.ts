@@ -18,6 +18,7 @@ function groupSize(usual: string): SettingOption {
  */
 export const bank: Workload = transactional<number>({
   name: 'bank',
+  cost: { finalShare: 0.004 },
   summary: 'transactions that move money between accounts, or read all accounts',
   writes: 'inc',
   options: {
@@ -52,6 +53,7 @@ export const bank: Workload = transactional<number>({
  */
 export const longFork: Workload = transactional<number>({
   name: 'long-fork',
+  cost: { checkFactor: 4.5 },
   summary: 'transactions that write one fresh key, or read the group of the latest one',
   writes: 'w',
   options: { keys: groupSize('3') },

@@ -32,6 +32,7 @@ function randomStatements(name: string, writes: 'append' | 'w', summary: string)
     name,
     summary,
     writes,
+    cost: { finalShare: 0.002, checkFactor: 4.5 },
     options: OPTIONS,
     fixed: ({ pattern }, random) => patternNamed(pattern, writes, random),
     first: ({ keys }) => ({

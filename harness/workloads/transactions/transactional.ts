@@ -4,7 +4,7 @@
 import * as v from 'valibot'
 import type { Generator, OpRequest } from '../../contracts/generator.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../contracts/options.ts'
-import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
+import type { Workload, WorkloadContext, WorkloadCost } from '../../contracts/workload.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
 import { ISOLATION_NAMES, type Statement } from '../../core/isolation.ts'
 import { FIRST_PROBE } from '../../core/outages/probes.ts'
@@ -18,6 +18,7 @@ import { untilServed } from '../../generator/until-served.ts'
 export type Transactions<State> = {
   readonly name: string
   readonly summary: string
+  readonly cost?: WorkloadCost
   readonly writes: Exclude<Statement[0], 'r'>
   /** The workload's settings. They must include `keys`, the number of keys in use at once. */
   readonly options: OptionTable
@@ -47,7 +48,7 @@ const CHECK: OptionTable = {
 }
 
 export function transactional<State>(transactions: Transactions<State>): Workload {
-  const { name, summary, writes } = transactions
+  const { name, summary, writes, cost = {} } = transactions
   const options = { ...CHECK, ...transactions.options }
   const settingsOf = (context: WorkloadContext) => ({ ...resolveSettings(options, {}), ...context.settings })
   const write = v.tuple([v.literal(writes), INTEGER, INTEGER])
@@ -57,6 +58,7 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
     name,
     summary,
     options,
+    cost,
     schema: { [TRANSACTION]: { invoke: statements, ok: statements, keyed: false } },
     generator(context) {
       const settings = settingsOf(context)

@@ -43,6 +43,7 @@ export const watch: Workload = {
   },
   judgesEachNode: true,
   probes: (number) => [{ f: CHANGE, value: { writes: [[KEYS[0], number]] } }],
+  cost: { bytesPerOperation: 1_200 },
   checkers: ['watch', 'stats'],
 }
 

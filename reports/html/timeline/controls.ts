@@ -59,6 +59,7 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup 
     data.hasTimes && html`<figure>${box('charts', chartsLabel(data))}${chartsKey(data)}</figure>`,
     html`</div>`,
     held < total && note(`This page holds ${count(held)} of ${count(total)} operations: ${kept}. The history has all.`),
+    timeline.hasWindows && note('Only the first message of each window is drawn, unless another is part of a witness.'),
     !data.hasTimes && note(data.file === undefined ? NO_TIMES : BY_LINES),
     details('How to explore', HELP, 'help'),
     dataBlock('chart-data', data),

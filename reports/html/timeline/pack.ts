@@ -2,9 +2,11 @@
  * Packs everything that the timeline shows about single operations: the operations in columns that compress well, the
  * orders that the checker found, the witnesses and the nodes' log lines. browser/operations.ts unpacks it.
  */
+
 import { gzipSync } from 'node:zlib'
 import { type KeyOrder, ordersOf } from '../../../checkers/linearizability/orders.ts'
 import { type History, NO_PAIR } from '../../../harness/core/history/history.ts'
+import { clientOf, type Windows, windowsOf } from '../../../harness/core/history/windows.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
@@ -62,13 +64,15 @@ export type PackedTimeline = {
   /** The anomalies that the timeline can highlight, in the same order as in the packed data. */
   readonly anomalies: readonly Pick<Anomaly, 'name' | 'key' | 'ops'>[]
   readonly hasOrder: boolean
+  readonly hasWindows?: boolean
   /** The source of the lines: the logs of real nodes, whole or in part, or what simulated nodes did. */
   readonly lines: 'logs' | 'part of the logs' | 'events' | 'none'
 }
 
 export function packTimeline(record: RunRecord, history: History, runLog?: RunLog): PackedTimeline {
   const witnessed = witnessesOf(record, history)
-  const ranked = rankedOperations(history, witnessed)
+  const windows = windowsOf(record.scenario)
+  const ranked = rankedOperations(history, witnessed, windows)
   const keys = ranked.map((index) => history.columns.keys[history.columns.key[index] as number])
   const orders = ordersOf(history, record.results, keys)
   const lines = (runLog?.lines ?? eventsOf(record)).map((line) => ({ ...line, node: shortName(line.node) }))
@@ -84,6 +88,7 @@ export function packTimeline(record: RunRecord, history: History, runLog?: RunLo
     held,
     total: history.operations().reduce((count) => count + 1, 0),
     anomalies: witnessed.map(({ anomaly }) => anomaly),
+    hasWindows: windows !== undefined,
     hasOrder: orders.length > 0,
     lines: lines.length === 0 ? 'none' : source,
   }
@@ -132,14 +137,17 @@ function witnessesOf(record: RunRecord, history: History): readonly Witnessed[] 
  * Returns as many invocations as a page can hold, ordered by their priority: the witnesses, then the operations on the
  * first witness's key, and then the others. Within each group, those nearest to the end of that witness come first.
  */
-function rankedOperations(history: History, witnessed: readonly Witnessed[]): readonly number[] {
-  const { key, keys } = history.columns
+function rankedOperations(history: History, witnessed: readonly Witnessed[], windows?: Windows): readonly number[] {
+  const { key, keys, process } = history.columns
+  // A lane for each place of each window would make thousands, so the first message stands for its window.
+  const isFirst = (index: number) => clientOf(process[index] as number, windows) === process[index]
   const ofWitness = new Set(witnessed.flatMap(({ invocations }) => invocations))
   const [first] = witnessed
   const at = first?.invocations.at(-1) ?? 0
   const nearest = (belongs: (index: number) => boolean): readonly number[] => {
     const found: number[] = []
-    const visit = (index: number) => isInvocation(history, index) && belongs(index) && found.push(index)
+    const visit = (index: number) =>
+      isInvocation(history, index) && isFirst(index) && belongs(index) && found.push(index)
     for (let step = 0; step < history.length && found.length < MOST_OPERATIONS; step++) {
       if (step <= at) visit(at - step)
       if (step > 0 && at + step < history.length) visit(at + step)

@@ -2,19 +2,17 @@
  * Checks and reports a generated history of eight hours, in which a write of the first minutes is lost at the very end. To measure a
  * single length: node --conditions=ordeal-source test/acceptance/large-runs/overnight.ts WORKLOAD OPERATIONS FOLDER
  */
-import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { encodeOp } from '../../../harness/core/history/history-file.ts'
 import { longHistory } from '../../support/long-histories.ts'
-import { SHIM } from '../support/ordeal.ts'
+import { measuredCommand } from './measured-command.ts'
 
 const SYSTEMS = { register: 'etcd', queue: 'rabbitmq', log: 'kafka' }
 export const WORKLOADS = Object.keys(SYSTEMS)
 
 const NIGHT = 8 * 3_600 * 1_000
-const PRINT_USAGE =
-  'data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.resourceUsage())))'
+const ordeal = (...args) => measuredCommand(args)
 
 export function overnight(workload, folder) {
   const [tenth, whole] = [NIGHT / 10, NIGHT].map((operations) => {
@@ -55,22 +53,6 @@ function writeRun(workload, operations, folder) {
   const flush = () => appendFileSync(join(folder, 'history.jsonl'), lines.splice(0).join(''))
   for (const op of longHistory(workload, { operations, lostAt: 0 })) if (lines.push(encodeOp(op)) === 1_000) flush()
   flush()
-}
-
-function ordeal(...args) {
-  const { stdout, stderr } = spawnSync(process.execPath, ['--import', PRINT_USAGE, SHIM, ...args], {
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
-  })
-  // A large history is checked in a child process, which prints its own usage.
-  const usages = stderr.match(/^\{"userCPUTime.*/gm).map((line) => JSON.parse(line))
-  const [userCPUTime, systemCPUTime, maxRSS] = ['userCPUTime', 'systemCPUTime', 'maxRSS'].map((name) =>
-    usages.reduce((sum, usage) => sum + usage[name], 0),
-  )
-  return {
-    stdout,
-    usage: { cpuSeconds: Math.round((userCPUTime + systemCPUTime) / 1e5) / 10, peakMb: Math.round(maxRSS * 0.001024) },
-  }
 }
 
 if (import.meta.main) {

@@ -88,3 +88,29 @@ describe('an idempotent Kafka send', () => {
     expect(await sendOnce([code], idempotent)).toMatchObject({ type: 'info' })
   })
 })
+
+it.each([
+  ['platformatic', false, [0, 0, 0], 'ok', 300, 99],
+  ['platformatic', false, [0, 19, 0], 'fail', 200, 99],
+  ['platformatic', false, [19, 7, 0], 'info', 100, 99],
+  ['platformatic', true, [0], 'ok', 300, 299],
+  ['kafkajs', false, [0], 'ok', 300, 299],
+])(
+  'a window of %s (idempotent: %s) whose batches get the codes %j ends as %s',
+  async (library, idempotent, codes, outcome, count, lastOffset) => {
+    broker = await fakeBroker(codes)
+    const acknowledged = new Map()
+    const acknowledge = (first, results) => results.map((result, i) => acknowledged.set(first + i, result))
+    const window = { values: Array.from({ length: 300 }, (_, i) => i + 1), acknowledge }
+    const client = openClient(broker.target, { ...SINGLE, idempotent }, library)
+    const { type } = await client.invoke({ f: 'send', key: 'k0', value: 1, window }, 30_000)
+    await client.close()
+    // The fake broker puts every batch at offset 0.
+    expect([type, broker.produced(), acknowledged.size, acknowledged.get(299)]).toEqual([
+      outcome,
+      codes.length,
+      count,
+      [lastOffset, 300],
+    ])
+  },
+)

@@ -220,3 +220,24 @@ it.each([
   expect(server.received('BasicPublish')[0]?.fields).toMatchObject({ mandatory: true, exchange: '', routingKey: 'k0' })
   expect(server.received('BasicProperties')[0]?.fields).toMatchObject({ deliveryMode })
 })
+
+it.each([
+  ['ack ack ack', [6, 7, 8], /^ok/],
+  ['ack return ack', [6, 8], /^fail UNROUTABLE/],
+  ['nack return ack', [8], /^info NACKED/],
+  ['ack return close', [6], /^info CHANNEL_LOST/],
+])('a window that is answered with "%s" once it is whole acknowledges %j', async (answers, expected, outcome) => {
+  await serve((received, peer, number) => {
+    for (const [i, answer] of number === 3 ? answers.split(' ').entries() : []) {
+      if (answer === 'return') returned(received, peer, number)
+      if (answer === 'close') closeConnection(received, peer, number)
+      else peer.send(answer === 'nack' ? 'BasicNack' : 'BasicAck', received.channel, { deliveryTag: i + 1 })
+    }
+  })
+  const acknowledged = []
+  const window = { values: [6, 7, 8], acknowledge: (place, results) => acknowledged.push([place, ...results]) }
+  const opened = openClient(server.target, resolveSettings(options, {}))
+  expect(brief(await opened.invoke({ f: 'publish', key: 'k0', value: 6, window }, DEADLINE_MS))).toMatch(outcome)
+  await opened.close()
+  expect(acknowledged).toEqual(expected.map((value) => [value - 6, value]))
+})

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -47,17 +47,25 @@ public class Clients {
       int number = request.get("client").asInt();
       var client = OPEN.computeIfAbsent(number, any -> new Client());
       if (request.get("call").asText().equals("close")) OPEN.remove(number).interrupt();
-      client.thread.execute(() -> System.out.println(answer(client, request)));
+      client.thread.execute(() -> carryOut(client, request));
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private static ObjectNode answer(Client client, JsonNode request) {
-    var answer = JSON.createObjectNode().put("id", request.get("id").asLong());
+  private static void carryOut(Client client, JsonNode request) {
     try {
-      answer.set("value", JSON.valueToTree(client.call(request)));
-    } catch (Throwable thrown) {
-      var error = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
+      var result = client.call(request);
+      CompletableFuture<?> outcome = result instanceof CompletableFuture<?> later ? later : CompletableFuture.completedFuture(result);
+      outcome.whenComplete((value, error) -> System.out.println(answer(request, value, error)));
+    } catch (Throwable error) {
+      System.out.println(answer(request, null, error));
+    }
+  }
+
+  private static ObjectNode answer(JsonNode request, Object value, Throwable error) {
+    var answer = JSON.createObjectNode().put("id", request.get("id").asLong());
+    if (error == null) answer.set("value", JSON.valueToTree(value));
+    else {
       var described = answer.putObject("error").put("message", error + (error.getCause() == null ? "" : ", caused by " + error.getCause()));
       if (error instanceof ApiException) described.put("apiCode", Errors.forException(error).code()).put("apiId", Errors.forException(error).name());
     }
@@ -81,7 +89,13 @@ public class Clients {
         case "begin" -> producer.beginTransaction();
         case "send" -> {
           var record = new ProducerRecord<>(request.get("log").asText(), 0, request.path("key").textValue(), request.get("value").asText());
-          return producer.send(record).get().offset();
+          // The thread does not wait, so that further records can join the batch.
+          var offset = new CompletableFuture<Long>();
+          producer.send(record, (stored, error) -> {
+            if (error == null) offset.complete(stored.offset());
+            else offset.completeExceptionally(error);
+          });
+          return offset;
         }
         // A consumer allows one thread at a time, and its own is idle while its transaction runs.
         case "send-offsets" -> {
