@@ -18,7 +18,6 @@ import {
   type DrivenRun,
   portsNeeded,
   type RunParts,
-  runInSimulator,
   runOnServers,
   tearDown,
 } from '../run/run-scenario.ts'
@@ -47,7 +46,7 @@ import { prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutClocks, retryWithProbes } from './retries.ts'
 import { Room } from './room.ts'
 import { sparingDisk, supervised } from './supervised.ts'
-import { explainByLogs, type Simulation, startSimulation } from './trace-run.ts'
+import { explainByLogs, type Simulation, simulate } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
 import { ownVersions } from './version.ts'
 import { type RunProgress, trackProgress } from './waits.ts'
@@ -126,8 +125,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   let unsaved: readonly string[]
   try {
     if (system.runtime === 'sim') {
-      simulation = startSimulation(system, run)
-      driven = await runInSimulator(simulation.run, simulation.cluster)
+      simulation = await simulate(system, run)
+      driven = simulation.driven
     } else {
       const clientCheck = await beginClientCheck(system, run, progress.onMessage)
       cluster = await servers.start(directory, portsNeeded(run))
@@ -145,8 +144,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 3. Check the history, explain a violation, and let independent checkers confirm it.
   const checked = await checkHistory(driven, unsaved).finally(() => keepPlanDigest(run.store))
   const { history } = checked
-  const explained =
-    simulation === undefined ? explainByLogs(checked) : await simulation.explain(checked, driven.early.cut)
+  const explained = simulation === undefined ? explainByLogs(checked) : await simulation.explain(checked)
   const findings = withRecheck(withBlame(explained, history, given.workload), history, given.workload)
 
   // 4. Make the record.

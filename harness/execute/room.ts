@@ -47,6 +47,8 @@ export class Room {
   /** The forecast of the longest run, if this one has the defaults of long runs. Its growth does not predict that of a shorter one. */
   #simulatedMs = Infinity
   #searchBytes = Infinity
+  /** The heap in use at the start, if the growth since then is a simulated cluster that is gone before the check. */
+  #baseBytes = Infinity
   #lookAtBytes = 0
   #collectAtBytes = 0
 
@@ -67,6 +69,7 @@ export class Room {
     }
     const free = freeBytes(this.#out)
     const heap = this.#shortage(needsAfter(timeMs, heapUsed()), free) === undefined ? heapUsed() : heapAlive()
+    if (this.#run.system.runtime === 'sim' && this.#run.scenario.plans === undefined) this.#baseBytes = heap
     const needs = needsAfter(timeMs, heap)
     const amounts = `${sizeText(needs.disk)} of disk and ${sizeText(needs.memory)} of memory`
     const estimate = `at ${rate} operations a second, this run may need ${amounts}`
@@ -140,10 +143,11 @@ export class Room {
     const events = isReal && system.raftLog ? Math.min(EVENTS_MAX, operations * scenario.nodes) : 0
     const checks = HEAP_OF_CODE + checkFactor * held + HEAP_PER_LOG_EVENT * events + COLUMN_BYTES.inHeap * operations
     const serverLogs = isReal ? Math.min(bytes, 200e6) : 0
+    const peak = Math.max(heap * (1 + final / Math.max(1, bytes)), Math.min(heap, this.#baseBytes) + checks) / USABLE
     return {
       disk: final + serverLogs + reportBytes(bytes),
-      heap: (heap + checks) / USABLE,
-      memory: (heap + checks) / USABLE + COLUMN_BYTES.outside * operations,
+      heap: peak,
+      memory: peak + COLUMN_BYTES.outside * operations,
     }
   }
 

@@ -12,11 +12,16 @@ import type { History } from '../core/history/history.ts'
 import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
-import type { EarlyEnd } from '../run/drive/early-end.ts'
 import type { Findings } from '../run/judge/judge.ts'
 import { withLostWrite } from '../run/judge/lost-write.ts'
 import { summarize } from '../run/judge/summary.ts'
-import { type BegunRun, type CheckedHistory, repeatInSimulator } from '../run/run-scenario.ts'
+import {
+  type BegunRun,
+  type CheckedHistory,
+  type DrivenRun,
+  repeatInSimulator,
+  runInSimulator,
+} from '../run/run-scenario.ts'
 import { heapGuard, largerHeap } from '../runtime/host/heap.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -36,40 +41,51 @@ export function explainByLogs({ findings, facts, history }: CheckedHistory): Fin
 }
 
 export type Simulation = {
-  readonly cluster: ObservableSimCluster
-  /** The given run, with the monitors among its checkers. */
-  readonly run: BegunRun
+  /** The finished run, with the monitors among its checkers. */
+  readonly driven: DrivenRun
   /** Adds the nodes' roles to the findings. It repeats an invalid run, to record the nodes' events around the violation. */
-  explain(checked: CheckedHistory, cut?: EarlyEnd['cut']): Promise<Findings>
+  explain(checked: CheckedHistory): Promise<Findings>
 }
 
-export function startSimulation(system: SimSystem, run: BegunRun): Simulation {
+/** Simulates the run. The result keeps neither the cluster nor its monitors, because the check needs their memory. */
+export async function simulate(system: SimSystem, run: BegunRun): Promise<Simulation> {
   const { nodes, settings, seed, monitors, stopOnMonitors } = run.scenario
   const options = { nodes, settings, seed, keepTrace: false }
   const { raft } = system
   const shown = raft ?? system.monitored
-  if (shown === undefined) return { cluster: tryToStart(system, options), run, explain: async (each) => each.findings }
+  if (shown === undefined)
+    return { driven: await runInSimulator(run, tryToStart(system, options)), explain: async (each) => each.findings }
   const start = (observe: SimObserver) => tryToStart(system, { ...options, observe })
   const roles = new RoleRecorder(shown, nodeNames(nodes))
-  const monitored = monitors && startMonitored(shown, settings, start, [roles])
+  let monitored = monitors && startMonitored(shown, settings, start, [roles])
   const cluster = monitored?.cluster ?? start(roles)
+  const { startUs } = cluster
   let lastWatched = -1
   const note: Watch['note'] = (op) => {
     lastWatched = op.index
     const finding = stopOnMonitors && monitored?.findings()[0]
     return run.watch?.note(op) ?? (finding && { op: op.index, timeNs: op.time, sentence: finding.sentence })
   }
-  const check: BegunRun['check'] = async (...given) => [...(await run.check(...given)), ...(monitored?.results() ?? [])]
+  let isViolated = false
+  const onStatus: BegunRun['onStatus'] = (status) => {
+    isViolated ||= Boolean(monitored && monitored.findings().length > 0)
+    run.onStatus?.(isViolated ? { ...status, isViolated } : status)
+  }
+  const driven = await runInSimulator({ ...run, onStatus, ...(run.watch && { watch: { note } }) }, cluster)
+  const [results = [], seen = []] = [monitored?.results(), monitored?.findings()]
+  monitored = undefined
+  const check: BegunRun['check'] = async (...given) => [...(await run.check(...given)), ...results]
+  const { cut } = driven.early
 
-  async function explain({ findings, history }: CheckedHistory, cut?: EarlyEnd['cut']): Promise<Findings> {
-    const found = { ...findings, nodeRoles: roles.finish(cluster.startUs, history.columns.time.at(-1) ?? 0) }
+  async function explain({ findings, history }: CheckedHistory): Promise<Findings> {
+    const found = { ...findings, nodeRoles: roles.finish(startUs, history.columns.time.at(-1) ?? 0) }
     if (found.verdict !== 'invalid' || raft === undefined) return found
     // The Raft monitors may find many violations in a long run, so node events are recorded only for the one reported first.
     const lead = leadAnomaly(leadingResults(found.results).flatMap(({ anomalies }) => anomalies))
-    const violations = monitored?.findings().filter(({ sentence }) => sentence === lead?.sentence) ?? []
+    const violations = seen.filter(({ sentence }) => sentence === lead?.sentence)
     const focus = focusOfRecord({ ...found, ...summarize(history) }, history, violations.map(focusFinding), raft)
     if (focus === undefined) return found
-    const recorder = new InsideRecorder(raft, focus, cluster.startUs)
+    const recorder = new InsideRecorder(raft, focus, startUs)
     const again = start(recorder)
     const isEnough = () => again.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
     const watch: Watch = { note: ({ index }) => (index === lastWatched ? found.stopped : undefined) }
@@ -79,17 +95,12 @@ export function startSimulation(system: SimSystem, run: BegunRun): Simulation {
     const inside = recorder.finish(again.nowNs())
     return { ...found, inside, results: withLostWrite(found.results, inside.lostWrite) }
   }
-  let isViolated = false
-  const onStatus: BegunRun['onStatus'] = (status) => {
-    isViolated ||= Boolean(monitored && monitored.findings().length > 0)
-    run.onStatus?.(isViolated ? { ...status, isViolated } : status)
-  }
-  return { cluster, run: { ...run, check, onStatus, ...(run.watch && { watch: { note } }) }, explain }
+  return { driven: { ...driven, run: { ...driven.run, check } }, explain }
 }
 
 /**
  * Repeats the simulated run. Returns the problem if its history differs from the first, for example because a plugin keeps
- * state, or if the second cluster does not fit in memory beside the first.
+ * state, or if the second cluster does not fit in memory beside the history.
  */
 async function repeatAndCompare(
   run: BegunRun,

@@ -94,9 +94,10 @@ export function createActors(
     }
   }
   const begin = (ofDriver: Host): void => {
-    host.driver = ofDriver
+    // Only plans keep the host, so that a simulated cluster without them is garbage before the check.
+    if (plans !== undefined) host.driver = ofDriver
     if (scenario.maxOutageMs !== undefined)
-      host.watch?.({ on: 'exit' }, ({ node, agoNs = 0 }) => conditions.noteExit(node, host.nowNs() - agoNs))
+      ofDriver.watch?.({ on: 'exit' }, ({ node, agoNs = 0 }) => conditions.noteExit(node, ofDriver.nowNs() - agoNs))
     plans?.start(bodies, triggers)
   }
   return { conductor, nemesis, plans, leaders, restarts: new Restarts(), conditions, progress, early, record, begin }
