@@ -31,7 +31,7 @@ export const CASES = {
     underFaults('--system kafka --set acks=1 --nemesis partition:leader', 'invalid', out),
   'in-flight-kafka-minimal': () => besideMinimalClient(kafka, 'send'),
   'in-flight-rabbitmq': (out) => sideBySide('rabbitmq', 5, out),
-  'in-flight-rabbitmq-safe': (out) => underFaults('--system rabbitmq --version 4.2.5', 'valid', out),
+  'in-flight-rabbitmq-safe': (out) => underFaults('--system rabbitmq', 'valid', out),
   'in-flight-rabbitmq-minimal': () => besideMinimalClient(rabbitmq, 'publish'),
   'report-page': scriptCase('large-runs/measure-report.ts', [], isMet),
 }

@@ -14,4 +14,13 @@ describeWithEngine('the Java client of Kafka', () => {
     const { committed, judgedCommits } = results.find(({ checker }) => checker === 'log').stats
     expect(Math.min(committed, judgedCommits)).toBeGreaterThan(0)
   }, 240_000)
+
+  it('keeps the order of a window of records', async () => {
+    const run =
+      'run --system kafka --nodes 1 --set client=java --in-flight 50 --rate 2000 --concurrency 2 --nemesis none --time 8s --deadline 20s --seed 1'
+    const { exitCode, stdout, stderr } = await ordeal([...run.split(' '), '--out', temporaryFolder(), '--json'])
+    expect(exitCode, stderr).toBe(0)
+    const { sends } = JSON.parse(stdout).results.find(({ checker }) => checker === 'log').stats
+    expect(sends % 50).toBe(0)
+  }, 240_000)
 })
