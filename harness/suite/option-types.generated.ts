@@ -43,6 +43,8 @@ type OfRunAndCell = {
   readonly rate?: number
   /** `--concurrency`: in total, or per node as in 2n (default: 4n) */
   readonly concurrency?: number | `${number}n`
+  /** `--in-flight`: messages that a client of Kafka or RabbitMQ sends without waiting (default: 1) */
+  readonly inFlight?: number
   /** `--deadline`: after it an operation's outcome is unknown (default: 2s) */
   readonly deadline?: string
   /** `--retire-after`: move on to fresh queues or logs this often (default: 2m, or longer at a low rate) */

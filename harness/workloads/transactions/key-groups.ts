@@ -18,7 +18,7 @@ function groupSize(usual: string): SettingOption {
  */
 export const bank: Workload = transactional<number>({
   name: 'bank',
-  cost: { finalShare: 0.004 },
+  cost: { finalShare: 0.004, checkFactor: 5 },
   summary: 'transactions that move money between accounts, or read all accounts',
   writes: 'inc',
   options: {
