@@ -32,6 +32,8 @@ const BOUNDED_SHARE = 0.1
 const HEAP_OF_CODE = 12e6
 /** V8 gives up a little below its limit. */
 const USABLE = 0.9
+/** V8 also gives up if several slow collections in a row leave the heap fuller than this. */
+const USABLE_FOR_LONG = 0.8
 const SEARCH_SHARE = 0.05
 const LOOK_EVERY_BYTES = 2 ** 16
 /** A suggested length is this share of the longest that seems to fit. */
@@ -143,7 +145,8 @@ export class Room {
     const events = isReal && system.raftLog ? Math.min(EVENTS_MAX, operations * scenario.nodes) : 0
     const checks = HEAP_OF_CODE + checkFactor * held + HEAP_PER_LOG_EVENT * events + COLUMN_BYTES.inHeap * operations
     const serverLogs = isReal ? Math.min(bytes, 200e6) : 0
-    const peak = Math.max(heap * (1 + final / Math.max(1, bytes)), Math.min(heap, this.#baseBytes) + checks) / USABLE
+    const whileRunning = (heap * (1 + final / Math.max(1, bytes))) / USABLE_FOR_LONG
+    const peak = Math.max(whileRunning, (Math.min(heap, this.#baseBytes) + checks) / USABLE)
     return {
       disk: final + serverLogs + reportBytes(bytes),
       heap: peak,

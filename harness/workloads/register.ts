@@ -28,7 +28,7 @@ export const register: Workload = {
     { f: 'write', value: number, key: probeKey(number) },
     { f: 'read', value: null, key: EMPTY_KEY },
   ],
-  cost: { bytesPerOperation: 270, finalShare: 0.007, checkFactor: 2, retiresKeys: true },
+  cost: { bytesPerOperation: 270, finalShare: 0.007, checkFactor: 2.5, retiresKeys: true },
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],
   model: 'versioned-register',
 }

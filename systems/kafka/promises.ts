@@ -107,14 +107,14 @@ export const promises: readonly PromiseRow[] = [
       'with each; "Producer Configs", enable.idempotence',
   },
   {
-    guarantee: 'a record that was sent once is in the log at most once',
+    guarantee: 'a record that was sent once is in the log at most once, and in order',
     settings: ['retries=on', 'idempotent=off'],
     instead: 'idempotent=on',
     exposedBy: exposures.LOST_REPLIES,
     explains: { anomalies: ['duplicate', 'nonmonotonic-send'] },
     faults: [],
     promised: 'not promised',
-    citation: `${SEMANTICS}: a producer that sends again after an error may write the message twice`,
+    citation: `${SEMANTICS}: a producer that sends again after an error may write the message twice, or behind a later batch`,
   },
   {
     guarantee: 'a transaction takes effect as a whole or not at all, together with the offsets that it commits',

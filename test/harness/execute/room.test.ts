@@ -1,13 +1,15 @@
 import { existsSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Room } from '../../../harness/execute/room.ts'
 import { sparingDisk } from '../../../harness/execute/supervised.ts'
 import { run } from '../../../harness/run-from-code.ts'
+import { heapAlive, heapLimit, heapUsed } from '../../../harness/runtime/host/heap.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 vi.mock('node:fs', async (original) => ({ ...(await original()), statfsSync: vi.fn() }))
+vi.mock('../../../harness/runtime/host/heap.ts', { spy: true })
 
 const setFree = (bytes) =>
   statfsSync.mockImplementation(() => ({ blocks: 1, bsize: 1, bavail: bytes(), bfree: bytes() }))
@@ -41,6 +43,23 @@ it('a run that has filled the heap leaves its searches less memory, and any othe
   expect(room.limited(budget)).toEqual(budget)
   expect(room.cutAt({ bytes: 1e12, operations: 3e9, timeMs: 3e9 })).toBeDefined()
   expect(room.limited(budget).bytes).toBeLessThan(2 ** 32)
+})
+
+it('a simulated cluster takes no memory from the check, unless a plan keeps it alive', async () => {
+  setFree(() => 1e15)
+  const isCut = async (nemesis, heap) => {
+    const room = await roomOf({ system: 'txn-kv', workload: 'append', nemesis })
+    room.forecast()
+    for (const measure of [heapUsed, heapAlive]) measure.mockReturnValue(heap)
+    const cut = room.cutAt({ bytes: 1e8, operations: 3e5, timeMs: 3e5 })
+    for (const measure of [heapUsed, heapAlive]) measure.mockReset()
+    return cut !== undefined
+  }
+  heapLimit.mockReturnValue(1e9)
+  onTestFinished(() => void heapLimit.mockReset())
+  expect(await isCut('none', 6e8)).toBe(false)
+  expect(await isCut('none', 8e8)).toBe(true)
+  expect(await isCut('[{ at: 1s, kill: one, for: 1s }]', 6e8)).toBe(true)
 })
 
 describe('a disk that fills up during a run', () => {
