@@ -3,7 +3,7 @@
  * and the garbage collector takes longer than all the rules. A send, poll or record is named by its row, and an
  * operation by the index of its invocation.
  */
-import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
+import { clientOf, type Windows } from '../../harness/core/windows.ts'
 import type { LogHistory } from './log-history.ts'
 
 /** This stands for a missing offset, row or operation. */

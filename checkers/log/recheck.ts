@@ -8,7 +8,7 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../harness/core/history/op.ts'
-import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
+import { clientOf, type Windows } from '../../harness/core/windows.ts'
 import { callsWithSteps } from './recheck-rows.ts'
 import { recheckSteps } from './recheck-steps.ts'
 

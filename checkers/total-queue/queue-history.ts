@@ -8,8 +8,8 @@ import type { Checker } from '../../harness/contracts/checker.ts'
 import { type History, NO_NAME, type Operation } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
-import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { clientOf, type Windows } from '../../harness/core/windows.ts'
 
 /** One attempt to publish a message. `invocation` is the index of its invoke op. */
 export type Publish = {

@@ -7,7 +7,7 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
-import { clientOf, type Windows } from '../../harness/core/history/windows.ts'
+import { clientOf, type Windows } from '../../harness/core/windows.ts'
 
 type Fate = 'under way' | 'ok' | 'fail' | 'info' | 'sent'
 

@@ -15,7 +15,7 @@ export type Program = {
   readonly schema: OpSchema
   /** The number of client workers. They are numbered from 0. */
   readonly concurrency: number
-  /** The most messages in a worker's window (core/history/windows.ts). The default is 1. */
+  /** The most messages in a worker's window (core/windows.ts). The default is 1. */
   readonly inFlight?: number | undefined
   /** Worker w talks to the node at index w modulo the number of nodes. */
   readonly nodes: readonly string[]

@@ -185,10 +185,7 @@ export function tested(record: RunRecord): Markup {
       ? [['Clients', 'your own code'] as const]
       : ([
           ['Faults', [...planNames(record).map((name) => `plan ${name}`), ...nemeses].join(', ') || 'none'],
-          [
-            'Clients',
-            `${counted(scenario.concurrency, 'worker')}${scenario.inFlight ? ` with ${scenario.inFlight} in flight each` : ''}, ${scenario.rate} operations a second together`,
-          ],
+          ['Clients', clientsText(scenario)],
           [
             'Time',
             `${scenario.timeMs / 1000} s of work and faults${longer}; an operation is given up after ${scenario.deadlineMs / 1000} s`,
@@ -214,4 +211,9 @@ function nodesText({ nodes, roles, attached }: Scenario): string {
   if (roles === undefined) return count(nodes)
   const names = nodesOfScenario({ nodes, attached })
   return `${count(nodes)}: ${clipped(roles.map(({ role }, i) => (names[i] === role ? role : `${names[i]} ${role}`)).join(', '), 400)}`
+}
+
+function clientsText({ concurrency, inFlight, rate }: RunRecord['scenario']): string {
+  const windows = inFlight === undefined ? '' : ` with ${counted(inFlight, 'message')} in flight each`
+  return `${counted(concurrency, 'worker')}${windows}, ${rate} operations a second together`
 }

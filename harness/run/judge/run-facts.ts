@@ -6,10 +6,10 @@ import type { ReadBack } from '../../core/configuration.ts'
 import { USUAL_ELECTION } from '../../core/election.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
-import { windowsOf } from '../../core/history/windows.ts'
 import type { Declared } from '../../core/results/declared.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
+import { windowsOf } from '../../core/windows.ts'
 import type { Subject } from '../subject.ts'
 
 /**

@@ -5,7 +5,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
-import { recheckQueue } from '../../../checkers/total-queue/recheck.ts'
+import { recheckOrder, recheckQueue } from '../../../checkers/total-queue/recheck.ts'
 import { totalQueue } from '../../../checkers/total-queue/total-queue.ts'
 import { DEFAULT_BUDGET, type RecheckFinding, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { History } from '../../../harness/core/history/history.ts'
@@ -123,6 +123,7 @@ it('total-queue and queue-order agree with brute force on 5 000 small histories,
       expect([total.verdict, order.verdict]).toEqual([totalByBruteForce(history), orderByBruteForce(history)])
       // The checker's independent second implementation must find the same kinds of anomaly as the checker.
       expect(kindsOf(recheckQueue(history))).toEqual(kindsOf(total.anomalies))
+      expect(kindsOf(recheckOrder(history))).toEqual(kindsOf(order.anomalies))
       const cases = [`total ${total.verdict}`, `order ${order.verdict}`, ...total.anomalies.map(({ name }) => name)]
       for (const each of new Set(cases)) met.set(each, (met.get(each) ?? 0) + 1)
     }),
