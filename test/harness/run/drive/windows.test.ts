@@ -18,7 +18,8 @@ const prepared = async (options) =>
 /** Returns a broker of logs and queues. `arrange` gives the order in which it stores a window. */
 function broker(arrange = (values) => values) {
   const stored = { k0: [], k1: [] }
-  return ({ f, key, value, window }) => {
+  const positions = {}
+  return ({ f, key, value, window, process }) => {
     const all = stored[key]
     if (window !== undefined) {
       all.push(...arrange(window.values))
@@ -27,8 +28,11 @@ function broker(arrange = (values) => values) {
       return { type: 'ok', value: results[0] }
     }
     if (f === 'declare') return { type: 'ok', value }
-    if (value === 'next') return { type: 'fail', value }
-    if (f === 'poll') return { type: 'ok', value: { from: 0, next: all.length, records: [...all.entries()] } }
+    if (f === 'poll') {
+      const from = (value === 'next' && positions[`${key} ${process}`]) || 0
+      positions[`${key} ${process}`] = all.length
+      return { type: 'ok', value: { from, next: all.length, records: [...all.entries()].slice(from) } }
+    }
     const deliveries = all.splice(0, value?.take ?? Infinity).map((each) => [each, 0, 0, 1])
     return { type: 'ok', value: { deliveries, ended: 'idle', ...(f === 'drain' && { ready: 0, held: 0 }) } }
   }
@@ -49,7 +53,7 @@ async function driven(options, answer) {
     wakeNs = commands.findLast(({ type }) => type === 'wake-at')?.timeNs ?? wakeNs
     for (const { worker, process, request, values } of commands.filter(({ type }) => type === 'invoke')) {
       const acknowledge = (first, results) => events.push({ type: 'acknowledged', worker, first, results })
-      const completion = answer({ ...request, window: values && { values, acknowledge } })
+      const completion = answer({ ...request, process, window: values && { values, acknowledge } })
       events.push({ type: 'completed', worker, process, completion })
     }
   }
@@ -108,6 +112,15 @@ it('consumers keep up with large windows, but leave a backlog', async () => {
   const backlog = oks.drain[0].value.deliveries.length / oks.publish.length
   expect(backlog).toBeGreaterThan(0.02)
   expect(backlog).toBeLessThan(0.35)
+})
+
+it('a client whose node refuses it sends single messages until it succeeds again', async () => {
+  const [answer, sizes] = [broker(), []]
+  await driven({ concurrency: '1', time: '5s' }, (request) => {
+    if (request.window) sizes.push(request.window.values.length)
+    return sizes.length === 2 || sizes.length === 3 ? { type: 'fail', value: request.value } : answer(request)
+  })
+  expect(sizes.slice(0, 5)).toEqual([4, 4, 1, 1, 4])
 })
 
 it('the timeline draws one message of each window', async () => {
