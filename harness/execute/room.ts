@@ -115,9 +115,9 @@ export class Room {
     return { ...budget, bytes: Math.min(budget.bytes, Math.ceil(this.#searchBytes)) }
   }
 
-  /** The copies of the nodes' Raft logs are about as large as the history. */
+  /** The copies of the nodes' Raft logs can be three times as large as the history, until the nodes compact them. */
   holdsRaftLogs(bytes: number): boolean {
-    return freeBytes(this.#out) > bytes + reportBytes(bytes)
+    return freeBytes(this.#out) > bytes + Math.min(2 * bytes, 500e6) + reportBytes(bytes)
   }
 
   #simulatorFactor(operations: number): number {
