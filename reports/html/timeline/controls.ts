@@ -50,7 +50,8 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup 
     data.file === undefined
       ? 'Every operation by process, below the faults and the leaders'
       : 'The operations in the order of their events'
-  const kept = timeline.anomalies.length === 0 ? 'the first' : 'those nearest to the first witness, its key first'
+  const nearest = timeline.anomalies.length === 0 ? 'the first' : 'those nearest to the first witness, its key first'
+  const kept = timeline.hasWindows ? 'beside the witnesses, only the first message of a window is drawn' : nearest
   const parts = lines(
     html`<div class="filters small" id="keys">${filters(timeline)}<span class="zoom">${buttons}</span></div>`,
     html`<p class="small" id="timeline-sentence"></p><div class="explorer">`,
@@ -59,7 +60,6 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup 
     data.hasTimes && html`<figure>${box('charts', chartsLabel(data))}${chartsKey(data)}</figure>`,
     html`</div>`,
     held < total && note(`This page holds ${count(held)} of ${count(total)} operations: ${kept}. The history has all.`),
-    timeline.hasWindows && note('Only the first message of each window is drawn, unless another is part of a witness.'),
     !data.hasTimes && note(data.file === undefined ? NO_TIMES : BY_LINES),
     details('How to explore', HELP, 'help'),
     dataBlock('chart-data', data),

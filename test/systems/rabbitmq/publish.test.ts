@@ -241,3 +241,13 @@ it.each([
   await opened.close()
   expect(acknowledged).toEqual(expected.map((value) => [value - 6, value]))
 })
+
+it('a window of records for a stream is acknowledged without offsets', async () => {
+  await serve(({ channel }, peer, deliveryTag) => peer.send('BasicAck', channel, { deliveryTag }))
+  const acknowledged = []
+  const window = { values: [6, 7], acknowledge: (_, results) => acknowledged.push(...results) }
+  const opened = openClient(server.target, resolveSettings(options, { 'queue-type': 'stream' }))
+  expect(brief(await opened.invoke({ f: 'send', key: 'k0', value: 6, window }, DEADLINE_MS))).toBe('ok')
+  await opened.close()
+  expect(acknowledged).toEqual(window.values.map((value) => [null, value]))
+})
