@@ -11,7 +11,7 @@ import { knownSystem } from '../systems/index.ts'
 
 export { isShipped, knownSystem } from '../systems/index.ts'
 
-export type Tested = Pick<Scenario, 'system' | 'settings'> & { readonly workload?: string }
+export type Tested = Pick<Scenario, 'system' | 'settings' | 'inFlight'> & { readonly workload?: string }
 
 export function declaredFor(tested: Tested, stored: Declared | undefined): Declared {
   return stored ?? declaredBy(partsNamed(tested), tested)

@@ -97,7 +97,7 @@ function longest(history: History, ofScope: readonly Reading[], finalNs: number,
     const answer = pair[op.index] as number
     if (op.type !== 'invoke' || isAside || answer === NO_PAIR) continue
     const wait = {
-      fromNs: sentByNs(history, op.index, startingUntilNs),
+      fromNs: sentByNs(history, op.index, startingUntilNs, rules?.windows),
       toNs: successes[next]?.op.time ?? Number.MAX_VALUE,
     }
     if (wait.fromNs > wait.toNs) continue

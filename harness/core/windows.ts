@@ -10,7 +10,10 @@ import type { Scenario } from './scenario.ts'
 
 export type Windows = { readonly size: number; readonly workers: number }
 
-export function windowsOf({ inFlight = 1, concurrency }: Scenario): Windows | undefined {
+export function windowsOf({
+  inFlight = 1,
+  concurrency,
+}: Pick<Scenario, 'inFlight' | 'concurrency'>): Windows | undefined {
   return inFlight > 1 ? { size: inFlight, workers: concurrency } : undefined
 }
 

@@ -5,6 +5,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { PromiseRow } from '../../harness/core/results/declared.ts'
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { PROOFS } from '../../harness/core/results/totals.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { asSentence, listed, seconds } from '../format.ts'
 import { lifeLines } from '../life-lines/life-lines.ts'
@@ -87,7 +88,7 @@ export function consumerSentences(
   anomaly: Anomaly,
   blamed: readonly PromiseRow[],
 ): readonly string[] {
-  if (blamed.length > 0 && blamed.every(({ explains }) => explains?.byBroker))
+  if (PROOFS.lost.includes(anomaly.name) && blamed.length > 0 && blamed.every(({ explains }) => explains?.byBroker))
     return ['The broker itself drops messages under these settings.']
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
   return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.description}.`]

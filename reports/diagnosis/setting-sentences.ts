@@ -46,8 +46,13 @@ export function canExplain(
 /** Returns the guarantees that the chosen settings give up, and that can explain the violation. */
 function givenUp(tested: Tested, violation: Violation | undefined, declared: Declared): readonly PromiseRow[] {
   const chosen = chosenSettings(tested, declared)
+  const hasWindows = (tested.inFlight ?? 1) > 1
+  const fits = (row: PromiseRow) =>
+    violation === undefined
+      ? row.explains?.anomalies === undefined
+      : canExplain(row, violation) || (hasWindows && row.explains?.withWindows?.includes(violation.anomaly))
   return (declared.promises ?? [])
-    .filter((row) => (violation === undefined ? row.explains?.anomalies === undefined : canExplain(row, violation)))
+    .filter(fits)
     .filter(
       ({ promised, settings, workload = tested.workload }) =>
         promised === 'not promised' &&

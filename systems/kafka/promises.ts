@@ -111,7 +111,7 @@ export const promises: readonly PromiseRow[] = [
     settings: ['retries=on', 'idempotent=off'],
     instead: 'idempotent=on',
     exposedBy: exposures.LOST_REPLIES,
-    explains: { anomalies: ['duplicate', 'nonmonotonic-send'] },
+    explains: { anomalies: ['duplicate'], withWindows: ['nonmonotonic-send'] },
     faults: [],
     promised: 'not promised',
     citation: `${SEMANTICS}: a producer that sends again after an error may write the message twice, or behind a later batch`,

@@ -113,6 +113,18 @@ describe('the limit on outages', () => {
     expect([verdict(ms - 1), verdict(ms)]).toEqual(['unknown', 'valid'])
   })
 
+  it('allows every message of a window the time for the start of its client', () => {
+    const requests = down().slice(1)
+    const judged = (windows) => {
+      const rules = { functions: {}, probed: [], windows }
+      const conditions = { ...conditionsOf(), startingUntilNs: { 0: 7110 * MS }, rules }
+      const given = [timedHistory(requests, [2000]), { maxOutageMs: 1000, conditions }]
+      return [availability.check(...given).verdict, availability.twin(...given).length]
+    }
+    expect(judged({ size: requests.length, workers: 1 })).toEqual(['unknown', 0])
+    expect(judged(undefined)).toEqual(['invalid', 1])
+  })
+
   it('does not blame the store for the set-up of a topic', () => {
     const conditions = { ...conditionsOf(), rules: { functions: {}, probed: [], hasSetUp: true } }
     const given = [timedHistory(down().slice(1)), { maxOutageMs: 1000, conditions }]

@@ -110,7 +110,10 @@ function outageOf({ scope, asked, servedNs }: Gap, endNs: number, evidence: Evid
     (index) => isUnserved(index, endNs, evidence) && (scope.node !== undefined || !missesMajority(index, evidence)),
   )
   // A client that was starting may have sent its request late, so the outage is proven only from when one had certainly left.
-  const provenNs = failed.reduce((least, index) => Math.min(least, sentByNs(history, index, startingUntilNs)), Infinity)
+  const provenNs = failed.reduce(
+    (least, index) => Math.min(least, sentByNs(history, index, startingUntilNs, rules?.windows)),
+    Infinity,
+  )
   const unserved = failed.filter((index) => (time[index] as number) >= provenNs)
   const [first, last] = [unserved[0], unserved.at(-1)]
   if (first === undefined || last === undefined) return undefined
@@ -143,11 +146,11 @@ function outageOf({ scope, asked, servedNs }: Gap, endNs: number, evidence: Evid
   }
 }
 
-function isUnserved(index: number, endNs: number, { history, pauses, startingUntilNs }: Evidence): boolean {
+function isUnserved(index: number, endNs: number, { history, pauses, rules, startingUntilNs }: Evidence): boolean {
   const { process, pair, f, functions } = history.columns
   // A history that was cut off does not say what became of its last requests.
   if (pair[index] === NO_PAIR) return false
-  const fromNs = sentByNs(history, index, startingUntilNs)
+  const fromNs = sentByNs(history, index, startingUntilNs, rules?.windows)
   if (fromNs === Infinity || fromNs > endNs) return false
   if (!isSuccess(history, pair[index] as number)) return true
   return (

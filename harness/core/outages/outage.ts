@@ -2,6 +2,7 @@
 
 import type { Json } from '../json.ts'
 import type { Retirement } from '../retirement.ts'
+import type { Windows } from '../windows.ts'
 
 export type Period = { readonly fromNs: number; readonly toNs: number }
 
@@ -32,6 +33,7 @@ export type Scope = Pick<Outage, 'of' | 'key'>
 /** What the workload has declared about its service. */
 export type ServiceRules = {
   readonly retirement?: Retirement
+  readonly windows?: Windows
   /** The fields `service` and `unchanged` of the op schema. */
   readonly functions: {
     readonly [f: string]: {

@@ -1,9 +1,11 @@
 /** Classifies operations for the detection of outages. It uses only the history and the record, so that a stored run needs no plugin. */
+
 import { type History, NEMESIS, NO_PAIR, OP_TYPES } from '../history/history.ts'
 import { onlyReads } from '../history/only-reads.ts'
 import type { OpError } from '../history/op.ts'
 import type { Json } from '../json.ts'
 import { seriesOf } from '../retirement.ts'
+import { clientOf, type Windows } from '../windows.ts'
 import type { Conditions, Outage, ServiceRules } from './outage.ts'
 import { isProbeKey } from './probes.ts'
 
@@ -109,9 +111,14 @@ export function isSuccess({ columns: { type, error } }: History, index: number):
  * Returns the time by which this request had left its client, which may have been starting when it got the request. It is Infinity if the
  * request may never have left, because ordeal gave it up first.
  */
-export function sentByNs({ columns }: History, index: number, startingUntilNs: Conditions['startingUntilNs']): number {
+export function sentByNs(
+  { columns }: History,
+  index: number,
+  startingUntilNs: Conditions['startingUntilNs'],
+  windows: Windows | undefined,
+): number {
   const { time, pair, process, error } = columns
-  const untilNs = startingUntilNs?.[process[index] as number] ?? 0
+  const untilNs = startingUntilNs?.[clientOf(process[index] as number, windows)] ?? 0
   if (untilNs <= (time[index] as number)) return time[index] as number
   const answer = pair[index] as number
   const waitNs = error.get(answer)?.code === 'deadline' ? PROBE_HELD_NS : 0

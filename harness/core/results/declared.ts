@@ -30,6 +30,8 @@ export type PromiseRow = {
   readonly explains?: {
     /** Reports blame the lack of this guarantee only for these anomalies. */
     readonly anomalies?: readonly string[]
+    /** They blame it for these anomalies too, if a client had several messages in flight. */
+    readonly withWindows?: readonly string[]
     /** If set, they blame it only if the fault hit all nodes. */
     readonly onAllNodes?: true
     /** If set, the broker drops the message by itself, so they blame no consumer's crash. */

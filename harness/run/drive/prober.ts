@@ -11,6 +11,7 @@ import { LONG_NS, type Scope, type ServiceRules } from '../../core/outages/outag
 import { FIRST_PROBE, isProbe } from '../../core/outages/probes.ts'
 import { changedNothing, hasSucceeded, serviceOf } from '../../core/outages/requests.ts'
 import { seriesOf, successorAt } from '../../core/retirement.ts'
+import { windowsOf } from '../../core/windows.ts'
 import type { Subject } from '../subject.ts'
 import type { ConditionLog } from './conditions.ts'
 
@@ -51,7 +52,14 @@ export function serviceRulesOf({ workload, scenario }: Subject, isReal: boolean)
     of: serviceOf(request, { functions }) ?? 'write',
     ...(key !== undefined && queues.includes(key) && { key: seriesOf(key, retirement) }),
   }))
-  return { functions, probed, hasSetUp: isReal && (prepares || queues.length > 0), ...(retirement && { retirement }) }
+  const windows = windowsOf(scenario)
+  return {
+    functions,
+    probed,
+    hasSetUp: isReal && (prepares || queues.length > 0),
+    ...(retirement && { retirement }),
+    ...(windows && { windows }),
+  }
 }
 
 /** A workload that extends another may have inherited probes that do not fit its schema. */

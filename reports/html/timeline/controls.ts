@@ -51,7 +51,9 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup 
       ? 'Every operation by process, below the faults and the leaders'
       : 'The operations in the order of their events'
   const nearest = timeline.anomalies.length === 0 ? 'the first' : 'those nearest to the first witness, its key first'
-  const kept = timeline.hasWindows ? 'beside the witnesses, only the first message of a window is drawn' : nearest
+  const kept = timeline.hasWindows
+    ? `${nearest}; apart from witnesses, only the first message of a window is drawn`
+    : nearest
   const parts = lines(
     html`<div class="filters small" id="keys">${filters(timeline)}<span class="zoom">${buttons}</span></div>`,
     html`<p class="small" id="timeline-sentence"></p><div class="explorer">`,
