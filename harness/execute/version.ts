@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageRoot } from '../runtime/host/package-root.ts'
 
+/** This variable names the machine in records and in the results of suites. */
+export const MACHINE_VARIABLE = 'ORDEAL_MACHINE'
+
 export function ordealVersion(): string {
   const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string }
   return version
@@ -10,5 +13,6 @@ export function ordealVersion(): string {
 
 /** Returns the versions that every record names, whatever system it tested. */
 export function ownVersions(): { readonly ordeal: string; readonly node: string } {
-  return { ordeal: ordealVersion(), node: process.version }
+  const machine = process.env[MACHINE_VARIABLE]
+  return { ordeal: ordealVersion(), node: process.version, ...(machine && { machine }) }
 }

@@ -49,7 +49,7 @@ export function combine(journals: readonly [Journal, ...Journal[]], only?: Shard
         folder: `${journal.id}/${attempt.folder}`,
         ...(attempt.guarantees && { guarantees: `${journal.id}/${attempt.guarantees}` }),
       }
-      return { ...attempt, isReplaced, ...paths, journal }
+      return { ...attempt, isReplaced, ...paths, ...(journal.machine && { machine: journal.machine }), journal }
     }),
   )
   const byCell = Map.groupBy(made, ({ cell }) => cell)

@@ -64,7 +64,13 @@ export type JournalEntry = { readonly cell: number; readonly seed: number } & (
 )
 
 /** The first line of a journal. `id` is also the name of the journal's folder. */
-type Heading = { readonly id: string; readonly plan: SuiteOutline; readonly shard: Shard; readonly startedAt?: string }
+export type Heading = {
+  readonly id: string
+  readonly plan: SuiteOutline
+  readonly shard: Shard
+  readonly startedAt?: string
+  readonly machine?: string
+}
 
 export type Journal = Heading & {
   readonly directory: string
@@ -80,6 +86,7 @@ const headingSchema = v.object({
   id: v.pipe(v.string(), v.regex(/^[\w-]+$/)),
   shard: v.object({ index: shardNumber, total: shardNumber }),
   startedAt: v.exactOptional(v.string()),
+  machine: v.exactOptional(v.string()),
   plan: v.object({
     leftOut: v.exactOptional(v.array(v.string())),
     name: v.string(),

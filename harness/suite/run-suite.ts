@@ -38,6 +38,8 @@ export type Execution = ReadySuite & {
   readonly runInJob?: ((task: RunTask, observer: Observer) => Promise<CellRun>) | undefined
   /** The entries of this shard's lost executions, which had the same first seed. Only what they left open is run. */
   readonly earlier?: readonly JournalEntry[] | undefined
+  /** If given, this receives each entry in place of the journal, and no line is printed for it. */
+  readonly onEntry?: (entry: JournalEntry) => void
   /** The folder of the shard's journal and runs. */
   readonly directory: string
   /** The command that runs the suite again, with the options that change its runs. */
@@ -98,8 +100,9 @@ type Abortable = Observer & { readonly signal: AbortSignal }
  * journal file. A cell's images are got just before its first run, and the budget's clock stands still meanwhile.
  */
 export async function runShard(scheduler: Scheduler, execution: Execution, observer: Abortable): Promise<void> {
-  const { cells, budgetMs, directory, shard = UNSHARDED, earlier = [] } = execution
-  const { signal, onMessage = () => {} } = observer
+  const { cells, budgetMs, directory, shard = UNSHARDED, earlier = [], onEntry } = execution
+  const { signal } = observer
+  const onMessage = onEntry ? undefined : observer.onMessage
   const budget = new Budget(budgetMs)
   const imagesOf = imageGetter(cells, budget)
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0, known: 0, outageNs: -1 }))
@@ -126,19 +129,20 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     const limited = { ...cellObserver, signal: AbortSignal.any([signal, budget.timeUp]) }
     const { attempt, ending } = await runTurn(turn, keeping, withPages, limited, images)
     signal.throwIfAborted()
-    appendToJournal(directory, attempt)
+    if (onEntry) onEntry(attempt)
+    else appendToJournal(directory, attempt)
     scheduler.finish(turn, ending, budget.nowMs)
     running.delete(turn)
-    if ('error' in attempt) onMessage(`! ${label}: ${attempt.error.split('\n')[0]}`)
+    if ('error' in attempt) onMessage?.(`! ${label}: ${attempt.error.split('\n')[0]}`)
     if (!('status' in attempt)) return
     done += 1
     countRun(seen, attempt)
     const outcome = outcomeOfRun(attempt)
     if (seen[outcome] <= KEPT[outcome])
-      onMessage(`${progressText(label, attempt, execution)}, ${attempt.seconds.toFixed(1)} s`)
+      onMessage?.(`${progressText(label, attempt, execution)}, ${attempt.seconds.toFixed(1)} s`)
   }
   // The clock cannot stand still while other runs are under way, so several jobs get all images first.
-  if (execution.runInJob) for (const cell of scheduler.cellsWithWork) await imagesOf(cell, observer).catch(() => {})
+  if (scheduler.jobs > 1) for (const cell of scheduler.cellsWithWork) await imagesOf(cell, observer).catch(() => {})
   for (let turn = scheduler.next(0); turn !== undefined || running.size > 0; ) {
     if (turn === undefined) await Promise.race(running.values())
     else running.set(turn, take(turn))
@@ -158,7 +162,11 @@ function imageGetter(cells: readonly ReadyCell[], budget: Budget): (cell: number
   }
 }
 
-function progressText(label: string, attempt: JournalEntry & JudgedRun, { excuse }: Execution): string {
+export function progressText(
+  label: string,
+  attempt: JournalEntry & JudgedRun,
+  { excuse }: Pick<Execution, 'excuse'>,
+): string {
   const run = (excuse?.(attempt) ?? attempt) as JudgedRun
   const outcome = outcomeOfRun(run)
   const what = outcome === 'known' ? `known ${run.found?.join(', ')}` : (run.failure?.kind ?? run.verdict)

@@ -86,6 +86,10 @@ export class Scheduler {
     this.#order = [...kinds.values()].flatMap((alike) => inOrderOfShard(alike, shard))
   }
 
+  get jobs(): number {
+    return this.#options.jobs ?? 1
+  }
+
   get cellsWithWork(): readonly number[] {
     return this.#cells.filter((cell) => this.#hasWork(cell)).map(({ cell }) => cell)
   }

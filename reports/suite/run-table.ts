@@ -81,10 +81,12 @@ function nameCell({ cell, runs, seed }: Row): Content {
   const kept = runs.find(({ folder }) => folder !== undefined)
   const { figures, found, failure, verdict } = first ?? {}
   const headline = figures?.headline ?? failure?.cause
+  const tally = seed === undefined ? countText([cell]) : `seed\u00a0${seed}`
+  const place = seed !== undefined && first?.machine !== undefined && ` on ${first.machine}`
   const isAsExpected = verdict === 'invalid' && (found ?? failure) === undefined
   return [
     linked(cell.name, kept?.folder),
-    html` <span class="soft small remark tally">${seed === undefined ? countText([cell]) : `seed\u00a0${seed}`}${cell.drawsSeeds && ' (drawn)'}</span> `,
+    html` <span class="soft small remark tally">${tally}${cell.drawsSeeds && ' (drawn)'}${place}</span> `,
     kept?.guarantees !== undefined &&
       html`<div class="remark small">${link('Page of the guarantees', kept.guarantees)}</div>`,
     headline !== undefined && html`<div class="remark">${headline}${isAsExpected && ', as expected'} </div>`,

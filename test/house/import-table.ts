@@ -123,7 +123,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
 
   // Users enter through these folders.
   'harness/*': ['harness/', ...PARTS, 'reports/', 'vitest'],
-  'harness/cli/': ['harness/', ...PARTS, 'reports/', 'commander', 'node:'],
+  'harness/cli/': ['harness/', ...PARTS, 'reports/', 'commander', 'tar-stream', 'node:'],
   'harness/conformance/': ['harness/', 'nemesis/', 'valibot', 'vitest'],
   'harness/fixture/': ['harness/', 'nemesis/', 'checkers/', 'node:'],
   'harness/vitest/': ['harness/', 'systems/', 'reports/', 'vitest'],

@@ -1,16 +1,14 @@
-# kubectl create configmap ordeal-suite --from-file suite.yaml
-# kubectl set image --local -f kubernetes.yaml shard=IMAGE -o yaml | kubectl apply -f -
-# kubectl wait job/ordeal --for condition=SuccessCriteriaMet --timeout 1h
-# The results go to the claim ordeal-shards, which you provide with the access mode ReadWriteMany.
-# The folder for `ordeal merge` is named after the job's id: kubectl get job/ordeal -o jsonpath={.metadata.uid}
+# kubernetes.sh starts this Job, and collects its results.
+# They go to the claim ordeal-shards, which you provide with the access mode ReadWriteMany.
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: ordeal
 spec:
   completionMode: Indexed
-  completions: 4
-  parallelism: 4
+  completions: &shards 4 # ORDEAL_SHARDS below must be the same.
+  parallelism: *shards
+  activeDeadlineSeconds: 21600
   # No podFailurePolicy: with one, the pods of a lost node are not replaced until somebody deletes the node.
   backoffLimitPerIndex: 1
   template:
@@ -18,6 +16,11 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
+      securityContext: { fsGroup: 1000 }
+      # By default, the pod of a dead node is replaced only after five more minutes.
+      tolerations:
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -32,8 +35,17 @@ spec:
             - name: ORDEAL_JOB_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']" } }
             - { name: ORDEAL_SHARDS, value: "4" }
+            - { name: ORDEAL_MACHINE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
           resources:
             requests: { cpu: 500m, memory: 1Gi }
+            limits: { cpu: 2, memory: 4Gi }
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { name: suite, mountPath: /suite }
             - { name: shards, mountPath: /shards }

@@ -35,7 +35,8 @@ export type BesideOptions = {
 }
 
 const WITH_CLIENTS = ['run', 'guarantees', 'suite', 'bisect', 'shrink', 'client-check', 'doctor']
-const SETTINGS = [GET_IMAGES, REGISTRY_MIRROR, 'ORDEAL_READY_LIMIT', ADDRESS_RANGE]
+/** These variables also apply on another machine that runs a command for this one. */
+export const SETTINGS: readonly string[] = [GET_IMAGES, REGISTRY_MIRROR, 'ORDEAL_READY_LIMIT', ADDRESS_RANGE]
 const PASSED_ON = [
   ...SETTINGS,
   'GITHUB_ACTIONS',

@@ -1,6 +1,7 @@
 /** `ordeal merge` combines the folders of a suite's shards into one result. */
 
 import { existsSync } from 'node:fs'
+import type { Baseline } from '../../suite/baseline-file.ts'
 import { requireSamePlan } from '../../suite/combine.ts'
 import { copyShard } from '../../suite/copy-shard.ts'
 import { type Journal, readJournals } from '../../suite/journal.ts'
@@ -20,6 +21,14 @@ export function merge(folders: readonly string[], options: ResultOptions): numbe
     return EXIT.unknown
   }
   for (const other of others) requireSamePlan(first, other)
+  return publishMerged([first, ...others], baseline, options)
+}
+
+export function publishMerged(
+  [first, ...others]: readonly [Journal, ...Journal[]],
+  baseline: Baseline | undefined,
+  options: ResultOptions,
+): number {
   const surplus = surplusOf([first, ...others])
   const copy = (journal: Journal) => copyShard(options.out, journal, surplus, MESSAGES)
   return publish([copy(first), ...others.map(copy)], baseline, options)

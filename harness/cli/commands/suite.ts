@@ -13,12 +13,13 @@ import { integer, SEED_MAX } from '../../core/option-values.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { type Shard, seedsText, shardText } from '../../core/results/suite-result.ts'
 import { displayPath } from '../../execute/display-path.ts'
+import { MACHINE_VARIABLE } from '../../execute/version.ts'
 import { excusedBy } from '../../suite/baseline.ts'
-import { appendToJournal, beginJournal, readJournals } from '../../suite/journal.ts'
+import { appendToJournal, beginJournal, type Heading, readJournals, type SuiteOutline } from '../../suite/journal.ts'
 import type { CellRun } from '../../suite/judged-run.ts'
 import { removeReports } from '../../suite/result-files.ts'
 import { type RunTask, removeLatestLinks, runHere, runShard } from '../../suite/run-suite.ts'
-import { Scheduler } from '../../suite/scheduler.ts'
+import { type ScheduleOptions, Scheduler } from '../../suite/scheduler.ts'
 import { SEED_COUNT } from '../../suite/seeds.ts'
 import { requiredRuns, shardOf } from '../../suite/shard.ts'
 import { type PlanOptions, planSuite, type ReadySuite } from '../../suite/suite-plan.ts'
@@ -42,10 +43,7 @@ const RETRIES_MAX = 100
 
 export async function suite(path: string, options: SuiteOptions): Promise<number> {
   const shard = shardOf(options.shard, process.env, printMessage)
-  const retries = integer('retries', options.retries, 0, RETRIES_MAX)
-  const jobs = readOption(options, 'jobs') ?? 1
-  const firstSeed =
-    options.firstSeed === undefined ? randomInt(SEED_COUNT) : integer('first-seed', options.firstSeed, 0, SEED_MAX)
+  const schedule = scheduleOf(options)
   const ready = await planSuite(path, options)
   const { plan, cells, budgetMs } = ready
   for (const warning of [...ready.warnings, ...notesOn(options)]) printMessage(warning)
@@ -57,14 +55,12 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     return EXIT.valid
   }
   const baseline = readBaseline(options)
-  const startedAt = new Date().toISOString()
-  const time = startedAt.replace(/[-:.]/g, '')
-  const id = `shard-${shard.index}-of-${shard.total}-${time}-${randomUUID().slice(0, 6)}`
+  const heading = headingOf(plan, shard, process.env[MACHINE_VARIABLE])
   // Several shards may share one `--out` folder, so each writes its reports into a subfolder of its own.
   const only = shard.total > 1 ? shard : undefined
-  const out = only ? join(options.out, id) : options.out
+  const out = only ? join(options.out, heading.id) : options.out
   removeReports(out)
-  const directory = beginJournal(options.out, { id, plan, shard, startedAt })
+  const directory = beginJournal(options.out, heading)
   if (share.length === 0) {
     appendToJournal(directory, { finished: true })
     return EXIT.valid
@@ -78,9 +74,9 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     invariant(journal !== undefined, 'the journal of a running suite is there')
     return publish([journal], baseline, { ...options, out }, only)
   }
-  const command = `ordeal suite ${quoted(path)}${options.time === undefined ? '' : ` --time ${options.time}`}`
-  const scheduler = new Scheduler(cells, { shard, budgetMs, retries, firstSeed, jobs })
-  const runInJob = jobs > 1 ? inJobs<RunTask, CellRun>(import.meta.url, path, options, plan.identity) : undefined
+  const command = commandOf(path, options)
+  const scheduler = new Scheduler(cells, { ...schedule, shard, budgetMs })
+  const runInJob = schedule.jobs > 1 ? runnerInJobs(path, options, plan.identity) : undefined
   const excuse = baseline && options.failOnNew ? excusedBy(baseline, plan) : undefined
   await interruptible(
     (terminal) => runShard(scheduler, { ...ready, shard, runInJob, directory, command, excuse }, terminal),
@@ -95,8 +91,31 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   return options.exitZero === true ? EXIT.valid : exitCode
 }
 
+export function scheduleOf(options: SuiteOptions): Required<Omit<ScheduleOptions, 'shard' | 'budgetMs'>> {
+  const retries = integer('retries', options.retries, 0, RETRIES_MAX)
+  const jobs = readOption(options, 'jobs') ?? 1
+  const firstSeed =
+    options.firstSeed === undefined ? randomInt(SEED_COUNT) : integer('first-seed', options.firstSeed, 0, SEED_MAX)
+  return { retries, jobs, firstSeed }
+}
+
+export function headingOf(plan: SuiteOutline, shard: Shard, machine: string | undefined): Heading {
+  const startedAt = new Date().toISOString()
+  const time = startedAt.replace(/[-:.]/g, '')
+  const id = `shard-${shard.index}-of-${shard.total}-${time}-${randomUUID().slice(0, 6)}`
+  return { id, plan, shard, startedAt, ...(machine && { machine }) }
+}
+
+export function commandOf(path: string, options: PlanOptions): string {
+  return `ordeal suite ${quoted(path)}${options.time === undefined ? '' : ` --time ${options.time}`}`
+}
+
+export function runnerInJobs(path: string, options: PlanOptions, identity: SuiteOutline['identity']) {
+  return inJobs<RunTask, CellRun>(import.meta.url, path, options, identity)
+}
+
 /** `--seeds` is a count in `ordeal explore`, so a user may expect a single number to run that many seeds. */
-function notesOn({ seeds = '' }: SuiteOptions): readonly string[] {
+export function notesOn({ seeds = '' }: SuiteOptions): readonly string[] {
   return /^\d+$/.test(seeds)
     ? [`note: --seeds ${seeds} runs only seed ${seeds}; a range such as 1..5 runs several`]
     : []
@@ -115,7 +134,7 @@ export async function prepareJob(path: string, options: SuiteOptions, identity: 
  * Returns a table row for each configuration (cell) of the test matrix that this shard runs, with its name and its
  * seeds.
  */
-function shareOf({ cells, budgetMs }: ReadySuite, shard: Shard): readonly (readonly string[])[] {
+export function shareOf({ cells, budgetMs }: ReadySuite, shard: Shard): readonly (readonly string[])[] {
   const required = requiredRuns(cells, shard.total)
   return cells.flatMap(({ name, seeds }, i) => {
     const own = (required[i] ?? []).filter((run) => run.shard === shard.index)

@@ -25,7 +25,10 @@ export function addSuite(program: Command, ended: Ended): void {
     .option('--retries <count>', 'of a run, after an error of the environment', '2')
     .option('--list', 'check the file, and print the cells and seeds of this shard')
     .option('--exit-zero', 'exit 0 whatever the result, so that no scheduler repeats a verdict; `ordeal merge` decides')
-    .action(async (file, options) => ended(await (await import('../commands/suite.ts')).suite(file, options)))
+    .action(async (file, options) => {
+      if ('on' in options) ended(await (await import('../kubernetes/on-kubernetes.ts')).onKubernetes(file, options))
+      else ended(await (await import('../commands/suite.ts')).suite(file, options))
+    })
   const merge = program
     .command('merge')
     .summary('combine the shards of a suite into one result')
@@ -41,7 +44,35 @@ export function addSuite(program: Command, ended: Ended): void {
       .option('--out <folder>', 'where the result is kept', 'runs/suite')
       .addOption(flag('open'))
       .option('--json', 'print the result as JSON')
+  addKubernetesOptions(suite)
   addMachineOptions(suite)
+}
+
+function addKubernetesOptions(suite: Command): void {
+  const heading = 'Kubernetes:'
+  suite
+    .optionsGroup(heading)
+    .addOption(
+      suite
+        .createOption('--on <where>', 'run the shards in pods, through your kubectl')
+        .choices(['kubernetes'])
+        .conflicts('shard'),
+    )
+    .option('--shards <count>', 'number of pods (default: 4)')
+    .option('--context <name>', 'context of kubectl (default: the current one)')
+    .option('--namespace <name>', "namespace of the pods (default: the context's)")
+    .option('--privileged', 'allow a privileged Docker engine in each pod, which real clusters need')
+    .option('--send-images', "send the servers' images from this machine's engine, so that no pod pulls them")
+    .option('--with <path>', 'also send this file or folder; repeatable', collect)
+    .option('--env <name>', 'also pass on this variable; repeatable', collect)
+    .option('--pod-image <image>', 'any image with Node, sh, tar and gzip (default: node:24-trixie)')
+    .option('--pod-patch <file>', 'a patch for each Job, such as other limits or a node selector')
+    .hook('preAction', () => {
+      const given = suite.options.find(
+        (each) => each.helpGroupHeading === heading && each.attributeName() in suite.opts(),
+      )
+      if (given !== undefined && given.long !== '--on') suite.error(`error: ${given.long} needs --on kubernetes`)
+    })
 }
 
 export function addBisect(program: Command, ended: Ended): void {

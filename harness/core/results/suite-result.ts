@@ -86,7 +86,8 @@ export type JudgedRun = {
   readonly folder?: string
 }
 
-export type TimedRun = JudgedRun & { readonly seconds: number }
+/** `machine` names where the run was made, such as a node of Kubernetes. */
+export type TimedRun = JudgedRun & { readonly seconds: number; readonly machine?: string }
 
 /**
  * The runs of one cell (one test configuration of the suite) that reached no verdict for the same reason. `seeds` is

@@ -78,6 +78,8 @@ export class Progress {
 
 const NS_PER_S = 1e9
 
+export const VIOLATION_SEEN = ' · violation seen'
+
 /** Formats a status, such as 'main 12 s, 48 s left · 5210 ok, 3 fail, 12 unknown · in force: kill n1'. */
 export function statusText(status: RunStatus): string {
   const { phase, timeNs, mainNs, ok, fail, info, inForce, doing, waitsFor, isViolated } = status
@@ -85,7 +87,7 @@ export function statusText(status: RunStatus): string {
   const left = phase === 'main' && Number.isFinite(mainNs) ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
   const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
   const activity = waitsFor === undefined ? doing : `waiting for ${waitsFor}`
-  const seen = isViolated ? ' · violation seen' : ''
+  const seen = isViolated ? VIOLATION_SEEN : ''
   return `${phase} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`
 }
 

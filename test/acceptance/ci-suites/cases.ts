@@ -6,13 +6,14 @@ import { join } from 'node:path'
 import { median, rounded } from '../../bench/numbers.ts'
 import { ordeal } from '../support/ordeal.ts'
 import { buildImages, recorded } from '../support/records.ts'
-import { kubernetes, swarm } from './jobs.ts'
+import { swarm } from './jobs.ts'
+import { CASES as kubernetes } from './kubernetes/cases.ts'
 import { withSecondMachine } from './second-machine.ts'
 
 export const CASES = {
   'suite-matrix': matrix,
   'suite-swarm': swarm,
-  'suite-kubernetes': kubernetes,
+  ...kubernetes,
   'suite-bisect': bisect,
   'suite-beside': beside,
 }

@@ -1,11 +1,9 @@
-/** Runs the example files of docs/examples/ci, unchanged, on a real Docker Swarm and a real Kubernetes. */
-import { execFileSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
+/** Runs the example file of docs/examples/ci, unchanged, on a real Docker Swarm. */
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { ordeal, ROOT } from '../support/ordeal.ts'
-import { JOB_ID, MACHINE_SCRIPTS, until, withSecondMachine } from './second-machine.ts'
+import { JOB_ID, until, withSecondMachine } from './second-machine.ts'
 
 const SIMULATED = `time: 10s
 rate: 100
@@ -72,59 +70,4 @@ export async function swarm(out) {
         subnets.every((subnet) => /^198\.1[89]\./.test(subnet)),
     }
   })
-}
-
-export async function kubernetes(out) {
-  const programs = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'ordeal', 'kubernetes')
-  execFileSync(join(MACHINE_SCRIPTS, 'build-kubernetes'), [programs], { stdio: ['ignore', 2, 2] })
-  const compared = prepare(out)
-  return withSecondMachine(out, async ({ docker, folder, etcd, runner, start, inNetwork }) => {
-    docker(`create --name pause --entrypoint sleep ${runner} infinity`)
-    docker('commit pause ordeal/pause:1')
-    docker(`save --output ${folder}/images.tar ordeal/pause:1 ${runner}`)
-    docker(`run --detach --network host ${etcd} etcd --unsafe-no-fsync`)
-    start(`'${MACHINE_SCRIPTS}/start-kubernetes' '${folder}' '${programs}'`)
-    await until('the API server', () => existsSync(join(folder, 'kubelet.log')))
-    const kubectl = (line, input) =>
-      inNetwork(`kubectl --kubeconfig ${folder}/kubeconfig --cache-dir ${folder}/cache ${line}`, input)
-    await until('the node', () => kubectl('wait node/second --for condition=Ready'))
-    const shards = join(folder, 'shards')
-    mkdirSync(shards)
-    kubectl('create -f -', claimOf(shards))
-    const runJob = async (suite, manifest) => {
-      kubectl(`create configmap ordeal-suite --from-file suite.yaml=${suite}`)
-      kubectl('create -f -', kubectl(`set image --local -f - shard=${runner} -o yaml`, manifest))
-      await until(`the Job of ${suite}`, () => kubectl('wait job/ordeal --for condition=SuccessCriteriaMet'))
-      const indexes = kubectl('get job/ordeal -o jsonpath={.status.completedIndexes}')
-      const id = kubectl('get job/ordeal -o jsonpath={.metadata.uid}')
-      const merged = compared(ordeal(`merge ${shards}/${id} --out merged-${suite} --json`, out))
-      kubectl('delete job/ordeal configmap/ordeal-suite --cascade=foreground')
-      return { indexes, ...merged }
-    }
-    const simulated = await runJob('simulated.yaml', readFileSync(join(out, 'kubernetes.yaml')))
-    const withCluster = await runJob(
-      'suite.yaml',
-      kubectl('patch --local -f kubernetes.yaml --patch-file kubernetes-engine.yaml -o yaml'),
-    )
-    return {
-      figures: {
-        kubernetes: kubectl('get node/second -o jsonpath={.status.nodeInfo.kubeletVersion}'),
-        simulated,
-        withCluster,
-      },
-      met: [simulated, withCluster].every(
-        ({ indexes, exit, equalsUnsharded }) => indexes === '0-3' && exit === 0 && equalsUnsharded,
-      ),
-    }
-  })
-}
-
-function claimOf(path) {
-  const [accessModes, size] = [['ReadWriteMany'], { storage: '1Gi' }]
-  const named = (kind, spec) => ({ apiVersion: 'v1', kind, metadata: { name: 'ordeal-shards' }, spec })
-  const items = [
-    named('PersistentVolume', { accessModes, capacity: size, hostPath: { path } }),
-    named('PersistentVolumeClaim', { accessModes, resources: { requests: size } }),
-  ]
-  return JSON.stringify({ apiVersion: 'v1', kind: 'List', items })
 }

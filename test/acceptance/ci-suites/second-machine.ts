@@ -15,7 +15,6 @@ import { etcd as ETCD } from '../../../systems/etcd/system.ts'
 import { buildImages } from '../support/records.ts'
 
 export const JOB_ID = 'acceptance'
-export const MACHINE_SCRIPTS = join(import.meta.dirname, 'machine')
 
 const WAIT_MS = 600_000
 
@@ -27,10 +26,10 @@ export async function withSecondMachine(out, use) {
   buildImages(['etcd', 'runner'], out)
   const images = [LINKS_IMAGE, ETCD.image(ETCD.versions[0]), runnerImage()].map((recipe) => imageTag(recipe))
   const folder = mkdtempSync(join(out, 'm'))
-  const child = spawn(join(MACHINE_SCRIPTS, 'start'), [folder], { stdio: ['pipe', 'inherit', 'inherit'] })
+  const child = spawn(join(import.meta.dirname, 'machine/start'), [folder], { stdio: ['pipe', 'inherit', 'inherit'] })
   const ended = once(child, 'exit')
   const host = `unix://${folder}/docker.sock`
-  const [, etcd, runner] = images
+  const runner = images.at(-1)
   const run = (program, args, input) =>
     execFileSync(program, args, {
       cwd: out,
@@ -43,15 +42,7 @@ export async function withSecondMachine(out, use) {
   try {
     await until('the second engine', () => child.exitCode !== null || docker('version'))
     run('sh', ['-c', 'docker save "$@" | docker --host "$0" load', host, ...images])
-    return await use({
-      folder,
-      host,
-      etcd,
-      runner,
-      docker,
-      start: (command) => child.stdin.write(`${command}\n`),
-      inNetwork: (line, input) => run('nsenter', ['--target', String(child.pid), '--net', ...line.split(' ')], input),
-    })
+    return await use({ folder, host, runner, docker })
   } finally {
     child.stdin.end()
     await ended

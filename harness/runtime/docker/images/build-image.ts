@@ -179,7 +179,7 @@ export async function buildFolder(
  * Lists the files of the build context as docker does: the Dockerfile, and all files that `.dockerignore` does not
  * exclude.
  */
-function sentFrom(folder: string, dockerfile: string): readonly string[] {
+export function sentFrom(folder: string, dockerfile: string): readonly string[] {
   const ignore = [dockerfile, ''].map((name) => join(folder, `${name}.dockerignore`)).find(existsSync)
   const rules = dockerignore.default().add(ignore === undefined ? '' : readFileSync(ignore, 'utf8'))
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
