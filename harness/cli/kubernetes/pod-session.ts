@@ -51,8 +51,8 @@ export type Session = {
   readonly kubectl: Kubectl
   readonly archive: Buffer
   readonly signal: AbortSignal
-  /** Gives the pod what this cell needs besides files. */
-  supply(cell: number, signal: AbortSignal): Promise<void>
+  /** Gives the pod the images of this cell, or else the programs that it needs to read the suite. */
+  supply(cell: number | undefined, signal: AbortSignal): Promise<void>
   onEntry(entry: JournalEntry): void
   /** This receives each run that the pod had begun when it ended. */
   onUnfinished(run: UnderWay): void
@@ -78,18 +78,19 @@ export async function runInPod(pod: Pod, order: PodOrder, session: Session): Pro
     underWay.forEach(session.onUnfinished)
   })
   const { lines, answer } = connect(pod, { ...session, signal }, ending)
+  const supply = (cell: number | undefined, reply: object) =>
+    session.supply(cell, signal).then(
+      () => answer(reply),
+      (error) => ending.abort(error),
+    )
   try {
     for await (const line of lines) {
       const news = parsed(line)
       if (news === undefined || signal.aborted) break
       if ('finished' in news) return
       if ('error' in news) throw inPod(news.error)
-      if ('ready' in news) answer(order)
-      if ('wantsImages' in news)
-        session.supply(news.wantsImages, signal).then(
-          () => answer({}),
-          (error) => ending.abort(error),
-        )
+      if ('ready' in news) supply(undefined, order)
+      if ('wantsImages' in news) supply(news.wantsImages, {})
       if ('progress' in news) session.onProgress(news.progress)
       if ('message' in news) session.onMessage(news.message)
       if ('underWay' in news) underWay.set(keyOf(news.underWay), news.underWay)

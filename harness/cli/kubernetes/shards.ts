@@ -31,7 +31,7 @@ type Work = Pick<PodOrder, 'path' | 'variables'> &
 /** A shard ends once this many pods in a row were lost without a verdict. */
 const LOSSES_MAX = 3
 /** Docker's image has compose, and Node's has not. */
-const COPY_COMPOSE = ['sh', '-c', 'test -e docker-compose || cp "$(command -v docker-compose)" . || true']
+const COPY_COMPOSE = ['sh', '-c', 'cp "$(command -v docker-compose)" . || true']
 
 export class Shards {
   readonly #work: Work
@@ -65,6 +65,7 @@ export class Shards {
       }),
     )
     await Promise.all(ended)
+    this.#terminal.signal.throwIfAborted()
     const { aborted, reason } = this.#ending.signal
     this.#ending.abort()
     if (aborted && this.#done === 0) throw reason
@@ -156,8 +157,11 @@ export class Shards {
           .catch(({ message }: Error) =>
             Promise.reject(podLost(`the engine on ${node} could not be prepared: ${message}`)),
           )
+      if (index === undefined) {
+        if (ready.cells.some(({ options }) => options.compose)) await inEngine(COPY_COMPOSE)
+        return
+      }
       const cell = ready.cells[index] as ReadyCell
-      if (cell.options.compose !== undefined) await inEngine(COPY_COMPOSE)
       const missing = (images.get(cell) ?? []).filter((image) => !sent.has(image))
       if (missing.length === 0) return
       let bytes = 0

@@ -102,8 +102,13 @@ describe('ordeal suite --on kubernetes', { timeout: 300_000 }, () => {
     const suite = 'system: raft-kv\nscenario: leader-crash-after-commit\nseeds: 1..100000'
     const { cwd, env, runsIn, read, isLeaseDeleted } = project({}, { 'suite.yaml': suite })
     const child = spawn(process.execPath, [SHIM, 'suite', 'suite.yaml', ...ON, '--shards', '1'], { cwd, env })
-    child.stderr.on('data', (text) => text.includes(' s on node1') && !child.killed && child.kill('SIGINT'))
-    expect((await once(child, 'exit'))[0]).toBe(130)
+    let stderr = ''
+    child.stderr.on('data', (text) => {
+      stderr += text
+      if (stderr.includes(' s on node1') && !child.killed) child.kill('SIGINT')
+    })
+    expect((await once(child, 'close'))[0]).toBe(130)
+    expect(stderr).toMatch(/SIGINT: removing the pods\n$/)
     expect(JSON.parse(read('out/result.json')).status).toBe('incomplete')
     const [{ folder, guarantees }] = runsIn('out')
     expect([`${folder}/report.html`, guarantees].filter((path) => !existsSync(join(cwd, 'out', path)))).toEqual([])

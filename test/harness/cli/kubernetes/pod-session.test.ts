@@ -25,6 +25,7 @@ async function session(answers, directory) {
   const listeners = {
     onEntry: (entry) => entries.push(entry),
     onProgress() {},
+    onUnfinished() {},
     onMessage: () => time.passing.resolve(),
   }
   const parts = { kubectl: kubectlWith({ answers }), archive: Buffer.of(), signal, ...listeners }
