@@ -62,7 +62,7 @@ async function secondsUntil(what, ask) {
   return Math.round((performance.now() - startMs) / 1000)
 }
 
-/** Kills the first shard's node when it has found etcd's stale read, and still has its run of Kafka to finish. */
+/** Kills the first shard's node after its first verdict. That shard has two of the four runs on real servers. */
 async function lostNode(out) {
   await prepareBed()
   writeFiles(out)
@@ -71,10 +71,8 @@ async function lostNode(out) {
     const orEnded = (ask) => () => ask() || command.child.exitCode !== null
     const journals = () => readJournals([join(out, 'pods')])
     const victim = await until(
-      'a stale read',
-      orEnded(() =>
-        journals().find(({ shard, attempts }) => shard.index === 1 && attempts.some(({ failure }) => failure)),
-      ),
+      'a verdict of the first shard',
+      orEnded(() => journals().find(({ shard, attempts }) => shard.index === 1 && attempts.length > 0)),
     )
     kill(victim.machine)
     const successor = () =>
