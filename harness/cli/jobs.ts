@@ -8,6 +8,7 @@ import { type Answer, errorOf } from '../campaign/pool-message.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
+import { VIOLATION_SEEN } from '../run/drive/progress.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { removeDeadRuns } from '../runtime/start.ts'
 import { printMessage } from './terminal/output.ts'
@@ -69,8 +70,9 @@ class Jobs<Task, Result> {
       if ('error' in news) return reject(errorOf(news.error))
       const { kind, text, isUrgent } = news
       const [oldest] = this.#busy
-      // The one status line follows the oldest task, since it would otherwise flicker.
-      if (kind === 'progress' && child === oldest) onProgress?.(() => `${text} · ${this.#busy.size} running`, isUrgent)
+      // The one status line follows the oldest task, since it would otherwise flicker. A violation is always passed on.
+      if (kind === 'progress' && (child === oldest || text.includes(VIOLATION_SEEN)))
+        onProgress?.(() => `${text} · ${this.#busy.size} running`, isUrgent)
       if (kind === 'begun') {
         directory = text
         onBegun?.(text)

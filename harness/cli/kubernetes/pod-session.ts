@@ -54,8 +54,8 @@ export type Session = {
   /** Gives the pod the images of this cell, or else the programs that it needs to read the suite. */
   supply(cell: number | undefined, signal: AbortSignal): Promise<void>
   onEntry(entry: JournalEntry): void
-  /** This receives each run that the pod had begun when it ended. */
-  onUnfinished(run: UnderWay): void
+  /** This receives each run that the pod had begun when it ended. Its time counts against its cell, so that others get their turn. */
+  onUnfinished(run: UnderWay & { readonly seconds: number }): void
   onMessage(line: string): void
   onProgress(text: string): void
 }
@@ -71,11 +71,12 @@ export async function runInPod(pod: Pod, order: PodOrder, session: Session): Pro
   const ending = new AbortController()
   const signal = AbortSignal.any([session.signal, ending.signal])
   const open: JournalEntry[] = []
-  const underWay = new Map<string, UnderWay>()
+  const underWay = new Map<string, UnderWay & { readonly sinceMs: number }>()
   // This is synchronous, because Ctrl-C writes the report straight after the abort.
   signal.addEventListener('abort', () => {
     open.splice(0).map(withoutFiles).forEach(session.onEntry)
-    underWay.forEach(session.onUnfinished)
+    for (const { sinceMs, ...run } of underWay.values())
+      session.onUnfinished({ ...run, seconds: (Date.now() - sinceMs) / 1000 })
   })
   const { lines, answer } = connect(pod, { ...session, signal }, ending)
   const supply = (cell: number | undefined, reply: object) =>
@@ -93,7 +94,7 @@ export async function runInPod(pod: Pod, order: PodOrder, session: Session): Pro
       if ('wantsImages' in news) supply(news.wantsImages, {})
       if ('progress' in news) session.onProgress(news.progress)
       if ('message' in news) session.onMessage(news.message)
-      if ('underWay' in news) underWay.set(keyOf(news.underWay), news.underWay)
+      if ('underWay' in news) underWay.set(keyOf(news.underWay), { ...news.underWay, sinceMs: Date.now() })
       if ('entry' in news) {
         underWay.delete(keyOf(news.entry))
         open.push(news.entry)
