@@ -9,7 +9,7 @@ import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
 import type { FaultPhase } from '../harness/core/faults/fault.ts'
 import { type History, NEMESIS, NO_NAME } from '../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../harness/core/history/op.ts'
-import { isProbe } from '../harness/core/outages/probes.ts'
+import { isProbe } from '../harness/core/probes.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
 

@@ -12,8 +12,8 @@ import {
   overlapNs,
   requestText,
 } from '../../harness/core/outages/outage.ts'
-import { isProbe } from '../../harness/core/outages/probes.ts'
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
+import { isProbe } from '../../harness/core/probes.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { unknown } from '../../harness/core/verdict.ts'
 import { hiddenByProbes, restsOnFailingProbes } from './misleading-probes.ts'

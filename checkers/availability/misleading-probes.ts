@@ -4,8 +4,8 @@
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { type Conditions, type Outage, overlapNs } from '../../harness/core/outages/outage.ts'
-import { isProbe } from '../../harness/core/outages/probes.ts'
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
+import { isProbe } from '../../harness/core/probes.ts'
 import { seriesOf } from '../../harness/core/retirement.ts'
 
 export type Comparison = {

@@ -6,7 +6,6 @@ import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.t
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import { type Conditions, LONG_OUTAGE, overlapNs } from '../../harness/core/outages/outage.ts'
-import { isProbe } from '../../harness/core/outages/probes.ts'
 import {
   BLOCKED_NS,
   HELD_NS,
@@ -18,6 +17,7 @@ import {
   sentByNs,
   serviceAsked,
 } from '../../harness/core/outages/requests.ts'
+import { isProbe } from '../../harness/core/probes.ts'
 
 /** Running totals at one op: the time in which ordeal ran and a connected majority was reachable, and the faults begun. */
 type Reading = {

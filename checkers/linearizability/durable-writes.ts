@@ -6,7 +6,7 @@
 import type { Checker, SampleOperation } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { isProbe } from '../../harness/core/outages/probes.ts'
+import { isProbe } from '../../harness/core/probes.ts'
 import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'

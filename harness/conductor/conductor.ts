@@ -13,7 +13,7 @@ import { HarnessError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, OpError, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import { FIRST_PROBE, isProbe } from '../core/outages/probes.ts'
+import { FIRST_PROBE, isProbe } from '../core/probes.ts'
 import { shortList } from '../core/short-list.ts'
 import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
 

@@ -5,7 +5,7 @@
  *     worker 0:  0  2  4     and after an unknown outcome, with a new client:  6  8 10
  *     worker 1:  1  3  5                                                       7  9 11
  */
-import { isProbe } from './outages/probes.ts'
+import { isProbe } from './probes.ts'
 import type { Scenario } from './scenario.ts'
 
 export type Windows = { readonly size: number; readonly workers: number }

@@ -10,7 +10,7 @@
 import * as v from 'valibot'
 import type { GeneratorEvent } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'
-import { EMPTY_KEY, probeKey } from '../core/outages/probes.ts'
+import { EMPTY_KEY, probeKey } from '../core/probes.ts'
 import type { Random } from '../core/random.ts'
 import { source } from '../generator/source.ts'
 import { finalReads } from './final-reads.ts'

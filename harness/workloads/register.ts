@@ -5,7 +5,7 @@
  */
 
 import type { Workload } from '../contracts/workload.ts'
-import { EMPTY_KEY, probeKey } from '../core/outages/probes.ts'
+import { EMPTY_KEY, probeKey } from '../core/probes.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { clients } from '../generator/route.ts'
 import { sourceAcrossFaults } from './across-faults.ts'

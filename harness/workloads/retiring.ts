@@ -1,7 +1,7 @@
 /** Makes the workloads `log` and `queue` retire their logs and queues. The final phase reads all of them, so it finds a late loss of old data. */
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'
-import { FIRST_PROBE } from '../core/outages/probes.ts'
+import { FIRST_PROBE } from '../core/probes.ts'
 import { type Retirement, successorAt } from '../core/retirement.ts'
 import { any } from '../generator/any.ts'
 import { eachWorker } from '../generator/each-worker.ts'

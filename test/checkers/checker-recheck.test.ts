@@ -89,6 +89,7 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
   expect(CHECKERS.flatMap(({ name, twin }) => (twin === undefined ? [] : [name]))).toEqual([
     'durable-writes',
     'total-queue',
+    'queue-order',
     'pubsub',
     'eventually',
     'delivery',

@@ -6,8 +6,8 @@
 import { type History, NEMESIS, NO_NAME, NO_PAIR, OP_TYPES } from '../history/history.ts'
 import { isFaultOp, isPhaseOp } from '../history/op.ts'
 import { lowerBound } from '../lower-bound.ts'
+import { isProbe } from '../probes.ts'
 import { type Conditions, isProbed, type Outage, overlapNs, type Period } from './outage.ts'
-import { isProbe } from './probes.ts'
 import {
   BLOCKED_NS,
   HELD_NS,

@@ -4,10 +4,10 @@ import { type History, NEMESIS, NO_PAIR, OP_TYPES } from '../history/history.ts'
 import { onlyReads } from '../history/only-reads.ts'
 import type { OpError } from '../history/op.ts'
 import type { Json } from '../json.ts'
+import { isProbeKey } from '../probes.ts'
 import { seriesOf } from '../retirement.ts'
 import { clientOf, type Windows } from '../windows.ts'
 import type { Conditions, Outage, ServiceRules } from './outage.ts'
-import { isProbeKey } from './probes.ts'
 
 /** Setup and maintenance operations. Outage detection ignores them, since many succeed without a working cluster. */
 const NO_SERVICE = /^(declare|subscribe|assign|assign-from-beginning|crash|compact|defragment|watch-stream)$/

@@ -2,7 +2,7 @@
  * Estimates until when each client was starting, so that this time is not blamed on the store. Clients do not say when they are ready, and
  * each unknown outcome brings a new one. So the first answer of the run measures a start, and every later client is allowed that time.
  */
-import { isProbe } from '../../core/outages/probes.ts'
+import { isProbe } from '../../core/probes.ts'
 import type { ConditionLog } from './conditions.ts'
 
 /** A later start may take this much longer than the measured one. */

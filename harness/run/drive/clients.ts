@@ -9,7 +9,7 @@ import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call } from '../../contracts/script-runtime.ts'
 import { messageOf, PluginError } from '../../core/errors.ts'
 import { hideInError, hideSecrets } from '../../core/hide-secrets.ts'
-import { isProbe } from '../../core/outages/probes.ts'
+import { isProbe } from '../../core/probes.ts'
 import type { ClientStarts } from './client-starts.ts'
 
 /** A client gets this long past its deadline to report the timeout in its own words. */

@@ -1,7 +1,7 @@
 import { EVENTUALLY } from '../../core/eventually.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
-import { isProbe } from '../../core/outages/probes.ts'
+import { isProbe } from '../../core/probes.ts'
 import type { Scenario } from '../../core/scenario.ts'
 
 /** A run that reaches this share of the requested rate gets no warning, since faults always cost some of the rate. */

@@ -5,7 +5,7 @@
 import * as v from 'valibot'
 import type { GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
-import { probeKey } from '../../core/outages/probes.ts'
+import { probeKey } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'

@@ -6,7 +6,7 @@
 import * as v from 'valibot'
 import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
-import { EMPTY_KEY, probeKey } from '../../core/outages/probes.ts'
+import { EMPTY_KEY, probeKey } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { eachWorker } from '../../generator/each-worker.ts'
 import { clients } from '../../generator/route.ts'

@@ -7,7 +7,7 @@ import { type OptionTable, resolveSettings, type Settings } from '../../contract
 import type { Workload, WorkloadContext, WorkloadCost } from '../../contracts/workload.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
 import { ISOLATION_NAMES, type Statement } from '../../core/isolation.ts'
-import { FIRST_PROBE } from '../../core/outages/probes.ts'
+import { FIRST_PROBE } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { limit } from '../../generator/limit.ts'
 import { map } from '../../generator/map.ts'
