@@ -5,7 +5,7 @@ function held(runs) {
   const sum = (field) => total(runs, field)
   const logs =
     runs[0].logsAgree > 0 ? `; the logs confirmed ${sum('logsAgree')} and contradicted ${sum('logsContradict')}` : ''
-  const time = runs[0].seconds === undefined ? '' : `; ${span(values(runs, 'seconds'))} s for all forms`
+  const time = runs[0].seconds === undefined ? '' : `; ${span(values(runs, 'seconds'))} s for all forms of that release`
   return `${sum('held')} of ${sum('attempts')} held, ${sum('violated')} violated; ${sum('reached')} of ${sum('tries')} tries reached${logs}${time}`
 }
 
@@ -25,7 +25,13 @@ export const OWN_RAFT = [
     ([run]) => `${run.now} of ${run.of} found`,
   ],
   ['that store without a mistake', 'outside-hashicorp-*', held],
-  ['etcd', 'outside-etcd-*', held],
+  ['etcd, on a busy machine', 'outside-etcd-1 outside-etcd-2', held],
+  [
+    'all forms on the example store',
+    'jobs-example-store',
+    ([{ one, three }]) => `${n(one.seconds)} s, or ${n(three.seconds)} s with \`--jobs 3\``,
+  ],
+  ['a hand-written Raft without a mistake, on a busy machine', 'correct-hand-written-*', held],
   ['raft-kv, 1 000 seeds', 'outside-raft-kv', held],
   ['Consul, whose [consistent reads can be stale](../findings/hashicorp-raft.md)', 'outside-consul', held],
   ['ZooKeeper', 'outside-zookeeper', held],
