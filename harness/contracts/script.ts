@@ -225,6 +225,8 @@ export type ScenarioForm = {
   readonly hasFixedSize?: true
   /** Set this if a correct system may never reach the situation. Unless the user names the form, a miss is then listed as not tested. */
   readonly isOptional?: true
+  /** Set this if the script must react faster than a busy machine allows. On real servers, no other job then runs beside it. */
+  readonly runsAlone?: true
   /** The fault families that only this variant of the scenario needs, in addition to the scenario's own `uses`. */
   readonly uses?: DirectedScenario['uses']
 }

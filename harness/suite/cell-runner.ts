@@ -31,7 +31,7 @@ import {
 import { keepCase } from '../execute/campaign/stored-case.ts'
 import { withProject } from '../execute/directed/own-project.ts'
 import { type PreparedAttempt, prepareAttempts } from '../execute/directed/prepare-attempts.ts'
-import { type FormsOptions, reportedForm, runForms } from '../execute/directed/run-forms.ts'
+import { type FormsOptions, reportedForm, runForms, runsAlone } from '../execute/directed/run-forms.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
@@ -72,7 +72,7 @@ export type CellRunner = {
    * real servers, and otherwise 0.
    */
   readonly leastMs: number
-  /** True if other runs on the machine could change the verdict, by making an outage longer than its limit. */
+  /** True if other runs on the machine could change the verdict, by lengthening an outage or by delaying a script. */
   readonly runsAlone?: boolean
   /** The length of the main phase, if the cell is an ordinary run. */
   readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
@@ -173,6 +173,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
     forms: 1 + others.length,
+    runsAlone: [first, ...others].some(runsAlone),
     ...(spec.configuration && { configured: spec.settings }),
     imagesKey: imagesKeyOf(spec),
     getImages: (observer) => getImages(system, spec, observer),

@@ -80,8 +80,9 @@ function* electRival(store: Store, { rival, voter, delayMs }: Setup): Step<numbe
     throw outOfReach(`${rival} was not elected, or it sends no entries until a client writes`)
   const electionMs = yield* msSince(beganNs)
   yield* cutAndSend(store, [], [{ node: rival, request: write(RIVAL, 'rival'), deadlineMs: ASK_MS }])
+  // If the backlog travels as one snapshot, the cut has only one delay in which to land, so another try may succeed.
   if (yield* holds(voter, END_OF_BACKLOG))
-    throw outOfReach(`${voter} got a backlog of ${BACKLOG} entries too fast for a cut to hold back the rest`)
+    throw new NotReached(`${voter} got a backlog of ${BACKLOG} entries too fast for a cut to hold back the rest`)
   yield* arrives(rival, RIVAL, ASK_MS)
   yield* store.say(`${voter} elects ${rival}, which is then cut off and gets another write.`)
   return electionMs

@@ -13,7 +13,10 @@ import { Store } from './store.ts'
 import { committedLater, leaderReturns, rollbackThenRestart, rolledBack } from './uncommitted.ts'
 import { raceVotes } from './votes.ts'
 
-type Form = Pick<ScenarioForm, 'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize'> & {
+type Form = Pick<
+  ScenarioForm,
+  'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize' | 'runsAlone'
+> & {
   readonly nodes?: number
   script(store: Store): Script
 }
@@ -162,10 +165,13 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
         'a re-elected leader copies its old write to a majority, and a rival overwrites it',
         (store) => figure8(store, false),
       ),
-      'figure-8-backlog': optional(
-        'an old write on a majority is overwritten, while a backlog holds back each leader’s no-op',
-        (store) => figure8(store, true),
-      ),
+      'figure-8-backlog': {
+        ...optional(
+          'an old write on a majority is overwritten, while a backlog holds back each leader’s no-op',
+          (store) => figure8(store, true),
+        ),
+        runsAlone: true,
+      },
     },
   ),
 ]

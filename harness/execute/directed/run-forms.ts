@@ -79,6 +79,10 @@ async function* runEach(
   }
 }
 
+export function runsAlone({ system, scenario, spec }: PreparedAttempt): boolean {
+  return system.runtime !== 'sim' && scenario.forms.some((form) => form.name === spec.form && form.runsAlone)
+}
+
 /** A form whose first attempt has begun. `begun` counts its attempts, and `attempts` has those that have ended. */
 type OpenForm = { readonly form: RealAttempt; readonly attempts: Tries[]; begun: number }
 
@@ -108,7 +112,10 @@ async function* realForms(
   let latest: OpenForm | undefined
   for (;;) {
     while (running.size < jobs && !isStopped) {
-      const open: OpenForm | undefined = latest && needsMore(latest) ? latest : await openNext()
+      const unfinished: OpenForm | undefined = latest && needsMore(latest) ? latest : undefined
+      const [next] = unfinished ? [unfinished.form] : waiting
+      if (next && running.values().some(({ form }) => runsAlone(form) || runsAlone(next))) break
+      const open: OpenForm | undefined = unfinished ?? (await openNext())
       if (open === undefined) break
       latest = open
       open.begun += 1

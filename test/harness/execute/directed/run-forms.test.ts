@@ -31,3 +31,19 @@ it('with stopOnViolation, no form begins while the other attempts of a violated 
   await Array.fromAsync(runForms(forms, { repeat: 5, stopOnViolation: true, jobs: 2, attemptInJob }, {}))
   expect(attemptInJob).toHaveBeenCalledTimes(2)
 })
+
+it('a form that runs alone waits for the other jobs, and they wait for it', async () => {
+  const forms = prepareAttempts([], { system: 'etcd', by: 'outside' }, 1)
+  const alone = forms.find(({ spec }) => spec.form === 'figure-8-backlog')
+  const record = { verdict: 'valid', outcome: 'held', timings: {}, facts: [], results: [] }
+  const [running, together] = [[], []]
+  const attemptInJob = async ({ spec }) => {
+    together.push([...running, spec])
+    running.push(spec)
+    await setImmediate()
+    running.shift()
+    return [{ record, folder: '.' }]
+  }
+  await Array.fromAsync(runForms([forms[0], alone, forms[1]], { repeat: 2, jobs: 3, attemptInJob }, {}))
+  expect(together.map(({ length }) => length)).toEqual([1, 2, 1, 1, 1, 2])
+})
