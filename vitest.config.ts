@@ -7,6 +7,7 @@ import {
   HOUSE_TESTS,
   MAX_WORKERS,
   NO_IMAGES,
+  REAL_IMAGES,
   REAL_RUNS,
   SLOW_TESTS,
 } from './test/support/vitest-settings.ts'
@@ -21,7 +22,9 @@ const config: ViteUserConfig = defineConfig({
       },
       ...unitProjects('quick', 'test/**/*.test.ts', [SLOW_TESTS]),
       ...unitProjects('slow', SLOW_TESTS),
-      // These runs inherit the user's choice of how to get images. They start once the unit tests have freed the cores.
+      // The next two inherit the user's choice of how to get images. Projects begin in the order of their names, so the images
+      // are built beside the quick tests. The runs wait until both have freed the cores.
+      { ...FROM_SOURCE, test: { name: 'images', include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },
       { ...FROM_SOURCE, test: { name: 'real-runs', include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } } },
       {
         ...FROM_SOURCE,

@@ -3,13 +3,9 @@
  * A run is skipped if this machine has no engine, or cannot get its images.
  */
 import { expect, it } from 'vitest'
-import { EnvironmentError } from '../harness/core/errors.ts'
-import { errorForReport } from '../harness/execute/error-text.ts'
-import { getImages, inLines } from '../harness/runtime/start.ts'
 import { NO_TIMEOUT } from '../harness/vitest/test-run.ts'
-import { systemNamed } from '../systems/index.ts'
 import { ordeal, temporaryFolder } from './support/ordeal-command.ts'
-import { excused } from './support/prerequisites.ts'
+import { imagesOrSkip } from './support/real-images.ts'
 
 it.for([
   ['etcd', 'register', 'leader'],
@@ -20,17 +16,8 @@ it.for([
   'a real cluster of %s is valid under the workload %s when a %s is killed',
   // A build takes minutes. The build and the run have time limits of their own.
   { timeout: NO_TIMEOUT },
-  async ([system, workload, role], { skip, signal }) => {
-    try {
-      await getImages(
-        systemNamed(system),
-        {},
-        inLines((line) => process.stderr.write(`${line}\n`), signal),
-      )
-    } catch (error) {
-      if (!(error instanceof EnvironmentError)) throw error
-      skip(excused(errorForReport(error)))
-    }
+  async ([system, workload, role], context) => {
+    await imagesOrSkip(system, context)
     const options = { system, workload, nemesis: `[{ at: 2s, kill: ${role}, for: 2s }]`, time: '8s', rate: '100' }
     const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])
     const { exitCode, stdout, stderr } = await ordeal([

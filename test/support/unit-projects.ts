@@ -6,10 +6,18 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ViteUserConfig } from 'vitest/config'
-import { CONTAINER_TESTS, FROM_SOURCE, HOUSE_TESTS, MAX_WORKERS, NO_IMAGES, REAL_RUNS } from './vitest-settings.ts'
+import {
+  CONTAINER_TESTS,
+  FROM_SOURCE,
+  HOUSE_TESTS,
+  MAX_WORKERS,
+  NO_IMAGES,
+  REAL_IMAGES,
+  REAL_RUNS,
+} from './vitest-settings.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_RUNS]
+const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_IMAGES, REAL_RUNS]
 
 /** These files get a fresh process. test/support/shared-process.ts fails a file that changes its process and is missing here. */
 const OWN_PROCESS = [

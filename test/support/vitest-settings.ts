@@ -23,6 +23,7 @@ export const BUILT_IMAGES: Variables = { ...PLAIN_COMMANDS, ORDEAL_GET_IMAGES: '
 export const CONTAINER_TESTS = 'test/containers/**/*.test.ts'
 export const SLOW_TESTS = 'test/**/*.slow.test.ts'
 export const REAL_RUNS = 'test/real-runs.test.ts'
+export const REAL_IMAGES = 'test/real-images.test.ts'
 export const HOUSE_TESTS = 'test/house/**/*.test.ts'
 
 /** Some tests wait in real time for servers and deadlines. On two cores, a third worker uses the core that they leave idle. */
