@@ -69,7 +69,7 @@ function stepsFor(missing: Missing): readonly Step[] {
     return [PLANTED_DEFECT, underFaults('raft-kv', 'simulator', true), ...guarantees('raft-kv', 'simulator')]
   const hasClockSkew = clockSkew === undefined
   const version = missing.newestEtcd === undefined ? {} : { version: PACKAGED_ETCD }
-  const etcd = [underFaults('etcd', 'etcd', hasClockSkew), ...guarantees('etcd', 'etcd')]
+  const etcd = [...guarantees('etcd', 'etcd'), underFaults('etcd', 'etcd', hasClockSkew)]
   // The quickest tests come first, so that there are verdicts to look at while the images of the brokers are fetched.
   return [
     PLANTED_DEFECT,
