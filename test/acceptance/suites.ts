@@ -31,6 +31,7 @@ import { CASES as kafka } from './kafka/cases.ts'
 import { CASES as largeRuns } from './large-runs/cases.ts'
 import { CASES as linkFaults } from './link-faults/cases.ts'
 import { CASES as mishaps } from './mishaps.ts'
+import { CASES as otherMachines } from './other-machines/cases.ts'
 import { CASES as outages } from './outages/cases.ts'
 import { CASES as ownConfiguration } from './own-configuration.ts'
 import { CASES as ownRaft } from './own-raft/cases.ts'
@@ -74,6 +75,7 @@ export const SUITES = {
   failovers,
   'false-greens': falseGreens,
   'first-start': firstStart,
+  'other-machines': otherMachines,
   installation,
   isolation,
   kafka,
