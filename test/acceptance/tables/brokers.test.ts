@@ -49,7 +49,7 @@ it('the table of brokers adds up the results of all cases, and marks a broker wi
   ])
   expect(cells(text, 'stored or delivered')?.at(-1)).toBe('2 of 30000 |')
   expect(cells(text, 'safe settings')?.at(-1)).toBe('log: `acks=all`; 1 of 2 runs valid, 14 leader changes |')
-  expect(cells(text, '**median')?.at(-1)).toBe('2.5 s of 10 kills until all logs are served, 4 s at most |')
+  expect(cells(text, '**median')?.at(-1)).toBe('2.5 s until all logs are served; the slowest of 10 took 4 s |')
   expect(text).toContain('| Kafka | `acks=1` | the leader is killed | lost-write in 9 | 9 of 10 |')
   expect(text).toContain('[The stored results](../measured/results)')
 })
@@ -64,7 +64,7 @@ it('the table of brokers shows RabbitMQ’s results in the first column of figur
   const text = brokersTable({ rabbitmq })
   expect(cells(text, '**delivery**')?.[1]).toBe('0 of 15000')
   expect(cells(text, 'an acknowledged message')?.[1]).toBe('held 10 of 10')
-  expect(cells(text, 'leaders’ wall clocks')?.[1]).toBe('1 of 1 valid; 0.07 s at most without any answer')
+  expect(cells(text, 'leaders’ wall clocks')?.[1]).toBe('1 of 1 valid; the longest outage was 0.07 s')
 })
 
 it('the table of brokers names the command that measures it when there are no results', () => {

@@ -51,7 +51,9 @@ export function brokersTable(lines) {
     '',
     losses.length === 0
       ? `${NOT_MEASURED}.`
-      : markdownTableLines(['broker', 'setting', 'fault', 'found', 'caught'], losses).join('\n'),
+      : markdownTableLines(['broker', 'setting', 'fault', 'runs with each anomaly', 'runs that found it'], losses).join(
+          '\n',
+        ),
     '',
     sources(results),
   ].join('\n')
@@ -95,7 +97,7 @@ function survives(all) {
 
 function recovery(all) {
   const line = only(all, 'recovery')
-  return line && `${line.medianSeconds} s of ${line.kills} kills until ${line.until}, ${line.maxSeconds} s at most`
+  return line && `${line.medianSeconds} s until ${line.until}; the slowest of ${line.kills} took ${line.maxSeconds} s`
 }
 
 function wallClock(all) {
@@ -103,7 +105,7 @@ function wallClock(all) {
   if (lines.length === 0) return undefined
   const valid = lines.filter(({ verdict }) => verdict === 'valid').length
   const gaps = lines.map(({ longestGapSeconds }) => longestGapSeconds ?? 0)
-  return `${valid} of ${lines.length} valid; ${Math.max(...gaps)} s at most without any answer`
+  return `${valid} of ${lines.length} valid; the longest outage was ${Math.max(...gaps)} s`
 }
 
 function named(anomalies = {}) {
