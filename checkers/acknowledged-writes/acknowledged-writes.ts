@@ -27,7 +27,7 @@ export const acknowledgedWrites: Checker = {
   check(history, run): CheckResult {
     const sweep = sweepOf(history)
     const final = sweep.misses.length > 0 ? conclusiveReadsFrom(history, run) : Infinity
-    const { anomalies: found, figures, lostWrites } = findings(history, sweep, final, run.readsMayBeOld)
+    const { anomalies: found, figures, lostWrites } = findings(history, sweep, final, run.readsMayBeOld, run.hasOneLog)
     // If no key shows anything wrong by itself, the revisions of different keys may still prove a loss.
     const across = run.hasOneLog && found.length === 0 ? lossAcrossKeys(history) : []
     const anomalies = [...found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read'), ...across]

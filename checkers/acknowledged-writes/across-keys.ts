@@ -59,6 +59,23 @@ function firstConflict(history: History, includesSeen: boolean): readonly Versio
   return undefined
 }
 
+/** Pairs the invocations of acknowledged writes that got the same revision, the earlier one first. Each pair proves one loss. */
+export function writesSharingRevisions(
+  history: History,
+  except: ReadonlySet<number>,
+): readonly (readonly [number, number])[] {
+  const writers = new IntegerMap(NOBODY)
+  const pairs: [number, number][] = []
+  for (let index = 0; index < history.length; index++) {
+    const version = OP_TYPES[history.columns.type[index] as number] === 'ok' ? versionAt(history, index) : undefined
+    if (!version?.isWrite || except.has(version.invocation)) continue
+    const rival = writers.get(version.revision)
+    if (rival !== NOBODY) pairs.push([rival, version.invocation])
+    writers.set(version.revision, version.invocation)
+  }
+  return pairs
+}
+
 function versionAt({ columns }: History, index: number): Version | undefined {
   const { pair, f, functions, key, keys, value } = columns
   const [name, answer = null] = [functions[f[index] as number] as string, value[index]]

@@ -8,6 +8,7 @@ import { partWith } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { failureText, opsOf, whoWhen } from '../operation-text.ts'
 import { acknowledgedBy } from '../register-values.ts'
+import { writesSharingRevisions } from './across-keys.ts'
 import { type Miss, type Observation, observationsOf, type Sweep, sawValueOf, type UnwrittenRead } from './sweep.ts'
 
 /** At most this many anomalies of each kind are reported. All of them are counted. */
@@ -32,6 +33,7 @@ export function findings(
   { misses, unwrittenReads }: Sweep,
   final: number,
   skipsStale = false,
+  hasOneLog = false,
 ): Findings {
   const { keys, pair } = history.columns
   const writes = [...Map.groupBy(misses, ({ key }) => partWith(history, keys[key]))]
@@ -44,11 +46,16 @@ export function findings(
   const suspects = new Set(missedBy(history, changes))
   // If a write that was missed appears again, the cluster had split, and it was the later writes that did not last.
   const hasSplit = lost.some(({ last, shown }) => shown !== undefined && isTheWrite(history, shown, last))
-  const lostWrites = [...gone, ...conflicts(history, changes, suspects, gone).map((both) => both[hasSplit ? 1 : 0])]
+  const withinKeys = conflicts(history, changes, suspects, gone)
+  const acrossKeys = hasOneLog && lost.length > 0 ? writesSharingRevisions(history, gone) : []
+  // Both lists may prove the same losses, so only the longer one counts.
+  const pairs = acrossKeys.length > withinKeys.length ? acrossKeys : withinKeys
+  const lostWrites = [...gone, ...pairs.map((both) => both[hasSplit ? 1 : 0])]
+  const notStale = new Set([...lostWrites, ...suspects])
   const staleWrites = missedBy(
     history,
     misses.filter(({ isChange }) => !isChange),
-  ).filter((write) => !gone.has(write) && !suspects.has(write))
+  ).filter((write) => !notStale.has(write))
   const aborted = unwrittenReads.filter(({ failed }) => failed.length > 0)
   const garbage = unwrittenReads.filter(({ failed }) => failed.length === 0)
   return {
