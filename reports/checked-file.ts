@@ -55,7 +55,7 @@ export type FileHead = {
 export type Reading = 'transactions' | 'keyed' | 'plain'
 
 export type CheckedFile = FileHead & {
-  /** A check that counts no damage, such as that of a model or an isolation level, has no totals. */
+  /** A check that counts no damage, such as that of an isolation level, has no totals. */
   readonly totals?: Totals | undefined
   /** The sentences that explain the verdict. */
   readonly reasons: readonly string[]

@@ -13,6 +13,7 @@ import { type CheckedFile, type Finding, nameAt, type Order } from '../../../rep
 import { counted } from '../../../reports/format.ts'
 import { UsageError } from '../../core/errors.ts'
 import { integer } from '../../core/option-values.ts'
+import { type Totals, totalsOf } from '../../core/results/totals.ts'
 import { type Check, isOwnModel, namesOtherChecker, timeLimitOf, withinTime } from './check-options.ts'
 
 type Violation = Extract<CheckedHistory, { readonly verdict: 'violation' }>
@@ -51,19 +52,45 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
   const checked = await checkAgainstModel(read, { ...options, timeLimit: timeLimitOf(options) }, threads)
   const violation = checked.verdict === 'violation' ? checked : undefined
   const named = violation === undefined ? [] : registerAnomalies(read, violation, initialIn(options.initial), limits)
+  const findings = violation === undefined ? [] : named.map((each) => findingOf(each, violation))
   return {
     path: source.path,
     verdict: VERDICTS[checked.verdict],
     checked: `linearizability against the model ${checked.model}`,
     counts: countsOf(read),
+    totals: totalsIn(read, checked, findings),
     reasons: reasonsOf(checked),
-    findings: violation === undefined ? [] : named.map((each) => findingOf(each, violation)),
+    findings,
     notes: [violation?.note ?? [], notesOnReading(read), `The search took ${counted(checked.steps, 'step')}.`].flat(),
     reading: checked.keys > 0 ? 'keyed' : 'plain',
     orders: () => ordersOf(checked),
     shortened,
     jsonWith: (common) => `${JSON.stringify({ file: source.path, ...checked, ...common })}\n`,
   }
+}
+
+/** The search counts no damage. An anomaly proves one case, and a legal order rules out any if writes were made and read. */
+function totalsIn(
+  { operations }: Parameters<typeof countsOf>[0],
+  checked: CheckedHistory,
+  findings: readonly Finding[],
+): Totals {
+  const byFunction: Record<string, { ok: number; fail: 0; info: 0 }> = Object.create(null)
+  for (const {
+    invocation: { f },
+    completion,
+  } of operations) {
+    byFunction[f] ??= { ok: 0, fail: 0, info: 0 }
+    if (completion !== undefined) byFunction[f].ok++
+  }
+  const verdict = VERDICTS[checked.verdict]
+  const anomalies = findings.map(({ name, sentence }) => ({ name, sentence, ops: [] }))
+  const stats = byFunction['write']?.ok && byFunction['read']?.ok ? { steps: checked.steps } : {}
+  return totalsOf({
+    verdict,
+    counts: { byFunction },
+    results: [{ checker: 'linearizability', verdict, anomalies, stats }],
+  })
 }
 
 function reasonsOf(checked: CheckedHistory): readonly string[] {
