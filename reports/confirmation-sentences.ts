@@ -16,20 +16,16 @@ export type Confirmed = Pick<RunRecord, 'verdict' | 'results' | 'confirmation'>
 export function confirmationRows(record: Confirmed): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
-  const recheck = ['recheck', recheckSentence(record, confirmation.twin)] as const
+  const recheck = ['recheck', recheckSentence(confirmation.twin)] as const
   const { reruns } = confirmation
   return reruns === undefined ? [recheck] : [recheck, ['re-runs', rerunText(record, reruns)]]
 }
 
-function recheckSentence(record: Confirmed, opinions: readonly Recheck[]): string {
-  if (opinions.length === 0) {
-    const checkers = [...new Set(anomaliesOf(record).map(({ checker }) => checker))]
-    return `there is no independent checker for ${listed(checkers)}`
-  }
+function recheckSentence(opinions: readonly Recheck[]): string {
+  if (opinions.length === 0) return 'ordeal has no independent checker to confirm this violation'
   const keysOf = (opinion: Recheck['opinion']) => opinions.filter((each) => each.opinion === opinion)
   const [disagree, agree, undecided] = [keysOf('disagrees'), keysOf('agrees'), keysOf('undecided')]
   const [denied, searched] = parted(disagree)
-  const [confirmed, unordered] = parted(agree)
   const parts = [
     ...(searched.length === 0
       ? []
@@ -41,10 +37,7 @@ function recheckSentence(record: Confirmed, opinions: readonly Recheck[]): strin
       : [
           `an independent checker does NOT find all of it in ${subjects(denied)}: one of the two is wrong, please report it`,
         ]),
-    ...(unordered.length === 0
-      ? []
-      : [`an independent checker finds no valid order for ${subjects(unordered)} either`]),
-    ...(confirmed.length === 0 ? [] : [`an independent checker finds the same in ${subjects(confirmed)}`]),
+    ...(agree.length === 0 ? [] : [`an independent checker confirms the violation in ${subjects(agree)}`]),
     ...(undecided.length === 0
       ? []
       : [
@@ -61,9 +54,9 @@ function parted(opinions: readonly Recheck[]): readonly [others: Recheck[], orde
 }
 
 function subjects(opinions: readonly Recheck[]): string {
-  const [only, ...others] = opinions
-  if (others.length > 0) return `${count(opinions.length)} keys`
-  return only?.key === undefined ? 'the operations' : `key ${only.key}`
+  const keys = [...new Set(opinions.map(({ key }) => key))]
+  if (keys.length > 1) return `${count(keys.length)} keys`
+  return keys[0] === undefined ? 'the operations' : `key ${keys[0]}`
 }
 
 function rerunText(record: Confirmed, reruns: readonly Rerun[]): string {

@@ -53,7 +53,7 @@ export const HEADINGS: readonly Heading[] = [
   },
   {
     id: 'figure-8',
-    title: 'Figure 8: why a new leader commits an old entry only through one of its own',
+    title: 'An earlier leader’s entry is safe only once the new leader commits one of its own (Raft paper, Figure 8)',
     about:
       'Figure 8 of the Raft paper gives the reason for the second guarantee. An entry of an old term can be on a majority ' +
       'and still be overwritten. It is safe only when an entry of the leader’s own term follows it on a majority. ' +
@@ -84,20 +84,29 @@ export function formName({ scenario, form }: AttemptSpec): string {
   return `${scenario}:${form}`
 }
 
-/** Returns a verdict, and a text such as 'held 3/3'. 'violated' counts only attempts in which the scenario's setup succeeded. */
-export function resultOf({ results }: FormAttempts): { readonly verdict: Verdict; readonly text: string } {
+/** `text` is for a table, such as 'held 2/3'. `phrase` can stand alone, such as 'guarantee held in 2 of 3 attempts'. */
+type FormResult = { readonly verdict: Verdict; readonly text: string; readonly phrase: string }
+
+/** 'violated' counts only attempts in which the scenario's setup succeeded. */
+export function resultOf({ results }: FormAttempts): FormResult {
   const { plays: total, reached, held, violated: invalid } = countsOf(results)
   const violated = results.filter(
     ({ outcome, verdict, isByMonitors }) => outcome !== 'not reached' && verdict === 'invalid' && !isByMonitors,
   ).length
   const areAll = (only: Violation) =>
     invalid > 0 && results.filter(({ violations }) => String(violations) === only).length === invalid
-  if (areAll('stale-read')) return { verdict: 'invalid', text: `stale read ${invalid}/${total}` }
-  if (areAll('no-write-served')) return { verdict: 'invalid', text: `stuck ${invalid}/${total}` }
-  if (invalid > 0)
-    return { verdict: 'invalid', text: violated > 0 ? `violated ${violated}/${total}` : `invalid ${invalid}/${total}` }
-  if (held === total) return { verdict: 'valid', text: `held ${held}/${total}` }
-  return { verdict: 'unknown', text: reached < total ? `reached ${reached}/${total}` : `held ${held}/${total}` }
+  const result = (verdict: Verdict, word: string, count: number, words = word) => ({
+    verdict,
+    text: `${word} ${count}/${total}`,
+    phrase: count === 1 && total === 1 ? words : `${words} in ${count} of ${total} attempts`,
+  })
+  if (areAll('stale-read')) return result('invalid', 'stale read', invalid)
+  if (areAll('no-write-served')) return result('invalid', 'stuck', invalid, 'cluster stuck')
+  if (invalid > 0 && violated > 0) return result('invalid', 'violated', violated, 'guarantee violated')
+  if (invalid > 0) return result('invalid', 'invalid', invalid)
+  if (held === total) return result('valid', 'held', held, 'guarantee held')
+  if (reached < total) return result('unknown', 'reached', reached, 'situation reached')
+  return result('unknown', 'held', held, 'guarantee confirmed')
 }
 
 /** Returns a failed assertion's usual cause and fix: in an invalid run for assertions on the guarantee, otherwise for those on setup. */

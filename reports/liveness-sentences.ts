@@ -19,7 +19,7 @@ export function livenessRow({ liveness, faults }: RunRecord): LivenessRow | unde
   if (steps.length === 0 && backNs !== undefined)
     return faults.length === 0
       ? undefined
-      : { came: 'by itself', description: `recovered by itself in ${since(backNs)}` }
+      : { came: 'by itself', description: `after the faults, the cluster recovered by itself in ${since(backNs)}` }
   const restarts = steps.map(({ node, timeNs, reason }) => `${node} restarted after ${since(timeNs)} (${reason})`)
   const end = backNs === undefined ? 'never available again' : `available after ${since(backNs)}`
   return { came: backNs === undefined ? 'never' : 'restarted', description: `stuck: ${[...restarts, end].join(', ')}` }

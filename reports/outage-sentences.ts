@@ -103,7 +103,8 @@ export function outageNotes(record: RunRecord): readonly string[] {
 
 function shortenedNotes(record: RunRecord): readonly string[] {
   const shortened = record.declared?.shortened
-  return shortened && sharedOutages(record).length > 0 ? [`ordeal shortened ${listed(shortened)}`] : []
+  if (shortened === undefined || sharedOutages(record).length === 0) return []
+  return [`to speed up failovers, ordeal shortened ${listed(shortened)}; with the defaults, outages may last longer`]
 }
 
 /** Names the servers that had exited without a fault by this time, each with its last exit. */
@@ -142,11 +143,11 @@ function suspensionNotes({ scenario: { maxOutageMs }, conditions, durationNs }: 
 export function outageRows(record: RunRecord, anomaly?: string): readonly Row[] {
   const line = outageLine(record)
   if (line === undefined || anomaly === LONG_OUTAGE)
-    return shortenedNotes(record).map((text) => ({ label: 'outage', text }))
+    return shortenedNotes(record).map((text) => ({ label: 'note', text }))
   const { text, isWarning, outage } = line
   if (anomaly !== undefined)
     return [{ label: 'outage', text: [outage ? outageText(outage) : text, ...shortenedNotes(record)].join('; ') }]
-  const notes = outageNotes(record).map((note) => ({ label: '', text: note }))
+  const notes = outageNotes(record).map((note) => ({ label: 'note', text: note }))
   return [{ label: 'outage', text: isWarning ? `warning: ${text}` : text }, ...notes]
 }
 
@@ -155,5 +156,7 @@ function isLong({ scenario: { maxOutageMs } }: RunRecord, { majorityNs = 0 }: Ou
 }
 
 function outageText(outage: Outage): string {
-  return `from ${seconds(outage.fromNs, 1)}, no ${requestText(outage)} succeeded for ${boundsText(outage)}`
+  // Only the clients' requests show when an outage began and ended, so its length is known within a range.
+  const length = boundsText(outage).replace(/^\d/, 'an estimated $&')
+  return `starting at ${seconds(outage.fromNs, 1)}, no ${requestText(outage)} succeeded for ${length}`
 }

@@ -24,7 +24,7 @@ export function planNames({ scenario, steps = [] }: RunRecord): readonly string[
 export function plansText(record: RunRecord): string | undefined {
   const names = planNames(record)
   // A plan without a name of its own would read 'plan plan'.
-  if (names.join() === 'plan') return 'custom plan'
+  if (names.join() === 'plan') return 'custom fault plan'
   if (names.length > MOST_PLANS) return counted(names.length, 'plan')
   return names.length === 0 ? undefined : `${names.length === 1 ? 'plan' : 'plans'} ${listed(names)}`
 }
@@ -78,23 +78,25 @@ export function stepNotes({ did, plannedNs, beganNs, waitedNs = 0, flaps }: Step
   ]
 }
 
-/** Returns a text such as '2 faults, 1 heal and 1 trigger; began at most 3.0 ms late (failover.yaml:2)'. It is absent without a plan. */
+/** Returns a text such as 'injected 2 faults and healed 1; steps began at most 3.0 ms late (failover.yaml:2)'. It is absent without a plan. */
 export function stepSummary(record: RunRecord, notableNs = 0): string | undefined {
   const { steps } = record
   // The plan's steps are missing if the run's results were rebuilt from its history file alone.
   if (steps === undefined) return undefined
   if (steps.length === 0) return 'no fault was injected and no trigger fired'
-  const kinds = (['inject', 'heal', 'trigger'] as const).flatMap((kind) => {
-    const number = steps.filter(({ did }) => did === kind).length
-    return number === 0 ? [] : [counted(number, kind === 'inject' ? 'fault' : kind)]
-  })
+  const { inject = [], heal, trigger } = Object.groupBy(steps, ({ did }) => did)
+  const kinds = [
+    `injected ${counted(inject.length, 'fault')}`,
+    ...(heal ? [`healed ${count(new Set(heal.map(({ fault }) => fault)).size)}`] : []),
+    ...(trigger ? [`waited for ${counted(trigger.length, 'event')}`] : []),
+  ]
   if (steps.every((step) => Math.max(latenessNs(step), overdueNs(step)) < notableNs)) return listed(kinds)
   const [worst] = lateSteps(steps)
   const [oldest] = steps.filter((step) => overdueNs(step) > 0).sort((a, b) => overdueNs(b) - overdueNs(a))
   if (oldest !== undefined && (worst === undefined || overdueNs(oldest) > latenessNs(worst)))
     return `${listed(kinds)}; a step was reached ${latenessText(overdueNs(oldest))} for its event (${placeOf(oldest)})`
   if (worst !== undefined)
-    return `${listed(kinds)}; began at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
+    return `${listed(kinds)}; steps began at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
   return `${listed(kinds)}${steps.every(({ did }) => did === 'trigger') ? '' : `; ${steps.length === 1 ? 'it' : 'all'} began on time`}`
 }
 

@@ -43,7 +43,11 @@ function trialsReport({ rows, safeCommand }: NonNullable<Risky['riskTrials']>): 
   return {
     sentences: details,
     rows: cells,
-    next: { label: 'try safe', purpose: 'run the same plans with the safe values', command: safeCommand },
+    next: {
+      label: 'try safe',
+      purpose: 'repeat the test with safe values (risks:safe overrides the risky ones)',
+      command: safeCommand,
+    },
   }
 }
 
@@ -57,12 +61,12 @@ function damageText({ outcome, detail = '' }: RiskTrial): string {
   return outcome === 'unknown' || outcome === 'not tried' ? outcome : texts[outcome]
 }
 
+export function trialSentence([setting, damage, safe]: readonly string[]): string {
+  return `Damage seen for ${setting}: ${damage}. The safe value is ${safe}.`
+}
+
 /** Returns the report as plain lines, for a dry run, a suite or a test. */
 export function riskLines(record: Risky): readonly string[] {
   const { sentences, rows, next } = riskReport(record)
-  return [
-    ...rows.map(([setting, damage, safe]) => `Damage seen for ${setting}: ${damage}. The safe value is ${safe}.`),
-    ...sentences,
-    ...(next ? [`To ${next.purpose}: ${next.command}`] : []),
-  ]
+  return [...rows.map(trialSentence), ...sentences, ...(next ? [`To ${next.purpose}: ${next.command}`] : [])]
 }

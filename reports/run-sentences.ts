@@ -13,6 +13,7 @@ import {
   type RunRecord,
 } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
+import { subjectsOf } from './check-subjects.ts'
 import { count, counted, listed, seconds } from './format.ts'
 import { withoutClientsText } from './nodes-called.ts'
 import { plansText } from './plan-steps.ts'
@@ -25,7 +26,7 @@ export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = 
   'not-applicable': '–',
 }
 
-/** Returns short phrases on what was tested, such as 'etcd 3.7.3', 'register', '5 nodes', 'plan failover' and 'seed 7'. */
+/** Returns short phrases on what was tested, such as 'etcd 3.7.3', 'register workload', '5 nodes', 'plan failover' and 'seed 7'. */
 export function runFacts(record: RunRecord): readonly string[] {
   const { scenario, versions } = record
   const isOwn = isOwnCode(scenario)
@@ -36,7 +37,7 @@ export function runFacts(record: RunRecord): readonly string[] {
   const second = scenario.upgradeTo === undefined ? '' : ` and ${scenario.upgradeTo}`
   return [
     version === undefined ? scenario.system : `${scenario.system} ${version}${second}`,
-    isOwn ? test : scenario.workload,
+    isOwn ? test : `${scenario.workload} workload`,
     `${scenario.nodes} ${scenario.nodes === 1 ? 'node' : 'nodes'}${withoutClientsText(record)}`,
     ...(plans === undefined ? [] : [plans]),
     `seed ${scenario.seed}`,
@@ -68,15 +69,17 @@ export function withMonitorsCounted(results: readonly CheckResult[]): readonly C
   return first === undefined ? shown : [...shown, { ...first, checker: counted(valid.length, 'Raft monitor') }]
 }
 
-/** Returns a text such as 'log and stats passed; availability reached no verdict'. */
-export function checkedText(record: Pick<RunRecord, 'results'>): string {
-  const results = withMonitorsCounted(checksOf(record))
-  const texts = Object.entries({ invalid: 'failed', valid: 'passed', unknown: 'reached no verdict' }).map(
-    ([of, word]) => {
-      const names = results.flatMap(({ checker, verdict }) => (verdict === of ? checker : []))
-      return names.length > 0 && `${listed(names)} ${word}`
-    },
+/** Returns a text such as 'message delivery and message order: passed; the length of outages: no verdict'. */
+export function checkedText(record: Pick<RunRecord, 'results'>, isByName = false): string {
+  // The check that the run tested enough is worth a mention only if it did not pass.
+  const shown = checksOf(record).filter(
+    ({ checker, verdict }) => isByName || checker !== 'stats' || verdict !== 'valid',
   )
+  const results = withMonitorsCounted(shown)
+  const texts = Object.entries({ invalid: 'failed', valid: 'passed', unknown: 'no verdict' }).map(([of, word]) => {
+    const names = results.flatMap(({ checker, verdict }) => (verdict === of ? checker : []))
+    return names.length > 0 && `${listed(isByName ? names : subjectsOf(names))}: ${word}`
+  })
   return texts.filter(Boolean).join('; ') || 'nothing'
 }
 
@@ -95,19 +98,21 @@ export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly Check
   return checksOf(record).filter(({ checker }) => checker !== 'stats')
 }
 
-/** Returns a text such as 'linearizability (stale-read); 1 held', which counts the guarantees that held. */
-export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string): string {
+/** Returns a text such as 'message delivery: check failed (anomaly: lost); 2 others passed'. */
+export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string, isByName = false): string {
   const invalid = record.results.filter(({ verdict }) => verdict === 'invalid')
   const broken = leadingResults(invalid).map(({ checker }) => checker)
   const inside = invalid.length === broken.length ? '' : `, and ${invalid.length - broken.length} of Raft's invariants`
   const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
-  return `${listed(broken)} (${anomalies})${inside}${held === 0 ? '' : `; ${counted(held, 'check')} passed`}`
+  const names = isByName ? broken : subjectsOf(broken)
+  const failed = `${listed(names)}: ${names.length === 1 ? 'check' : 'checks'} failed`
+  return `${failed} (anomaly: ${anomalies})${inside}${held === 0 ? '' : `; ${counted(held, 'other')} passed`}`
 }
 
-/** Returns a text such as '3 changes', or undefined if the run knew of no leader. */
+/** Returns a text such as '3 changes of leader during the run', or undefined if the run knew of no leader. */
 export function leaderChangesText({ leaderChanges, isLeaderInferred }: RunRecord): string | undefined {
   if (leaderChanges === undefined) return undefined
-  return `${counted(leaderChanges, 'change')}${isLeaderInferred ? ', inferred from the traffic between the nodes' : ''}`
+  return `${counted(leaderChanges, 'change')} of leader during the run${isLeaderInferred ? ', inferred from the traffic between the nodes' : ''}`
 }
 
 /** Says in one line how hard the run tried, such as '8 120 operations succeeded under faults, 3 failovers, 2 restarts'. */
@@ -206,7 +211,7 @@ export function storedReasonsOf(record: RunRecord): readonly string[] {
   return [...record.reasons, ...undecided]
 }
 
-/** Formats counts of outcomes, such as '5 927 ok, 34 fail, 39 unknown'. */
+/** Formats counts of outcomes, such as '5 927 ok, 34 failed, 39 of unknown outcome'. */
 export function outcomeText({ ok, fail, info }: OpCounts): string {
-  return `${count(ok)} ok, ${count(fail)} fail, ${count(info)} unknown`
+  return `${count(ok)} ok, ${count(fail)} failed, ${count(info)} of unknown outcome`
 }

@@ -8,8 +8,10 @@ import type { Row } from './labelled-rows.ts'
 export function safetyRows({ declared, verdict }: Pick<RunRecord, 'declared' | 'verdict'>): readonly Row[] {
   // A default can also leave a run undecided, as when a publisher asks for no confirms.
   const suspects = verdict === 'unknown' ? declared?.promises?.filter(({ explains }) => !explains?.onAllNodes) : []
+  const settings = safetyText(declared?.inForce?.safety)
+  const legend = settings.includes('(assumed') ? '. Ordeal chose the assumed values, because you gave none.' : ''
   return [
-    { label: 'settings', text: safetyText(declared?.inForce?.safety) },
+    { label: 'settings', text: settings + legend },
     ...omittedKeySentences(suspects ?? [], declared).map((text) => ({ label: 'defaults', text })),
   ].filter(({ text }) => text !== '')
 }

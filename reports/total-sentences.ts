@@ -23,9 +23,11 @@ export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | 
 /** Returns a text such as '1 650 records acknowledged, 0 lost, 0 duplicated; stale reads not checked'. */
 export function totalsText(totals: Totals): string {
   const { noun, verb, acknowledged } = totals
-  const parts = DAMAGES.filter(({ name }) => totals[name]).map(({ name, label }) => {
+  const parts = DAMAGES.filter(({ name }) => totals[name]).map(({ name, label, plural }) => {
     const remark = remarkOn(totals, name)
-    return `${amountText(totals[name])} ${label}${remark ? ` (${remark})` : ''}`
+    const isOpen = totals[name]?.count === 0 && !totals[name].isExact
+    const amount = isOpen ? `${plural} neither proved nor ruled out` : `${amountText(totals[name])} ${label}`
+    return `${amount}${remark ? ` (${remark})` : ''}`
   })
   if (acknowledged)
     parts.unshift(`${acknowledged.isExact ? '' : 'at least '}${counted(acknowledged.count, noun)} ${verb}`)

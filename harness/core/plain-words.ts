@@ -36,3 +36,15 @@ export function inPlainWords(reason: string): string {
     .replace(/\bhave no port '([\w-]+)'/g, (_, port: string) => `do not support ${abilityOf(port)}`)
     .replace(/(?<=\d )impugned\b/g, 'not confirmed')
 }
+
+/** Spells out how the Raft checkers write entries and early times, for a terminal, which has no picture to explain them. */
+export function withPlainNotation(sentence: string): string {
+  return sentence
+    .replace(/(?<=\b[Tt]he entry )\((\d+), (\d+)\)/g, 'at log index $2 (term $1)')
+    .replace(/\d+\.\d+ s(?= before the run began)/g, 'cluster start-up, $&')
+}
+
+/** Says what a fault such as `wall-jump` hits. */
+export function withPlainFaults(faults: string): string {
+  return faults.replace(/\bwall-(jump|drift|strobe)\b/g, 'wall-clock $1')
+}

@@ -8,7 +8,9 @@ export function loggedWriteSentence(
 ): string {
   if (entry === undefined) {
     const isWhole = logs.every(({ problem }) => problem === undefined)
-    return isWhole ? `No log has the write ${write}.` : `The readable parts of the logs lack the write ${write}.`
+    return isWhole
+      ? `No server’s log has the write ${write}.`
+      : `The readable parts of the logs lack the write ${write}.`
   }
   const holders = listed(keptBy) || 'no node'
   const overwritten = overwrittenBy.length === 0 ? '' : `${listed(overwrittenBy)} overwrote it, and `

@@ -3,6 +3,7 @@
  */
 
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
+import { withPlainNotation } from '../../harness/core/plain-words.ts'
 import type { AttemptSpec } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
@@ -51,17 +52,17 @@ export function formsTable(
   leftOut: readonly LeftOutForm[] = [],
 ): string {
   const widthOf = (text: (form: ReportedForm) => string) => Math.max(...forms.map((form) => text(form).length))
-  const resultWidth = widthOf((form) => resultOf(form).text)
+  const resultWidth = widthOf((form) => resultOf(form).phrase)
   const systemWidth = widthOf(({ plan }) => plan.system)
   const hasSeveralSystems = new Set(forms.map(({ plan }) => plan.system)).size > 1
   const rowOf = (form: ReportedForm) => {
     const { plan, results, shown } = form
-    const { verdict, text } = resultOf(form)
-    const result = painted(colour, VERDICT_COLOUR[verdict], `${VERDICT_SYMBOL[verdict]} ${text.padEnd(resultWidth)}`)
+    const { verdict, phrase } = resultOf(form)
+    const result = painted(colour, VERDICT_COLOUR[verdict], `${VERDICT_SYMBOL[verdict]} ${phrase.padEnd(resultWidth)}`)
     const sentence = asSentence(clipped(findingOf(form) ?? form.summary, LONGEST_SENTENCE))
     const system = hasSeveralSystems ? `${plan.system.padEnd(systemWidth)}  ` : ''
     return [
-      `${result}  ${system}${formName(plan)}  ${countsOf(results).medianSeconds.toFixed(1)} s`,
+      `${result}  ${system}${formName(plan)}  took ${countsOf(results).medianSeconds.toFixed(1)} s`,
       ...paragraph(sentence),
       ...paragraph(shown && firstGuess(shown.record)),
       ...warningLines(shown).flatMap(folded),
@@ -97,13 +98,15 @@ export function formText(
 ): string {
   const { plan, results, shown } = attempts
   const paint = (code: string, text: string) => painted(colour, code, text)
-  const { plays: n, reached, firstTry, held, medianSeconds } = countsOf(results)
-  const { verdict, text } = resultOf(attempts)
-  const result = verdict === 'invalid' ? text.toUpperCase() : `held ${held}/${n}`
+  const { plays: n, reached, firstTry, medianSeconds } = countsOf(results)
+  const { verdict, phrase } = resultOf(attempts)
   const { scenario, form, version, image, nodes, seed } = plan
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
   const remarks = [
+    ...(firstTry === n
+      ? []
+      : [`  ${reached} of ${n} attempts reached the situation to test, ${firstTry} at the first try.`]),
     ...totalsLines([attempts]).flatMap(paragraph),
     ...warningLines(shown),
     ...unreachedViolations(results),
@@ -116,7 +119,7 @@ export function formText(
   ].flatMap(paragraph)
   const lines = [
     `${paint('1', `${scenario}:${form}`)}  ${[systemName(plan), version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
-    `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(VERDICT_COLOUR[verdict], result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
+    `  ${paint(VERDICT_COLOUR[verdict], phrase)} · median time ${medianSeconds.toFixed(1)} ${unit}`,
     ...remarks,
     ...(shown === undefined ? [] : attemptLines(shown, paint, FACT_LINES - remarks.length)),
     ...closing,
@@ -183,7 +186,8 @@ function attemptLines(
 }
 
 /** Wraps a long line and indents its continuation lines. */
-function folded(line: string): readonly string[] {
+function folded(text: string): readonly string[] {
+  const line = withPlainNotation(text)
   if (line.length <= WIDTH) return [line]
   const indent = ' '.repeat(line.length - line.trimStart().length)
   return wrapped(line.trimStart(), WIDTH - indent.length - 2).map((part, i) => `${indent}${i === 0 ? '' : '  '}${part}`)

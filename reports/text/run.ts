@@ -5,7 +5,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
-import { inPlainWords } from '../../harness/core/plain-words.ts'
+import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
@@ -26,7 +26,7 @@ import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { outageRows } from '../outage-sentences.ts'
 import { hasFaults, isPlanInDoubt, isWorthShrinking, momentsText, NOTABLE_NS, stepSummary } from '../plan-steps.ts'
-import { riskReport, TRIAL_HEAD } from '../risk-sentences.ts'
+import { riskReport, trialSentence } from '../risk-sentences.ts'
 import {
   againCommand,
   anomaliesOf,
@@ -109,17 +109,16 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
 
 function riskRows(record: RunRecord, remedy: string | undefined, paint: Paint): readonly string[] {
   const { sentences, rows: trials, next } = riskReport(record, remedy)
-  const table =
-    trials.length === 0 ? [] : ['', ...tableLines([TRIAL_HEAD, ...trials]).map((text) => `  ${line(text)}`), '']
   return [
-    ...table,
+    ...trials.flatMap((trial) => rows('risk', trialSentence(trial), paint)),
     ...sentences.flatMap((text) => rows(record.riskTrials ? 'note' : 'warning', text, paint)),
-    ...(next ? [row(next.label, line(next.command, 1000), paint)] : []),
+    ...(next ? [...rows(next.label, `To ${next.purpose}:`, paint), row('', line(next.command, 1000), paint)] : []),
   ]
 }
 
 function shortLines(all: readonly Row[], room: number, paint: Paint): readonly string[] {
-  return fitRows(all, WIDTH - LABEL_WIDTH - 2, room).flatMap(({ label, lines }) =>
+  const plain = all.map((each) => ({ ...each, text: withPlainNotation(each.text) }))
+  return fitRows(plain, WIDTH - LABEL_WIDTH - 2, room).flatMap(({ label, lines }) =>
     lines.map((text, i) => row(i === 0 ? label : '', text, paint)),
   )
 }
@@ -169,26 +168,26 @@ function planLines(record: RunRecord, height: number, paint: Paint, isShort = fa
   const moments = momentsText(record)
   const head = [
     ...(moments === undefined ? [] : rows('aimed at', moments, paint)),
-    ...rows('plan', summary, paint),
+    ...rows('fault plan', summary, paint),
     ...overdueWarnings(record.steps)
       .slice(0, 1)
       .flatMap((text) => rows('warning', text, paint)),
   ]
-  const table = isRoutine ? [] : stepLines(record.steps ?? [], WIDTH - 4, height - head.length)
-  return [...head, ...table.map((text, i) => `    ${i === 0 ? paint('dim', text) : text}`)]
+  const list = isRoutine ? [] : stepLines(record.steps ?? [], WIDTH - 4, height - head.length)
+  return [...head, ...list.map((text) => `    ${text}`)]
 }
 
 /** Returns the row that mentions plan.yaml, without its path. The row is dropped if the explanation of a violation needs the space. */
 function planFileRows(record: RunRecord, { planPath }: TextOptions): readonly Row[] {
   if (planPath === undefined || !hasFaults(record)) return []
-  const use = isWorthShrinking(record) ? 'ordeal shrink FOLDER reduces it' : 'edit it and run it with --nemesis'
-  return [{ label: 'as a plan', text: `plan.yaml in the run's folder; ${use}`, isOptional: true }]
+  const use = isWorthShrinking(record) ? 'ordeal shrink FOLDER minimises them' : 'pass it to --nemesis to replay them'
+  return [{ label: 'saved', text: `the faults in plan.yaml; ${use}`, isOptional: true }]
 }
 
 function planFileLines(record: RunRecord, { planPath }: TextOptions, paint: Paint): readonly string[] {
   if (planPath === undefined || !hasFaults(record)) return []
   const shrink = row('shrink', line(shrinkCommand(planPath.replace(/\/?[^/]*$/, '')), 400), paint)
-  return [row('as a plan', line(planPath, 400), paint), ...(isWorthShrinking(record) ? [shrink] : [])]
+  return [row('plan file', line(planPath, 400), paint), ...(isWorthShrinking(record) ? [shrink] : [])]
 }
 
 /** Paths and commands are never wrapped, so that they can be copied. */
@@ -249,7 +248,7 @@ function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, 
   return [
     ...shortLines(diagnosisRows(diagnosis), HEIGHT, paint),
     ...witnessLines(record, history, lead.anomaly).map((text) => line(text, 160)),
-    ...rows('broken', brokenText(record, names.join(', ') + more), paint),
+    ...rows('broken', brokenText(record, names.join(', ') + more, true), paint),
     ...shortLines(otherAnomalyRows(record, names), HEIGHT, paint),
   ]
 }
@@ -274,13 +273,13 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
   const changes = leaderChangesText(record)
   const effort = effortText(record)
   return [
-    ...rows('checked', checkedText(record), paint),
+    ...rows('checked', checkedText(record, true), paint),
     row('operations', `${total(all)} in ${seconds(record.durationNs, 1)}: ${outcomeText(all)}`, paint),
     ...(perFunction.length < 2 ? [] : rows('', perFunction.join(', '), paint)),
     ...(faults.length === 0 ? [row('faults', whyNoFaults(record), paint)] : faultLines(record, paint)),
-    ...(effort === undefined ? [] : [row('tried', effort, paint)]),
+    ...(effort === undefined ? [] : [row('coverage', effort, paint)]),
     ...errorLines(record, paint),
-    ...(changes === undefined ? [] : [row('leader', changes, paint)]),
+    ...(changes === undefined ? [] : rows('leader', changes, paint)),
     ...(record.leftOut.length === 0 ? [] : rows('left out', inPlainWords(record.leftOut.join('; ')), paint)),
   ]
 }

@@ -4,7 +4,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
-import { inPlainWords } from '../../harness/core/plain-words.ts'
+import { inPlainWords, withPlainFaults } from '../../harness/core/plain-words.ts'
 import { brokenIn } from '../../harness/core/results/expectation.ts'
 import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -21,7 +21,7 @@ import { levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
-import { operationLabel, operationsOf } from '../operation-view.ts'
+import { operationsOf } from '../operation-view.ts'
 import { outageRows } from '../outage-sentences.ts'
 import {
   brokenText,
@@ -34,6 +34,7 @@ import {
   stoppedLines,
 } from '../run-sentences.ts'
 import { hints } from './hints.ts'
+import { witnessLabel } from './witness.ts'
 
 /** If a run has more kinds of fault than this, only their totals are shown. */
 const MOST_KINDS = 4
@@ -72,12 +73,13 @@ function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): 
     {
       label: 'witness',
       text:
+        total === 0 ||
         total > MOST_OPERATIONS ||
         lead.anomaly.name === LONG_OUTAGE ||
         lead.anomaly.isolation !== undefined ||
         lead.anomaly.watch !== undefined
           ? ''
-          : operations.map(operationLabel).join('; '),
+          : `the operations that prove it: ${operations.map((each) => witnessLabel(record, each)).join('; ')}`,
       isOptional: true,
     },
     { label: 'broken', text: brokenText(record, names.join(', ')) },
@@ -97,6 +99,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     durationNs,
     leftOut,
   } = record
+  const faults = withPlainFaults(faultsText(record, MOST_KINDS))
   const leadership = leadershipRows(record)
   return [
     { label: 'checked', text: checkedText(record) },
@@ -106,8 +109,8 @@ function figureRows(record: RunRecord): readonly Row[] {
       text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
     },
     ...leadership,
-    { label: 'faults', text: faultsText(record, MOST_KINDS) || whyNoFaults(record) },
-    { label: 'tried', text: effortText(record) ?? '' },
+    { label: 'faults', text: faults === '' ? whyNoFaults(record) : `injected: ${faults}` },
+    { label: 'coverage', text: effortText(record) ?? '' },
     { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
     {
       label: 'leader',

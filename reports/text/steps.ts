@@ -1,15 +1,14 @@
-/** Formats the steps of a run's plans as a table for the terminal. */
+/** Formats the steps of a run's plans as a list for the terminal. */
 import { INLINE } from '../../harness/core/plan/text.ts'
 import type { StepRecord } from '../../harness/core/results/step-record.ts'
-import { count, duration, seconds, wrapped } from '../format.ts'
-import { latenessNs, lateSteps, NOTABLE_NS, placeOf, stepNotes, stepTitle, withNodes } from '../plan-steps.ts'
+import { counted, seconds, wrapped } from '../format.ts'
+import { latenessNs, latenessText, lateSteps, NOTABLE_NS, placeOf, stepNotes, withNodes } from '../plan-steps.ts'
 import { clipped, visibleLine } from '../visible.ts'
-import { tableLines } from './table.ts'
 
-const HEAD = ['planned', 'began', 'late']
-/** If the table cannot show all plan steps, it keeps this many of the most delayed steps, and fills the rest from the start. */
+const DID = { inject: 'fault began', heal: 'fault ended', trigger: 'the plan saw the event it waited for' }
+/** If the list cannot show all plan steps, it keeps this many of the most delayed steps, and fills the rest from the start. */
 const MOST_LATE = 3
-/** A fault that took this long to inject may have struck well after the time in the table. */
+/** A fault that took this long to inject may have struck well after the time in the list. */
 const SLOW_NS = 1e9
 
 /**
@@ -28,9 +27,9 @@ export function stepLines(steps: readonly StepRecord[], width: number, height: n
   for (let number = Math.min(wanted.length, height); number > 0; number--) {
     const shown = new Set(wanted.slice(0, number))
     const rest = steps.length - number
-    const more = rest === 0 ? [] : [`and ${count(rest)} more, in report.html and record.json`]
+    const more = rest === 0 ? [] : [`and ${counted(rest, 'more step')} of the fault plan, listed in report.html`]
     const lines = [
-      ...tableOf(
+      ...linesOf(
         steps.filter((step) => shown.has(step)),
         width,
       ),
@@ -41,32 +40,24 @@ export function stepLines(steps: readonly StepRecord[], width: number, height: n
   return []
 }
 
-/** Returns true if the step ran just as planned, so that its line in the table would add nothing. */
+/** Returns true if the step ran just as planned, so that its line in the list would add nothing. */
 export function wentAsWritten(step: StepRecord): boolean {
   const isPrompt = latenessNs(step) + (step.waitedNs ?? 0) < NOTABLE_NS && slowness(step).length === 0
   return isPrompt && step.did !== 'trigger' && step.flaps === undefined
 }
 
-function tableOf(steps: readonly StepRecord[], width: number): readonly string[] {
+function linesOf(steps: readonly StepRecord[], width: number): readonly string[] {
   const late = new Set(lateSteps(steps))
-  const times = steps.map((step) => [
-    step.did === 'trigger' ? '–' : seconds(step.plannedNs),
-    seconds(step.beganNs),
-    late.has(step) ? duration(latenessNs(step)) : '–',
-  ])
-  const [head = '', ...starts] = tableLines([HEAD, ...times], () => true)
-  const room = width - head.length - 2
-  return [
-    `${head}  step`,
-    ...steps.flatMap((step, i) => {
-      const what = withNodes(stepTitle(step), clipped(step.nodes.join(', '), 80))
-      const placed = step.place?.file === INLINE ? what : `${placeOf(step)} ${what}`
-      const text = visibleLine([placed, ...stepNotes(step), ...slowness(step)].join('; '))
-      return wrapped(text, room).map(
-        (part, k) => `${(k === 0 ? (starts[i] ?? '') : '').padEnd(head.length)}  ${clipped(part, room)}`,
-      )
-    }),
-  ]
+  const timeWidth = Math.max(...steps.map(({ beganNs }) => seconds(beganNs).length))
+  return steps.flatMap((step) => {
+    const start = `at ${seconds(step.beganNs).padStart(timeWidth)}  `
+    const what = `${DID[step.did]}: ${withNodes(clipped(step.text.replace(/^heal /, ''), 120), clipped(step.nodes.join(', '), 80))}`
+    const placed = step.place?.file === INLINE ? what : `${what}, from ${placeOf(step)}`
+    const lateness = late.has(step) ? [latenessText(latenessNs(step))] : []
+    const text = visibleLine([placed, ...lateness, ...stepNotes(step), ...slowness(step)].join('; '))
+    const room = width - start.length
+    return wrapped(text, room).map((part, i) => (i === 0 ? start : '').padEnd(start.length) + clipped(part, room))
+  })
 }
 
 function slowness({ did, beganNs, doneNs }: StepRecord): readonly string[] {

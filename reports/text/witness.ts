@@ -27,7 +27,7 @@ export function witnessLines(record: RunRecord, history: History, anomaly: Anoma
   if (total === 0) return ['  The operations of this witness are not in this history.']
   const life = lifeLines(record, history, anomaly)
   if (life !== undefined) return lifeWitness(record, life)
-  const rows = operationRows(operations)
+  const rows = operationRows(record, operations)
   const left = total - operations.length
   const ofKey = anomaly.key === undefined ? '' : ` of key ${clipped(visibleLine(anomaly.key), KEY_LENGTH)}`
   return [
@@ -60,10 +60,20 @@ function leaderLine({ leaders = [] }: RunRecord, { fromNs, toNs }: Span): readon
   if (changes.length === 0) return []
   const shown = changes.slice(0, MOST_FAULTS).map(({ timeNs, leader }) => `to ${leader} at ${seconds(timeNs)}`)
   const rest = changes.length - shown.length
-  return [`  The leader changed meanwhile: ${shown.join(', ')}${rest > 0 ? `, and ${rest} more` : ''}`]
+  return [`  The leader changed meanwhile: ${shown.join(', ')}${rest > 0 ? `, and ${counted(rest, 'more time')}` : ''}`]
 }
 
-function operationRows(operations: readonly OperationView[]): readonly string[] {
+/** A register with revisions answers with a pair, which means nothing to the reader without its labels. */
+export function witnessLabel({ results }: RunRecord, operation: OperationView): string {
+  const hasRevisions = results.some(
+    ({ checker, verdict }) => checker === 'acknowledged-writes' && verdict !== 'not-applicable',
+  )
+  const [, revision, value] = /^\[(\d+), (.*)\]$/.exec(operation.result) ?? []
+  if (!hasRevisions || revision === undefined) return operationLabel(operation)
+  return `${operation.asked} → ${operation.f === 'write' ? 'ok' : value} (revision ${revision})`
+}
+
+function operationRows(record: RunRecord, operations: readonly OperationView[]): readonly string[] {
   const decimals = decimalsFor(operations)
   const hasNodes = operations.some(({ node = '' }) => node !== '')
   const cells = operations.map((operation) => [
@@ -74,7 +84,7 @@ function operationRows(operations: readonly OperationView[]): readonly string[] 
     ...(hasNodes ? [clipped(visibleLine(operation.node ?? ''), NODE_LENGTH)] : []),
   ])
   const aligned = padded(cells, (column) => column === 0)
-  return operations.map((operation, i) => `  ${aligned[i]?.join('  ')}  ${operationLabel(operation)}`)
+  return operations.map((operation, i) => `  ${aligned[i]?.join('  ')}  ${witnessLabel(record, operation)}`)
 }
 
 type Span = { readonly fromNs: number; readonly toNs: number }
@@ -95,7 +105,7 @@ function faultLines(record: RunRecord, { fromNs, toNs }: Span): readonly string[
     return `${clipped(visibleLine(label), LABEL_LENGTH)} ${(startNs / 1e9).toFixed(3)} – ${seconds(endNs)}${doubt}`
   })
   const rest = acting.length - shown.length
-  const text = `Faults at that time: ${shown.join('; ')}${rest > 0 ? `; and ${rest} more` : ''}`
+  const text = `Faults at that time: ${shown.join('; ')}${rest > 0 ? `; and ${counted(rest, 'more fault')}` : ''}`
   return wrapped(text, WIDTH).map((part, i) => `${i === 0 ? '  ' : '    '}${part}`)
 }
 

@@ -76,7 +76,7 @@ export default { name: 'mine', summary: 'a write survives', uses: ['wipe'], func
       '--out',
       file('runs'),
     ])
-    expect(stdout).toContain('VIOLATED')
+    expect(stdout).toContain('guarantee violated')
     expect(stdout.replace(/\s+/g, ' ')).toMatch(BEYOND)
   })
 

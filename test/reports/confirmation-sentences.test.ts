@@ -26,11 +26,8 @@ const rerun = (about: Partial<Rerun>): Rerun => ({ verdict: 'invalid', same: tru
 
 describe('the confirmation rows of an invalid run', () => {
   it.each<readonly [readonly Recheck[], string]>([
-    [[opinion({ op: 1234 })], 'an independent checker finds no valid order for key k1 either'],
-    [
-      [opinion({ op: 3 }), opinion({ key: 'k2', op: 9 })],
-      'an independent checker finds no valid order for 2 keys either',
-    ],
+    [[opinion({ op: 1234 })], 'an independent checker confirms the violation in key k1'],
+    [[opinion({ op: 3 }), opinion({ key: 'k2', op: 9 })], 'an independent checker confirms the violation in 2 keys'],
     [
       [opinion({ opinion: 'undecided' })],
       'an independent checker could not decide key k1 within 2\u202f000\u202f000 steps',
@@ -39,12 +36,12 @@ describe('the confirmation rows of an invalid run', () => {
       [opinion({ opinion: 'disagrees' })],
       'an independent checker DOES find a valid order for key k1: one of the two is wrong, please report it',
     ],
-    [[opinion({ checker: 'total-queue' })], 'an independent checker finds the same in key k1'],
+    [[opinion({ checker: 'total-queue' })], 'an independent checker confirms the violation in key k1'],
     [
       [opinion({ checker: 'log', opinion: 'disagrees' }), opinion({ checker: 'log', key: 'k2' })],
-      'an independent checker does NOT find all of it in key k1: one of the two is wrong, please report it; an independent checker finds the same in key k2',
+      'an independent checker does NOT find all of it in key k1: one of the two is wrong, please report it; an independent checker confirms the violation in key k2',
     ],
-    [[], 'there is no independent checker for linearizability'],
+    [[], 'ordeal has no independent checker to confirm this violation'],
   ])('describe the rechecks %j', (twin, words) => {
     expect(rows({ twin })).toEqual([['recheck', words]])
   })
@@ -79,7 +76,7 @@ describe('the confirmation rows of an invalid run', () => {
     expect(before).toContain('--confirm 3')
     const confirmation = { twin: [opinion({ op: 7 })], reruns: [rerun({})] }
     const after = textReport({ ...RECORD, confirmation }, RUN.history, options)
-    expect(after).toContain('  recheck    an independent checker finds no valid order for key k1 either\n')
+    expect(after).toContain('  recheck    an independent checker confirms the violation in key k1\n')
     expect(after).toContain('  re-runs    1 of 1, same anomaly (stale-read)\n')
     expect(after).toContain('  bundle     runs/x.tar.gz\n')
     expect(after).not.toContain('--confirm')

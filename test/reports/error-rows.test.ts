@@ -9,7 +9,7 @@ it('the errors of a run are summarized in one line, with an example of the most 
     return { code, type: 'info' as const, count: 9 - i, example: { op: 1, f: 'read', message: `of ${code}` } }
   })
   expect(errorRow(record({ errors }))).toBe(
-    'A × 9 unknown, B × 8 unknown, C × 7 unknown, D × 6 unknown, and 1 more kind',
+    '9 operations got A (outcome unknown), 8 got B (outcome unknown), 7 got C (outcome unknown), 6 got D (outcome unknown), and 1 more kind of error',
   )
   expect(errorExample(record({ errors }))).toBe('for example read: of A')
   expect(errorRow(record({}))).toBeUndefined()

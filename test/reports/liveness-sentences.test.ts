@@ -12,7 +12,7 @@ const COMMON = { healedNs: 60e9, withinMs: 30_000 }
 const STEP = { do: 'restart', node: 'n2', reason: 'no <answer>', timeNs: 90e9 } as const
 
 it.each<[string, Liveness, string]>([
-  ['by itself', { ...COMMON, steps: [], backNs: 64.2e9 }, 'recovered by itself in 4.2 s'],
+  ['by itself', { ...COMMON, steps: [], backNs: 64.2e9 }, 'after the faults, the cluster recovered by itself in 4.2 s'],
   [
     'restarted',
     { ...COMMON, steps: [STEP], backNs: 95e9 },

@@ -15,8 +15,8 @@ const down = (fields, toMs = 7000) => [
   ...steady(1000, toMs, 'fail', fields),
   ...steady(toMs + 100, 8000, 'ok', fields),
 ]
-const SIX = 'from 1.0 s, no write succeeded for 6.0 to 6.3 s'
-const MAJORITY = '; a connected majority was reachable'
+const SIX = 'starting at 1.0 s, no write succeeded for an estimated 6.0 to 6.3 s'
+const MAJORITY = '; a connected majority of the servers was reachable'
 
 describe('the result’s line on outages', () => {
   it.each([
@@ -33,19 +33,19 @@ describe('the result’s line on outages', () => {
       'has no upper bound without a later success',
       steady(1000, 3000, 'fail'),
       undefined,
-      'from 1.0 s, no write succeeded for at least 2.0 s',
+      'starting at 1.0 s, no write succeeded for at least 2.0 s',
     ],
     [
       'names a topic beside the cluster',
       [...down({ f: 'send', key: 'k1' }), ...down({ f: 'send' }, 3000)],
       undefined,
-      'from 1.0 s, no write to k1 succeeded for 6.0 to 6.3 s (no write at all for 2.1 to 2.3 s)',
+      'starting at 1.0 s, no write to k1 succeeded for an estimated 6.0 to 6.3 s (no write at all for 2.1 to 2.3 s)',
     ],
     [
       'names a healthy node that served nothing',
       [...down({ node: 'n2' }), ...steady(0, 8000, 'ok'), ...steady(50, 8050, 'ok')],
       conditionsOf(),
-      'none was seen that affected the whole cluster|from 1.0 s, no write on n2 succeeded for 6.0 to 6.3 s; it was in a connected majority throughout',
+      'none was seen that affected the whole cluster|starting at 1.0 s, no write on n2 succeeded for an estimated 6.0 to 6.3 s; it was in a connected majority throughout',
     ],
   ])('%s', (_, requests, conditions, expected) => {
     const rows = outageRows(judge(scenario, timedHistory(requests), [], { conditions }))

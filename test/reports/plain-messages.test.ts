@@ -49,6 +49,6 @@ it('a run to which no checker applies says why', () =>
 it('the errors of a command client come with its own words', () => {
   const failed = { ...add(2), type: 'fail', error: { code: 'CLIENT', message: 'topology is closed' } } as const
   expect(report('plain-set', [add(1), failed, 'final', read(1)])).toContain(
-    'CLIENT × 1 fail (such as: topology is closed)',
+    '1 operation got CLIENT (failed, such as: topology is closed)',
   )
 })

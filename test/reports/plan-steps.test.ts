@@ -19,12 +19,16 @@ describe('the report of a run with a plan', () => {
   it('lists each step on the terminal with its times and its line, and does not count a wait for a role as lateness', () => {
     const text = terminal(planRun()).replace(/\s+/g, ' ')
     expect(text).toContain('3 nodes · plan failover · seed 7')
-    expect(text).toContain('3 faults, 2 heals and 1 trigger; began at most 40.0 ms late (failover.yaml:2)')
     expect(text).toContain(
-      '8.000 s 9.240 s 40.0 ms failover.yaml:2 kill leader (not old) (n2); waited 1.2 s for a node',
+      'injected 3 faults, healed 2 and waited for 1 event; steps began at most 40.0 ms late (failover.yaml:2)',
     )
-    expect(text).toContain('– 13.800 s – failover.yaml:4 trigger: a new leader (n3); the event was at 13.500 s')
-    expect(text).toContain('cut n1 -> n2; 25 flaps, 24 confirmed')
+    expect(text).toContain(
+      'at 9.240 s fault began: kill leader (not old) (n2), from failover.yaml:2; 40.0 ms late; waited 1.2 s for a node',
+    )
+    expect(text).toContain(
+      'at 13.800 s the plan saw the event it waited for: a new leader (n3), from failover.yaml:4; the event was at 13.500 s',
+    )
+    expect(text).toContain('cut n1 -> n2, from failover.yaml:4; 25 flaps, 24 confirmed')
   })
 
   it('names a step by its number if its plan has no file', () => {
@@ -32,7 +36,7 @@ describe('the report of a run with a plan', () => {
     const steps = record.steps.map((step) => ({ ...step, place: { ...step.place, file: 'inline plan' } }))
     const text = terminal({ record: { ...record, steps }, history }).replace(/\s+/g, ' ')
     expect(text).toContain('40.0 ms late (step 2 of the plan)')
-    expect(text).toContain('40.0 ms kill leader')
+    expect(text).toContain('kill leader (not old) (n2); 40.0 ms late')
   })
 
   it('lists each step on the page, and names each fault by what its step asked for', () => {
@@ -50,7 +54,7 @@ describe('the report of a run with a plan', () => {
     const lines = terminal(run).trimEnd().split('\n')
     expect(lines.length).toBeLessThanOrEqual(24)
     expect(lines.join('\n')).toMatch(
-      /20\.943 s +22\.443 s +1\.5 s +failover.yaml:2 pause one \(n3\)\n +and 1\u202f3\d\d more/,
+      /22\.443 s +fault began: pause one \(n3\), from failover.yaml:2; 1\.5 s late\n +and 1\u202f3\d\d more/,
     )
     const [open, folded] = section(run, 'plan').split('The first 1 000 steps')
     expect(open).toMatch(/700 × .* at worst 1\.5 s late pause one .* began 22\.443 s 1\.5 s late/)
@@ -119,6 +123,6 @@ it('shows no heal without its fault in a shortened table of steps', () => {
     planStep(1, 'inject', 'pause', [`n${fault}`], 2 * fault, 0, { fault }),
     planStep(1, 'heal', 'heal pause', [`n${fault}`], 2 * fault + 1, 10 * fault, { fault }),
   ])
-  const shown = stepLines(steps, 80, 6).flatMap((line) => /:1 (.*)/.exec(line)?.[1] ?? [])
-  expect(shown).toEqual(['pause (n3)', 'heal pause (n3)', 'pause (n4)', 'heal pause (n4)'])
+  const shown = stepLines(steps, 80, 5).flatMap((line) => /fault (.*), from/.exec(line)?.[1] ?? [])
+  expect(shown).toEqual(['began: pause (n3)', 'ended: pause (n3)', 'began: pause (n4)', 'ended: pause (n4)'])
 })

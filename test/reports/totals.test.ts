@@ -17,9 +17,9 @@ import { logHistory } from '../checkers/support/log-history.ts'
 import { versionedHistory } from '../checkers/support/register-history.ts'
 import { recordOf } from '../support/sample-run.ts'
 
-function judged(checker, history) {
+function judged(checker, history, more = {}) {
   const facts = { schema: LOG_SCHEMA, model: 'versioned-register', requestedFaults: [], expectsFinalPhase: true }
-  const results = compose([checker], history, facts)
+  const results = compose([checker], history, { ...facts, ...more })
   const base = recordOf({ history })
   const scenario = { ...base.scenario, system: 'kafka', workload: 'log', settings: { acks: '1' } }
   return { history, record: { ...base, scenario, results, verdict: overallVerdict(results) } }
@@ -47,12 +47,12 @@ describe('the totals', () => {
     [
       'a log that stays shorter',
       '0 send 4 @1;final;1 seek 0-2 1 4',
-      '4 records acknowledged, at least 1 lost (1 more not read at the end), none proved duplicated',
+      '4 records acknowledged, at least 1 lost (1 more not read at the end), duplicates neither proved nor ruled out',
     ],
     [
       'unfinished final polls',
       'final;1 seek 0-1 1',
-      '3 records acknowledged, none proved lost (2 not read at the end), none proved duplicated',
+      '3 records acknowledged, losses neither proved nor ruled out (2 not read at the end), duplicates neither proved nor ruled out',
     ],
   ])('count %s', (_, rest, text) => {
     expect(textOf(logRun(rest))).toBe(`${text}; stale reads not checked`)
@@ -60,9 +60,9 @@ describe('the totals', () => {
 
   it.each([
     ['F', '|-r3@7-|', '0 lost, 0 read stale'],
-    ['F', '|-r1@5-|', 'at least 2 lost, none proved read stale'],
+    ['F', '|-r1@5-|', 'at least 2 lost, stale reads neither proved nor ruled out'],
     ['F', '|-r2@6-| |-r1@5-|', 'at least 1 lost, at least 1 read stale'],
-    ['B', '|-r1@5-| |-r3@7-|', 'none proved lost, at least 2 read stale'],
+    ['B', '|-r1@5-| |-r3@7-|', 'losses neither proved nor ruled out, at least 2 read stale'],
     ['B', '|-w4@6-| |-w5@7-|', 'at least 2 lost'],
     ['B', '|-w4@6-| |-w5@8-| |-r5@8-|', 'at least 1 lost'],
     ['B', '|-w4@6-| |-r3@7-|', 'at least 1 lost'],
@@ -76,11 +76,24 @@ describe('the totals', () => {
     expect(textOf(judged('acknowledged-writes', history))).toContain('at least 2 lost')
   })
 
+  it.each([
+    [true, 'at least 3 lost'],
+    [false, 'at least 1 lost'],
+  ])('count revisions that another key got again, if all keys share one log (%s)', (hasOneLog, text) => {
+    const ops = ['a1', 'a2', 'a3', 'b1', 'b2', 'a3', 'b4'].flatMap(([key, revision], value) => [
+      { process: 0, type: 'invoke', f: 'write', key, value },
+      { process: 0, type: 'ok', f: 'write', key, value: [Number(revision), value] },
+    ])
+    expect(textOf(judged('acknowledged-writes', historyFrom(ops), { hasOneLog }))).toContain(text)
+  })
+
   it('do not rule out a loss beside a violation that has no closer name', () => {
     const { record } = judged('acknowledged-writes', versionedHistory('A: |-w1@5-| |-r1@5-|'))
     const other = { checker: 'linearizability', anomalies: [{ name: 'nonlinearizable' }], stats: {} }
     const results = [...record.results, other]
-    expect(textOf({ record: { ...record, verdict: 'invalid', results } })).toContain('none proved lost')
+    expect(textOf({ record: { ...record, verdict: 'invalid', results } })).toContain(
+      'losses neither proved nor ruled out',
+    )
   })
 
   it.each([

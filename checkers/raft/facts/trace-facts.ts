@@ -117,7 +117,7 @@ export function acknowledgedTo(
     record === undefined ? [] : [inTrace(record, `${record.message.from} has ${record.message.index}`)],
   )
   return missing.length > 0
-    ? refuted(`${missing.join(' and ')} never confirmed index ${index} to the leader ${leader}`, proofs)
+    ? refuted(`${missing.join(' and ')} never confirmed log entry ${index} to the leader ${leader}`, proofs)
     : proved(`${leader} knew in term ${term} that ${followers.join(' and ')} have index ${index}`, proofs)
 }
 

@@ -77,7 +77,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
       // A simulated scenario needs no progress line, because it ends at once and the result table follows.
       if (prepared.length > 1 && form.attempts.plan.seed === undefined)
         printMessage(
-          `${forms.length}/${prepared.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).text}`,
+          `${forms.length}/${prepared.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).phrase}`,
         )
     }
   } finally {

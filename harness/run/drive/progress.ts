@@ -1,7 +1,9 @@
 /** Tracks the status that the user sees during a run. It counts ops as they are recorded, in constant time per op. */
+
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
+import { withPlainFaults } from '../../core/plain-words.ts'
 
 export type RunStatus = {
   readonly phase: RunPhase | 'starting' | 'checking'
@@ -85,7 +87,7 @@ export function statusText(status: RunStatus): string {
   const { phase, timeNs, mainNs, ok, fail, info, inForce, doing, waitsFor, isViolated } = status
   if (phase === 'starting' || phase === 'checking') return phase
   const left = phase === 'main' && Number.isFinite(mainNs) ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
-  const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
+  const faults = inForce.length === 0 ? '' : ` · in force: ${withPlainFaults(inForce.join(', '))}`
   const activity = waitsFor === undefined ? doing : `waiting for ${waitsFor}`
   const seen = isViolated ? VIOLATION_SEEN : ''
   return `${phase} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`

@@ -122,8 +122,8 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
   })
 
   it.each([
-    ['no', 'violated 1/1', 1],
-    ['yes', 'held 1/1', 0],
+    ['no', 'guarantee violated', 1],
+    ['yes', 'guarantee held', 0],
   ])('runs a user-defined directed scenario on the example store with QUORUM=%s', async (quorum, outcome, exit) => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'shop.ts'), SHOP.replace('QUORUM', `QUORUM: '${quorum}'`))

@@ -69,6 +69,6 @@ describeWithEngine('a failover', () => {
     expect(await ordeal(['images', 'build', 'zookeeper:3.9.3'])).toMatchObject({ exitCode: 0 })
     const args = 'guarantees lagging-node-leads --system zookeeper --version 3.9.3'.split(' ')
     const ended = await ordeal(args, { cwd: temporaryFolder() })
-    expect(ended).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/VIOLATED 1\/1.*stale-read/s) })
+    expect(ended).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/guarantee violated.*stale-read/s) })
   })
 })

@@ -73,7 +73,7 @@ describe('ordeal run --confirm', () => {
     const out = temporaryFolder()
     const { exitCode, stdout } = await ordealHere([...STALE, '--seed', '1', '--confirm', '2', '--out', out])
     expect(exitCode).toBe(1)
-    expect(stdout).toMatch(/ {2}recheck {4}an independent checker finds no valid order for/)
+    expect(stdout).toMatch(/ {2}recheck {4}an independent checker confirms the violation in/)
     expect(stdout).toContain('re-runs    1 of 1, same anomaly (stale-read): the same history byte for byte')
     const folder = realpathSync(join(out, 'latest'))
     expect(stdout).toContain(`bundle     ${folder}.tar.gz`)

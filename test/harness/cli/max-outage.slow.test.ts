@@ -19,9 +19,9 @@ describe('an outage of 55 s beside a connected majority', () => {
     const ended = await deaf()
     expect(ended.record.verdict).toBe('valid')
     expect(terminal(ended)).toMatch(
-      /outage warning: from 3\.\d s, no \w+ succeeded for 5[34]\.\d to 5[56]\.\d s.*throughout/,
+      /outage warning: starting at 3\.\d s, no \w+ succeeded for an estimated 5[34]\.\d to 5[56]\.\d s.*throughout/,
     )
-    expect(terminal(ended)).not.toMatch(/planned|on time/)
+    expect(terminal(ended)).not.toMatch(/fault began|on time/)
     expect(page(ended)).toMatch(/load-end" d="M(9\d\d|1000)\b.*end of the load/s)
     expect(page(ended)).toMatch(
       /Warning, a long outage.*partition leader.*<svg class="service".*class="fail" d="M\d\d 91h8\d\d.*class="guarantees"/s,
@@ -58,8 +58,12 @@ describe('an outage of 55 s beside a connected majority', () => {
 
 describe('--max-outage', () => {
   it.each([
-    ['a leader that steps down', { settings: {}, nemesis: [{ ...DEAF, for: '12s' }] }, /outage from/],
-    ['a dead majority', { nemesis: [{ at: '1s', kill: 'majority', for: '12s' }] }, /outage from .* for 1\d\.\d to/],
+    ['a leader that steps down', { settings: {}, nemesis: [{ ...DEAF, for: '12s' }] }, /outage starting at/],
+    [
+      'a dead majority',
+      { nemesis: [{ at: '1s', kill: 'majority', for: '12s' }] },
+      /outage starting at .* for an estimated 1\d\.\d to/,
+    ],
   ])('passes %s', async (_, options, text) => {
     const ended = await deaf({ ...options, maxOutage: '5s' })
     expect(ended.record.results.find(({ checker }) => checker === 'availability').verdict).toBe('valid')

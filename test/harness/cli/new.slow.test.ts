@@ -50,7 +50,7 @@ describe('ordeal new', () => {
     for (const { code } of written) {
       const [line] = /npx ordeal (run|guarantees) .*--system raft-kv.*/.exec(code) ?? []
       if (line !== undefined)
-        expect(typeLine(line.replace('--time 10s', '--time 2s --rate 200'), folder)).toMatch(/VALID|held 1\/1/)
+        expect(typeLine(line.replace('--time 10s', '--time 2s --rate 200'), folder)).toMatch(/VALID|guarantee held/)
     }
   }, 180_000)
 

@@ -12,7 +12,7 @@ describe('a directed scenario from a user’s file', () => {
   beforeAll(async () => {
     await ordeal(['new', 'scenario', 'mine'], { cwd: folder })
     const result = await ordeal(['guarantees', './mine.ts:kill', '--system', 'raft-kv', '--seed', '5'], { cwd: folder })
-    expect([result.exitCode, result.stdout], result.stderr).toEqual([0, expect.stringContaining('held 1/1')])
+    expect([result.exitCode, result.stdout], result.stderr).toEqual([0, expect.stringContaining('guarantee held')])
     attempt = join('runs/mine-kill', readdirSync(join(folder, 'runs/mine-kill'))[0] ?? '')
     rmSync(join(folder, 'mine.ts'))
   }, 60_000)
@@ -20,7 +20,9 @@ describe('a directed scenario from a user’s file', () => {
   it('also runs in worker threads', async () => {
     await ordeal(['new', 'scenario', 'many'], { cwd: folder })
     const args = ['guarantees', './many.ts', '--system', 'raft-kv', '--repeat', '200']
-    expect((await ordeal(args, { cwd: folder })).stdout).toContain('(first try 200) · held 200/200')
+    expect((await ordeal(args, { cwd: folder })).stdout).toMatch(
+      /guarantee held in 200 of 200 attempts(?!.*first try)/s,
+    )
   })
 
   it('catches a leader that acknowledges a write before it is replicated, as `ordeal new` writes it', async () => {
@@ -36,7 +38,7 @@ describe('a directed scenario from a user’s file', () => {
       '5',
     ]
     const { exitCode, stdout } = await ordeal([...args, '--seed', '1'], { cwd: folder })
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('reached 5/5 (first try 5) · VIOLATED 5/5')])
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('guarantee violated in 5 of 5 attempts')])
   })
 
   it('is checked with the copy that the attempt stored, after the original file is deleted', async () => {

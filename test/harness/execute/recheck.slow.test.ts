@@ -18,7 +18,7 @@ function expectRecheckIn(out) {
     expect.objectContaining({ checker: 'linearizability', opinion: 'agrees' }),
   )
   const page = readFileSync(join(out, files[0], '..', 'report.html'), 'utf8')
-  expect(page).toContain('an independent checker finds no valid order')
+  expect(page).toContain('an independent checker confirms the violation')
 }
 
 describe('the record and the report of an invalid run include a recheck', () => {

@@ -34,10 +34,10 @@ const outcomes = ({ record }) => [record.verdict, ...record.riskTrials.rows.map(
 const textOf = ({ record, history }) => textReport(record, history, { colour: false }).replace(/\s+/g, ' ')
 
 describe('--nemesis risks', () => {
-  it('blames only the setting that does the damage, and shows the table', async () => {
+  it('blames only the setting that does the damage, and names the damage of each', async () => {
     const finished = await tried()
     expect(outcomes(finished)).toEqual(['invalid', 'not exposed', 'exposed'])
-    expect(textOf(finished)).toContain('pre-vote=off none in this run; still a risk pre-vote=on')
+    expect(textOf(finished)).toContain('pre-vote=off: none in this run; still a risk. The safe value is pre-vote=on')
     expect(readFileSync(join(finished.directory, 'report.html'), 'utf8')).toContain('--nemesis risks:safe')
   })
 
@@ -49,7 +49,7 @@ describe('--nemesis risks', () => {
 
   it('is valid with the safe values', async () => {
     const finished = await tried({ nemesis: 'risks:safe' })
-    expect(textOf(finished)).toContain('reads=linearizable none')
+    expect(textOf(finished)).toContain('reads=linearizable: none')
     expect(outcomes(finished)).toEqual(['valid', 'valid', 'valid'])
   })
 

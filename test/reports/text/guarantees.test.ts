@@ -54,7 +54,8 @@ describe('the terminal report of a directed scenario', () => {
   it('counts each attempt by its last try, and says how many reached the situation on the first try', () => {
     const shown = text(tries(HELD), tries(MISSED, HELD), tries(MISSED, MISSED))
     expect(shown).toContain('sample:small  etcd 3.7.3, 3 nodes')
-    expect(shown).toContain('reached 2/3 (first try 1) · held 2/3 · median 3.5 s')
+    expect(shown).toContain('situation reached in 2 of 3 attempts · median time 3.5 s')
+    expect(shown).toContain('2 of 3 attempts reached the situation to test, 1 at the first try.')
   })
 
   it('says why tries were repeated, and counts reasons that differ only in their numbers together', () => {
@@ -67,9 +68,9 @@ describe('the terminal report of a directed scenario', () => {
 
   it('counts an invalid attempt as violated only if it reached the situation', () => {
     expect(text(tries(VIOLATED), tries({ ...MISSED, verdict: 'invalid' }))).toMatch(
-      /reached 1\/2 .* VIOLATED 1\/2 .*\n {2}In 1 attempt that did not reach the situation, a checker found a violation/,
+      /violated in 1 of 2 attempts .*\n {2}1 of 2 attempts reached .*\n {2}In 1 attempt that did not reach the situation, a checker found a violation/,
     )
-    expect(text(tries(HELD), tries({ ...MISSED, verdict: 'invalid' }))).toMatch(/reached 1\/2 .* INVALID 1\/2 /)
+    expect(text(tries(HELD), tries({ ...MISSED, verdict: 'invalid' }))).toMatch(/invalid in 1 of 2 attempts/)
   })
 
   it('prints a proved fact on one line, with the location of its first proof', () => {
@@ -78,7 +79,7 @@ describe('the terminal report of a directed scenario', () => {
 
   it('shows the failed attempt instead of the last one, with the file, offset and op of its evidence', () => {
     const shown = text(tries(VIOLATED), tries(HELD))
-    expect(shown).toContain('VIOLATED 1/2')
+    expect(shown).toContain('guarantee violated in 1 of 2 attempts')
     expect(shown).toContain('✗ refuted kept: kept is refuted\n      n2 0.wal:4096: entry (3, 17)\n      op 7: a read')
   })
 
@@ -86,13 +87,13 @@ describe('the terminal report of a directed scenario', () => {
     const anomalies = [{ name: 'stale-read', sentence: 'process 3 read 1 after 2', ops: [1] }]
     const results = [{ checker: 'linearizability', verdict: 'invalid' as const, anomalies, stats: {} }]
     const shown = text(tries({ ...HELD, verdict: 'invalid', results }))
-    expect(shown).toContain('VIOLATED 1/1')
+    expect(shown).toContain('guarantee violated ·')
     expect(shown).toContain("✗ clients' history, linearizability: invalid\n      stale-read: process 3 read 1 after 2")
   })
 
   it('prints why a script stopped early, with terminal escape codes removed', () => {
     const shown = text(tries(MISSED))
-    expect(shown).toContain('reached 0/1 (first try 0) · held 0/1')
+    expect(shown).toContain('situation reached in 0 of 1 attempts')
     expect(shown).toMatch(/stopped {2}no.* leader/)
     expect(shown).not.toContain('\u001b')
   })
@@ -110,7 +111,7 @@ describe('the terminal report of a directed scenario', () => {
     const shown = { record: VIOLATED, folder: 'runs/sample/8-try2' }
     const text = formText({ plan: { ...plan, system: 'raft-kv', seed: 7 }, results: [held, violated], shown }, false)
     expect(text).toContain('sample:small  raft-kv, 3 nodes, seeds from 7')
-    expect(text).toContain('reached 2/2 (first try 1) · VIOLATED 1/2 · median 5.0 s simulated')
+    expect(text).toContain('violated in 1 of 2 attempts · median time 5.0 s simulated\n  2 of 2 attempts reached')
     expect(text).toContain('report   runs/sample/8-try2/report.html')
   })
 })

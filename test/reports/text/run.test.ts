@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { BUILT_IN_CHECKERS } from '../../../checkers/index.ts'
+import { withPlainFaults, withPlainNotation } from '../../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { subjectsOf } from '../../../reports/check-subjects.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { expectGolden } from '../../support/golden.ts'
 import { hostileRun } from '../../support/sample-hostile.ts'
@@ -48,6 +51,20 @@ describe('the short report on a terminal', () => {
   })
 })
 
+describe('the words of the terminal', () => {
+  it('say what each built-in checker examines, and keep the name of any other', () => {
+    const names = [...BUILT_IN_CHECKERS.map(({ name }) => name), 'mine']
+    expect(names.filter((name) => subjectsOf([name]).includes(name))).toEqual(['mine'])
+  })
+
+  it('spell out log entries, times before the run and faults of wall clocks', () => {
+    expect(withPlainNotation('n1 lost the entry (1, 3) at 0.25 s before the run began')).toBe(
+      'n1 lost the entry at log index 3 (term 1) at cluster start-up, 0.25 s before the run began',
+    )
+    expect(withPlainFaults('wall-jump n1, clock-jump n2')).toBe('wall-clock jump n1, clock-jump n2')
+  })
+})
+
 describe('the verbose report on a terminal', () => {
   it.each(RUNS)('matches the golden file for the %s sample run', (name, run) => {
     const { record, history } = run()
@@ -68,7 +85,7 @@ describe('the verbose report on a terminal', () => {
       'An acknowledged write was lost',
       'what',
       'why',
-      'write 951 → [812, 951]',
+      'write 951 → ok (revision 812)',
       'report.html',
       'run again',
     ].map((part) => text.indexOf(part))

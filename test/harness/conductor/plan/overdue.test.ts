@@ -70,5 +70,5 @@ describe('a step that is reached after its event', () => {
 
 it('the table of steps says when a slow fault was in force', async () => {
   const { steps } = await staged([{ at: '2s', kill: 'n1' }], { takesMs: { kill: 9000 } })
-  expect(stepLines(steps, 200, 5).join()).toContain('kill n1; took until 11.000 s')
+  expect(stepLines(steps, 200, 5).join()).toMatch(/kill n1.*; took until 11\.000 s/)
 })

@@ -41,7 +41,7 @@ describe('a directed scenario catches a planted bug and names the affected log e
     const out = temporaryFolder()
     const args = ['guarantees', scenario, '--system', 'raft-kv', '--set', `bug=${bug}`, '--seed', '1', '--out', out]
     const { exitCode, stdout } = await ordealHere(args)
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('VIOLATED 1/1')])
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('guarantee violated')])
     const record = JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8'))
     expect(record.outcome).toBe('violated')
     const fact = record.facts.find((each: { name: string }) => each.name === name)
@@ -101,7 +101,7 @@ describe('ordeal guarantees on a simulated system', () => {
     const out = temporaryFolder()
     const finished = await ordealHere(['guarantees', SMALL, '--system', 'raft-kv', '--seed', '7', '--out', out])
     expect([finished.exitCode, finished.stdout]).toEqual([0, expect.stringContaining('raft-kv, 3 nodes, seed 7')])
-    expect(finished.stdout).toContain('reached 1/1 (first try 1) · held 1/1')
+    expect(finished.stdout).toContain('guarantee held')
     const folder = join(out, 'latest')
     const record = readFileSync(join(folder, 'record.json'), 'utf8')
     const checked = await ordealHere(['check', folder, '--json'])

@@ -20,7 +20,7 @@ describe('the page of the guarantees', () => {
     expect([...page.matchAll(/<h2 [^>]*>(.*?)<\/h2>/g)].map(([, title]) => title.slice(0, 32))).toEqual([
       'A committed entry survives its l',
       'An entry that was not committed ',
-      'Figure 8: why a new leader commi',
+      'An earlier leader’s entry is saf',
     ])
     expect(page).toMatch(/id="not-committed".*may still be committed.*id="rolled-back-case"/s)
   })
@@ -69,20 +69,20 @@ describe('the page of the guarantees', () => {
 describe('the terminal table of the guarantees', () => {
   it('puts each form under its guarantee, with a sentence on its situation or on what was found', () => {
     expect(formsTable([HELD[4], ...BROKEN], false).split('\n')).toEqual([
-      'Totals: 7 writes acknowledged, at least 1 lost, none proved read stale;',
-      '  duplicates not checked.',
+      'Totals: 7 writes acknowledged, at least 1 lost, stale reads neither proved nor',
+      '  ruled out; duplicates not checked.',
       '',
       'A committed entry survives its leader’s crash',
-      expect.stringMatching(/^✗ violated 1\/1 {2}leader-crash-after-commit:full /),
+      expect.stringMatching(/^✗ guarantee violated {2}leader-crash-after-commit:full /),
       expect.stringMatching(/^ {2}n\d voted for n\d, whose log was behind its own\.$/),
       '',
       'An entry that was not committed is rolled back, or committed later by a new',
       'leader',
-      expect.stringMatching(/^✓ held 1\/1 +minority-write-rolled-back:server-answers /),
+      expect.stringMatching(/^✓ guarantee held +minority-write-rolled-back:server-answers /),
       '  The leader answers with an error and crashes; its successor lacks the entry.',
       '',
     ])
-    expect(formsTable([HELD[4], ...on('other', BROKEN)], false)).toContain('✗ violated 1/1  other    leader')
+    expect(formsTable([HELD[4], ...on('other', BROKEN)], false)).toContain('✗ guarantee violated  other    leader')
   })
 })
 

@@ -1,0 +1,34 @@
+/** Says in plain words what the checkers examine. Their names are in the verbose report, on the page and in the record. */
+
+const SUBJECTS = new Map(
+  Object.entries({
+    linearizability: 'consistency (linearizability)',
+    'settled-linearizability': 'consistency with the servers’ logs',
+    'acknowledged-writes': 'visibility of acknowledged writes',
+    'durable-writes': 'durability of writes',
+    'set-full': 'the sets’ contents',
+    'total-queue': 'message delivery',
+    'queue-order': 'message order',
+    pubsub: 'delivery to subscribers',
+    eventually: 'the effects of accepted inputs',
+    delivery: 'message delivery',
+    leadership: 'leader election',
+    'lease-expiry': 'expiry of leases',
+    log: 'the records that consumers read',
+    watch: 'the events that watchers got',
+    isolation: 'transaction isolation',
+    stats: 'the amount of testing',
+    'raft-log': 'the servers’ Raft logs',
+    'state-hash': 'the servers’ final state',
+    'broker-logs': 'the brokers’ data files',
+    availability: 'the length of outages',
+    producer: 'your producer’s messages',
+  }),
+)
+
+/** The checker of a plugin keeps its name. Two checks of linearizability with the same result read as one. */
+export function subjectsOf(checkers: readonly string[]): readonly string[] {
+  return checkers
+    .filter((name) => name !== 'settled-linearizability' || !checkers.includes('linearizability'))
+    .map((name) => SUBJECTS.get(name) ?? name)
+}
