@@ -33,7 +33,7 @@ export const leaderCrashAfterCommit: DirectedScenario = {
       name: 'small',
       nodes: 3,
       by: 'messages',
-      summary: 'the leader crashes after it commits a write, before any follower learns that',
+      summary: 'the leader crashes after its commit, of which no follower has heard',
     },
     {
       name: 'full',
