@@ -91,6 +91,8 @@ export interface AsyncCluster {
    * The record keeps them, because the system under test is not to blame for these events.
    */
   limitsReached?(): readonly string[]
+  /** Returns how many bytes each server has logged so far. It is absent if the logs have no limit. */
+  loggedBytes?(): readonly number[]
   /** Returns a sentence for each node whose clock helper has failed. Such a run is not valid. It is absent without clock faults. */
   clockDoubts?(): Promise<readonly string[]>
   /** Returns what each power loss has dropped so far, oldest first. It is absent if the nodes cannot lose power. */

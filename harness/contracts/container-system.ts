@@ -49,6 +49,8 @@ export type ClusterLayout<Node = NodeAddress> = {
    * absent for a new cluster.
    */
   readonly joins?: readonly string[]
+  /** True in a long run whose plans wait for no log line. A talkative server should then log less, or it will reach `--node-log`. */
+  readonly wantsBriefLogs?: boolean
 }
 
 /**

@@ -25,7 +25,7 @@ import { RunStore } from '../run/store/store.ts'
 import { awaitFirstHolder, withHolders } from '../runtime/holders/with-holders.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { drawnFamilies } from '../scenario/check-scenario.ts'
-import { longRunWarnings, retirementOf } from '../scenario/long-run.ts'
+import { allowsBriefLogs, longRunWarnings, retirementOf } from '../scenario/long-run.ts'
 import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
 import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
@@ -110,7 +110,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const room = new Room({ ...given, workload }, out)
   for (const line of [...longRunWarnings(given, families), ...room.forecast()]) sayOnce(progress, line)
   const ports = portsNeeded({ families, plans: rehearsed })
-  const needs = { functions: Object.keys(workload.schema), queues: workload.queues, families, ports }
+  const wantsBriefLogs = allowsBriefLogs(given.scenario.timeMs, rehearsed.triggers)
+  const needs = { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
   const servers = await prepareCluster(system, given.scenario, needs, progress)
   const prepared = { ...given, workload, scenario: servers.spec }
   const faults = chooseFaults(prepared, rehearsed, servers.refusals)
@@ -130,6 +131,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
     } else {
       const clientCheck = await beginClientCheck(system, run, progress.onMessage)
       cluster = await servers.start(directory, portsNeeded(run))
+      room.watchLogs(cluster)
       await requireMishapsPossible(cluster, rehearsed)
       const clients = new ClientObserver(run)
       cluster = run.scenario.producers ? await withProducers(cluster, system, run, clients) : clients.observe(cluster)

@@ -7,8 +7,10 @@ import { totalmem } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { bytes as sizeText } from '../../reports/disk-sentences.ts'
 import type { Budget } from '../contracts/checker.ts'
+import type { AsyncCluster } from '../contracts/cluster.ts'
 import { defaultsOfLength } from '../contracts/options.ts'
 import type { WorkloadCost } from '../contracts/workload.ts'
+import { formatBytes, LIMIT_OPTIONS, limitsInForce } from '../core/node-limits.ts'
 import { EVENTS_MAX } from '../core/raft/evidence.ts'
 import type { Cut } from '../run/drive/early-end.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
@@ -34,6 +36,8 @@ const HEAP_OF_CODE = 12e6
 const USABLE = 0.9
 /** V8 also gives up if several slow collections in a row leave the heap fuller than this. */
 const USABLE_FOR_LONG = 0.8
+/** The rest of a node's log is kept for the healing and the final reads. */
+const USABLE_OF_LOG = 0.9
 const SEARCH_SHARE = 0.05
 const LOOK_EVERY_BYTES = 2 ** 16
 /** A suggested length is this share of the longest that seems to fit. */
@@ -53,6 +57,7 @@ export class Room {
   #baseBytes = Infinity
   #lookAtBytes = 0
   #collectAtBytes = 0
+  #loggedBytes: AsyncCluster['loggedBytes']
 
   constructor(run: Run, out: string) {
     this.#run = run
@@ -90,12 +95,17 @@ export class Room {
     ]
   }
 
+  /** From now on, the real size of the servers' logs counts too. */
+  watchLogs({ loggedBytes }: AsyncCluster): void {
+    this.#loggedBytes = loggedBytes
+  }
+
   /** Says why the main phase must end at this size, if it must. It is cheap enough to be called for every op. */
   cutAt(size: Size): Cut | undefined {
     if (size.bytes < this.#lookAtBytes) return undefined
     this.#lookAtBytes = size.bytes + LOOK_EVERY_BYTES
     const free = freeBytes(this.#out)
-    let shortage = this.#shortage(this.#needs(size, 0), free)
+    let shortage = this.#shortage(this.#needs(size, 0), free) ?? this.#fullLog(size)
     // The heap may be full of garbage. Collecting it stalls the clients, so that is done only as the history grows.
     if (!shortage && size.bytes >= this.#collectAtBytes && this.#shortage(this.#needs(size, heapUsed()), free)) {
       this.#collectAtBytes = 1.03 * size.bytes
@@ -118,6 +128,18 @@ export class Room {
   /** The copies of the nodes' Raft logs can be three times as large as the history, until the nodes compact them. */
   holdsRaftLogs(bytes: number): boolean {
     return freeBytes(this.#out) > bytes + Math.min(2 * bytes, 500e6) + reportBytes(bytes)
+  }
+
+  /** A log that reaches its limit would end the run without a verdict. One that seems to last to the end is left alone. */
+  #fullLog({ timeMs }: Size): Shortage | undefined {
+    const { scenario } = this.#run
+    const { logBytes } = limitsInForce(scenario.limits)
+    const share = Math.max(0, ...(this.#loggedBytes?.() ?? [])) / logBytes
+    if (share <= Math.max(USABLE_OF_LOG, timeMs / scenario.timeMs)) return undefined
+    return {
+      what: `the log of a node has almost reached its limit of ${formatBytes(logBytes)}`,
+      remedy: `a larger ${LIMIT_OPTIONS.logBytes}`,
+    }
   }
 
   #simulatorFactor(operations: number): number {
@@ -144,7 +166,8 @@ export class Room {
     const held = Math.max(Math.min(bytes + final, LONG_BYTES), share * (bytes + final))
     const events = isReal && system.raftLog ? Math.min(EVENTS_MAX, operations * scenario.nodes) : 0
     const checks = HEAP_OF_CODE + checkFactor * held + HEAP_PER_LOG_EVENT * events + COLUMN_BYTES.inHeap * operations
-    const serverLogs = isReal ? Math.min(bytes, 200e6) : 0
+    const logged = this.#loggedBytes?.().reduce((sum, each) => sum + each, 0) ?? 0
+    const serverLogs = isReal ? Math.max(logged, Math.min(bytes, 200e6)) : 0
     const whileRunning = (heap * (1 + final / Math.max(1, bytes))) / USABLE_FOR_LONG
     const peak = Math.max(whileRunning, (Math.min(heap, this.#baseBytes) + checks) / USABLE)
     return {

@@ -41,7 +41,8 @@ type RuntimeOptions = {
 /** The parts of a scenario that determine how its real cluster is started. */
 export type ClusterSpec = ImageChoices &
   Pick<Scenario, 'nodes' | 'roles' | 'settings' | 'configuration' | 'limits' | 'attached'> &
-  Partial<Pick<Scenario, 'seed'>>
+  Partial<Pick<Scenario, 'seed'>> &
+  Pick<ClusterOptions, 'wantsBriefLogs'>
 
 /**
  * Removes what crashed runs left in the engine. Call it before a run writes anything, because those leftovers may be
@@ -138,7 +139,7 @@ export async function startServers(
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
   noteSecrets(process.env)
-  const { nodes, roles, settings, version, limits, attached, seed = 0 } = spec
+  const { nodes, roles, settings, version, limits, attached, seed = 0, wantsBriefLogs } = spec
   const called = nodesWithClients(nodeNames(nodes), roles ?? given.roles)
   const ready = acceptingFollowers(given.ready.bind(given), called.length, onMessage)
   // Override `ready` only on the plain objects from `defineSystem`. Spreading a plugin's class instance would lose its methods.
@@ -169,7 +170,8 @@ export async function startServers(
   const { pins: _, isBuildable, ...chosen } = images
   const docker = await import('./docker/cluster.ts')
   try {
-    return await docker.startCluster(system, { ...common, nodes, ...(limits && { limits }), ...chosen, ports })
+    const sizes = { nodes, ...(limits && { limits }), ...(wantsBriefLogs && { wantsBriefLogs }) }
+    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports })
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
     const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`

@@ -1,10 +1,11 @@
-/** Decides whether a run is long enough to retire its queues, and warns of what a long run cannot do. */
+/** Decides whether a run is long enough to retire its queues or to log less, and warns of what a long run cannot do. */
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
 import { EVENTS_MAX } from '../core/raft/evidence.ts'
 import type { Retirement } from '../core/retirement.ts'
 import { FINAL_READS } from '../workloads/retiring.ts'
+import type { Rehearsed } from './check-plans.ts'
 import type { ResolvedScenario } from './parts.ts'
 
 const OPERATIONS_PER_GENERATION = 200_000
@@ -13,6 +14,12 @@ const SHORTEST_MS = 120_000
 /** With windows, two minutes have more messages than a check can hold at once. */
 const SHORTEST_MS_WITH_WINDOWS = 15_000
 const GENERATIONS_MAX = 500
+const FULL_LOGS_MS_MAX = 30 * 60_000
+
+/** A plan may wait for any line of a log, so its servers must print them all. */
+export function allowsBriefLogs(timeMs: number, triggers: Rehearsed['triggers']): boolean {
+  return timeMs > FULL_LOGS_MS_MAX && !triggers.some(({ on }) => on === 'log')
+}
 
 /** `faults` are the families that the run injects. Throws UsageError NOT_TOGETHER if the run cannot obey `--retire-after`. */
 export function retirementOf(run: ResolvedScenario, faults: readonly FaultFamily[]): Retirement | undefined {

@@ -11,7 +11,7 @@ import type { Refusal } from '../../harness/contracts/system-facts.ts'
 import { UsageError } from '../../harness/core/errors.ts'
 import { withUsers } from '../config-rules.ts'
 import { isBefore } from '../version-order.ts'
-import { SIMPLE_LOGGER, START } from './start.ts'
+import { quietLoggers, simpleLogger, startScript } from './start.ts'
 import { usersProperties } from './topic-settings.ts'
 
 export const CLIENT_PORT = 9092
@@ -30,16 +30,16 @@ const JVM: readonly string[] = [
   '-XX:+ExitOnOutOfMemoryError',
   '-XX:TieredStopAtLevel=1',
   '-Xshare:auto',
-  ...SIMPLE_LOGGER,
 ]
 
 export function container(layout: ClusterLayout, node: NodeAddress): ContainerSpec {
   const heap = setting(layout.settings, 'heap')
+  const quiet = quietLoggers(layout.wantsBriefLogs)
   return {
-    command: ['sh', '-c', START, 'sh', clusterId(layout.run), String(nodeId(layout.nodes, node)), DATA],
+    command: ['sh', '-c', startScript(quiet), 'sh', clusterId(layout.run), String(nodeId(layout.nodes, node)), DATA],
     environment: {
       PROPERTIES: propertiesText(properties(layout, node)),
-      JVM: [`-Xms${heap}`, `-Xmx${heap}`, ...JVM].join(' '),
+      JVM: [`-Xms${heap}`, `-Xmx${heap}`, ...JVM, ...simpleLogger(quiet)].join(' '),
       ...featuresOf(layout),
     },
     dataPaths: [DATA],

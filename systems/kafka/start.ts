@@ -7,37 +7,56 @@
 const LIBS = '/opt/kafka/libs'
 
 /** Kafka would log 300 lines of configuration five times at each start. The run's record already holds the settings. */
-const QUIET_LOGGERS = ['org.apache.kafka.common.config.AbstractConfig', 'kafka.server.KafkaConfig']
+const CONFIG_LOGGERS = ['org.apache.kafka.common.config.AbstractConfig', 'kafka.server.KafkaConfig']
+/**
+ * These print lines for every topic at each failover, and the controller prints all earlier changes again at each start. Under the
+ * default faults they write nine tenths of a log that grows by 200 MB an hour with 36 topics, and a night has 288 topics.
+ */
+const PARTITION_LOGGERS = [
+  'org.apache.kafka.controller',
+  'org.apache.kafka.storage',
+  'state.change.logger',
+  'kafka.cluster',
+  'kafka.log',
+  'kafka.server.ReplicaFetcherManager',
+  'kafka.server.ReplicaFetcherThread',
+]
 const PATTERN = '[%d] %p %m (%c)%n'
 
+/** Returns the loggers that print only warnings and errors. */
+export function quietLoggers(wantsBriefLogs = false): readonly string[] {
+  return wantsBriefLogs ? [...CONFIG_LOGGERS, ...PARTITION_LOGGERS] : CONFIG_LOGGERS
+}
+
 /** Ordeal's own image logs through slf4j-simple, which system properties configure. */
-export const SIMPLE_LOGGER: readonly string[] = [
-  'defaultLogLevel=info',
-  'showDateTime=true',
-  // By default, log lines show only the time since the JVM started, which makes clock skew hard to see.
-  'dateTimeFormat=yyyy-MM-dd_HH:mm:ss.SSS',
-  'logFile=System.out',
-  ...QUIET_LOGGERS.map((logger) => `log.${logger}=warn`),
-].map((property) => `-Dorg.slf4j.simpleLogger.${property}`)
+export const simpleLogger = (quiet: readonly string[]): readonly string[] =>
+  [
+    'defaultLogLevel=info',
+    'showDateTime=true',
+    // By default, log lines show only the time since the JVM started, which makes clock skew hard to see.
+    'dateTimeFormat=yyyy-MM-dd_HH:mm:ss.SSS',
+    'logFile=System.out',
+    ...quiet.map((logger) => `log.${logger}=warn`),
+  ].map((property) => `-Dorg.slf4j.simpleLogger.${property}`)
 
 /** The releases of Kafka 3 log through reload4j. */
-const LOG4J = [
+const log4j = (quiet: readonly string[]): readonly string[] => [
   'log4j.rootLogger=INFO,out',
   'log4j.appender.out=org.apache.log4j.ConsoleAppender',
   'log4j.appender.out.layout=org.apache.log4j.PatternLayout',
   `log4j.appender.out.layout.ConversionPattern=${PATTERN}`,
-  ...QUIET_LOGGERS.map((logger) => `log4j.logger.${logger}=WARN`),
+  ...quiet.map((logger) => `log4j.logger.${logger}=WARN`),
 ]
 
 /** The releases from Kafka 4 on log through Log4j 2. */
-const LOG4J2 = [
+const log4j2 = (quiet: readonly string[]): readonly string[] => [
   'rootLogger.level=INFO',
   'rootLogger.appenderRef.out.ref=out',
   'appender.out.type=Console',
   'appender.out.name=out',
   'appender.out.layout.type=PatternLayout',
   `appender.out.layout.pattern=${PATTERN}`,
-  ...QUIET_LOGGERS.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=WARN`]),
+  ...quiet.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=WARN`]),
 ]
 
 /**
@@ -48,15 +67,15 @@ const LOG4J2 = [
  * Ordeal's own image has a faster start.sh, which needs no JVM to format the storage. The vendor's class archives fit
  * only if the jars are listed in this order. A JVM ignores an archive that does not fit.
  */
-export const START = `
+export const startScript = (quiet: readonly string[]): string => `
 set -eu
 printf '%s' "$PROPERTIES" >/tmp/server.properties
 [ -f "$3/meta.properties" ] || [ -z "\${FEATURES-}" ] ||
   java $JVM -cp '${LIBS}/*' kafka.tools.StorageTool format -t "$1" -c /tmp/server.properties $FEATURES
 [ ! -f /opt/kafka/start.sh ] || exec sh /opt/kafka/start.sh "$@"
 [ -d ${LIBS} ] || { echo 'This image has no ${LIBS}. Ordeal starts images with the layout of apache/kafka.'; exit 1; }
-echo '${LOG4J.join('\n')}' >/tmp/log4j.properties
-echo '${LOG4J2.join('\n')}' >/tmp/log4j2.properties
+echo '${log4j(quiet).join('\n')}' >/tmp/log4j.properties
+echo '${log4j2(quiet).join('\n')}' >/tmp/log4j2.properties
 JVM="$JVM -Dlog4j.configuration=file:/tmp/log4j.properties -Dlog4j2.configurationFile=/tmp/log4j2.properties"
 export CLASSPATH="$(printf '%s:' ${LIBS}/*.jar)"
 [ -f "$3/meta.properties" ] ||

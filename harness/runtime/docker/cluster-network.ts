@@ -11,7 +11,7 @@ import type { Labels } from './labels.ts'
 import { openWay, type Way } from './routes.ts'
 import { ADDRESS_RANGE, addressIn, addressRange, freeSubnets, gatewayOf } from './subnets.ts'
 
-export type NetworkOptions = Pick<ClusterLayout, 'run' | 'settings'> & {
+export type NetworkOptions = Pick<ClusterLayout, 'run' | 'settings' | 'wantsBriefLogs'> & {
   readonly version: string
   readonly nodes: number
   readonly onProgress?: (text: string) => void
@@ -28,7 +28,7 @@ type Place = { readonly name: string; readonly labels: Labels; readonly helperIm
 /** The caller closes any tunnel and stops the proxy. It also removes the network, by its labels, even if this call fails. */
 export async function makeNetwork(
   system: ContainerSystem,
-  { run, version, settings, nodes: count, onProgress }: NetworkOptions,
+  { run, version, settings, wantsBriefLogs, nodes: count, onProgress }: NetworkOptions,
   engine: Engine,
   { name, labels, helperImage: image }: Place,
 ): Promise<ClusterNetwork> {
@@ -42,7 +42,8 @@ export async function makeNetwork(
   const way = await openWay(engine, { image, labels, network, gateway, addresses, hasProxy, onProgress })
   try {
     const proxy = hasProxy ? await startProxy(system, nodes, way) : undefined
-    return { layout: { run, version, nodes, settings, ...(proxy && { peerAddresses: proxy.addresses }) }, way, proxy }
+    const layout = { run, version, nodes, settings, ...(wantsBriefLogs && { wantsBriefLogs }) }
+    return { layout: { ...layout, ...(proxy && { peerAddresses: proxy.addresses }) }, way, proxy }
   } catch (error) {
     await way.close()
     throw error

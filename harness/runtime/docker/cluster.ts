@@ -62,6 +62,8 @@ export type ClusterOptions = {
   readonly upgrade?: Upgrade
   /** The resource limits of each node. An omitted limit has its default. */
   readonly limits?: NodeLimits
+  /** Asks the system to log less, as `ClusterLayout` describes. */
+  readonly wantsBriefLogs?: boolean
   /**
    * The injection mechanisms that the run's faults need. The servers' clocks are patched only if `wall-clock` or `clock` is
    * listed. Their data goes on a fault-injecting file system only if `disk` is listed, or if the settings ask for one.
@@ -86,6 +88,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   version: 1,
   upgrade: 1,
   limits: 1,
+  wantsBriefLogs: 1,
   ports: 1,
   onProgress: 1,
   signal: 1,
@@ -286,6 +289,7 @@ async function assembleCluster(
     lost: AbortSignal.any([lease.lost, limits.signal, way.lost, program?.lost ?? [], disks?.lost ?? []].flat()),
     ...(wallClocks && { clockDoubts: () => wallClocks.doubts() }),
     limitsReached: () => limits.reached(),
+    loggedBytes: () => limits.loggedBytes(),
     open: (name) => system.open(nodeNamed(layout.nodes, name), options.settings, live, layout.nodes),
     answers: (name) => askOnce(nodeNamed(layout.nodes, name), serverQuestions(system, nodes, 'may be dead').answers),
     ready: (deadlineMs, limitMs) =>

@@ -67,6 +67,10 @@ export class LimitWatch {
     return [...this.#firstSeen].map(([what, at]) => `${what}, first at ${at}`)
   }
 
+  loggedBytes(): readonly number[] {
+    return [...this.#printed.values()].map(({ bytes }) => bytes)
+  }
+
   /** Stops watching. Calling it again is harmless. */
   stop(): void {
     this.#isOver = true

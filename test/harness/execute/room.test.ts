@@ -62,6 +62,30 @@ it('a simulated cluster takes no memory from the check, unless a plan keeps it a
   expect(await isCut('[{ at: 1s, kill: one, for: 1s }]', 6e8)).toBe(true)
 })
 
+it.each([
+  ['goes on while its logs have room', 0.8, 10, 1e12, undefined],
+  ['goes on if its logs will last to the end', 0.92, 58, 1e12, undefined],
+  [
+    'ends before a log reaches its limit',
+    0.92,
+    10,
+    1e12,
+    expect.stringMatching(/1g. Use --time 7m, or a larger --node-log$/),
+  ],
+  [
+    'ends while the disk can still take the copies of its logs',
+    0.8,
+    10,
+    1e9,
+    expect.stringContaining('of disk are free'),
+  ],
+])('a run %s', async (_, share, minutes, free, shortage) => {
+  setFree(() => free)
+  const room = await roomOf({ system: 'kafka', time: '1h' })
+  room.watchLogs({ loggedBytes: () => [2e8, share * 2 ** 30] })
+  expect(room.cutAt({ bytes: 1e6, operations: 3e3, timeMs: 60_000 * minutes })?.shortage).toEqual(shortage)
+})
+
 describe('a disk that fills up during a run', () => {
   async function filling(options) {
     let looks = 0
