@@ -26,7 +26,10 @@ export function totalsText(totals: Totals): string {
   const parts = DAMAGES.filter(({ name }) => totals[name]).map(({ name, label, plural }) => {
     const remark = remarkOn(totals, name)
     const isOpen = totals[name]?.count === 0 && !totals[name].isExact
-    const amount = isOpen ? `${plural} neither proved nor ruled out` : `${amountText(totals[name])} ${label}`
+    // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
+    const doubt =
+      name === 'stale' && totals.lost?.count ? 'not told apart from the losses' : 'neither proved nor ruled out'
+    const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`
     return `${amount}${remark ? ` (${remark})` : ''}`
   })
   if (acknowledged)

@@ -69,7 +69,7 @@ describe('the page of the guarantees', () => {
 describe('the terminal table of the guarantees', () => {
   it('puts each form under its guarantee, with a sentence on its situation or on what was found', () => {
     expect(formsTable([HELD[4], ...BROKEN], false).split('\n')).toEqual([
-      'Totals: 7 writes acknowledged, at least 1 lost, stale reads neither proved nor',
+      'Totals: 7 writes acknowledged, at least 1 lost, stale reads not told apart from',
       '  ruled out; duplicates not checked.',
       '',
       'A committed entry survives its leader’s crash',
