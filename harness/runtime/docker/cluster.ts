@@ -288,8 +288,7 @@ async function assembleCluster(
     ...disks?.ofCluster,
     lost: AbortSignal.any([lease.lost, limits.signal, way.lost, program?.lost ?? [], disks?.lost ?? []].flat()),
     ...(wallClocks && { clockDoubts: () => wallClocks.doubts() }),
-    limitsReached: () => limits.reached(),
-    loggedBytes: () => limits.loggedBytes(),
+    ...limits.ofCluster,
     open: (name) => system.open(nodeNamed(layout.nodes, name), options.settings, live, layout.nodes),
     answers: (name) => askOnce(nodeNamed(layout.nodes, name), serverQuestions(system, nodes, 'may be dead').answers),
     ready: (deadlineMs, limitMs) =>

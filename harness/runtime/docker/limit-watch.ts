@@ -9,6 +9,7 @@ import { constants } from 'node:os'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { DEFAULT_LIMITS, formatBytes, LIMIT_OPTIONS, type LimitsInForce } from '../../core/node-limits.ts'
 import { traitsOf } from './engine/engine.ts'
@@ -67,8 +68,11 @@ export class LimitWatch {
     return [...this.#firstSeen].map(([what, at]) => `${what}, first at ${at}`)
   }
 
-  loggedBytes(): readonly number[] {
-    return [...this.#printed.values()].map(({ bytes }) => bytes)
+  get ofCluster(): Pick<AsyncCluster, 'limitsReached' | 'loggedBytes'> {
+    return {
+      limitsReached: () => this.reached(),
+      loggedBytes: () => [...this.#printed.values()].map(({ bytes }) => bytes),
+    }
   }
 
   /** Stops watching. Calling it again is harmless. */

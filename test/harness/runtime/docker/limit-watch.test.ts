@@ -35,7 +35,7 @@ async function watching(events, { log = [], inspect = async () => ({ HostConfig:
 it('the log limit counts a burst that a server printed before ordeal began to follow it', async () => {
   const watch = await watching([['start', 'n1']], { log: Array(10_000).fill('x'.repeat(99)) })
   await expect.poll(() => watch.signal.reason?.code, WAIT).toBe('NODE_LOG_FULL')
-  expect(watch.loggedBytes()[0]).toBeGreaterThanOrEqual(2 ** 20)
+  expect(watch.ofCluster.loggedBytes()[0]).toBeGreaterThanOrEqual(2 ** 20)
 })
 
 it('two out-of-memory events are not reported as two kills', async () => {
