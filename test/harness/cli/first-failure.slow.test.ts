@@ -45,7 +45,7 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
     const names = stdout
       .replaceAll(/\n {13}/g, ' ')
       .replace(/, \d+ more anomal\w+/, '')
-      .match(/(?<=^ {2}broken .*\().*(?=\))|(?<=^ {2}also found ).*/gm)
+      .match(/(?<=^ {2}broken .*\(anomal\w+: ).*(?=\))|(?<=^ {2}also found ).*/gm)
       .flatMap((row) => row.split(', '))
     const known = Object.fromEntries(names.map((name) => [name, 'a reason']))
     expect(await suite({ known }, '--out ~/known')).toMatchObject({ exitCode: 0 })
