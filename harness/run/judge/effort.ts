@@ -77,6 +77,8 @@ export function drawnFaults({ scenario, plans }: Pick<Tried, 'scenario' | 'plans
 
 /** The time span of a fault that was confirmed to have taken effect. */
 type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'chosen'> & {
+  /** When the injection began. A new leader may be elected before the engine confirms a kill. */
+  readonly injectedNs: number
   readonly fromNs: number
   readonly toNs: number
   /** When operations stop counting as under this fault. For a kill it is the restart, as the heal may be recorded much later. */
@@ -113,13 +115,15 @@ function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly str
 
 function spansOf({ history, families, restarts }: Tried): readonly Span[] {
   return faultSummaries(history)
-    .flatMap(({ beganNs, phases: { applied, verified, healed }, ...fault }) => {
+    .flatMap(({ beganNs, firstStepNs, phases: { applied, verified, healed }, ...fault }) => {
       if (applied === undefined || verified === undefined) return []
       const family = [...families, cut].find(({ type }) => type === fault.type)
       const takesNodesOut = family !== undefined && takesOut(family)
       const toNs = healed ?? applied
       const restartNs = family?.needs.includes('process') ? restarts.allStartedNs(fault.nodes, applied) : toNs
-      return { ...fault, fromNs: beganNs ?? applied, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
+      const fromNs = beganNs ?? applied
+      const injectedNs = firstStepNs ?? fromNs
+      return { ...fault, injectedNs, fromNs, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
     })
     .sort((a, b) => a.fromNs - b.fromNs)
 }
@@ -154,11 +158,12 @@ function countWithin(successes: Iterable<Success>, spans: readonly Span[]): numb
 }
 
 /** Counts the changes of leader that followed a fault on the old leader. A transfer or a rebalancing is no failover. */
-function failoversOf(leaders: readonly LeaderSeen[], spans: readonly Span[]): number {
+function failoversOf(leaders: readonly LeaderSeen[], faults: readonly Span[]): number {
+  const spans = faults.toSorted((a, b) => a.injectedNs - b.injectedNs)
   const outUntilNs = new Map<string, number>()
   let next = 0
   return leaders.slice(1).filter(({ timeNs }, i) => {
-    for (let span = spans[next]; span !== undefined && span.fromNs <= timeNs; span = spans[++next]) {
+    for (let span = spans[next]; span !== undefined && span.injectedNs <= timeNs; span = spans[++next]) {
       for (const node of span.takesNodesOut ? span.nodes : [])
         outUntilNs.set(node, Math.max(outUntilNs.get(node) ?? 0, span.toNs + LATE_FAILOVER_NS))
     }
@@ -203,7 +208,7 @@ function failoverDoubts(tried: Tried, spans: readonly Span[]): string[] {
     )
   }
   // An election at the start, before the first fault, tested nothing.
-  const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.fromNs ?? 0)).map((seen) => seen.leader)
+  const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.injectedNs ?? 0)).map((seen) => seen.leader)
   const [leader, ...others] = new Set([...aimed.map((span) => span.leader), ...later])
   if (!failsOver || others.length > 0 || !aimed.some(leavesMajority)) return []
   const longest = aimed.reduce((most, { fromNs, toNs }) => Math.max(most, toNs - fromNs), 0) / 1e9

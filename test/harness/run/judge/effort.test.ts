@@ -10,9 +10,9 @@ const S = 1e9
 function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses = [{ family: 'kill' }], ...more }) {
   const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
   const ops = [
-    ...faults.flatMap(([f, target, nodes, from, to], fault) =>
+    ...faults.flatMap(([f, target, nodes, from, to, detail = null], fault) =>
       Object.entries({ applied: from, verified: from, healed: to }).map(([phase, at]) =>
-        ofNemesis(at, f, { fault, phase, target, nodes, detail: null }),
+        ofNemesis(at, f, { fault, phase, target, nodes, detail }),
       ),
     ),
     ofNemesis(100, 'phase', { phase: 'final' }),
@@ -57,6 +57,20 @@ describe('the figures', () => {
       [40, 'n2'],
     ]
     expect(tried({ faults, leaders }).failovers).toBe(1)
+  })
+
+  it('count a failover that was faster than the engine’s answer to the kill, but none before the kill', () => {
+    const electedAt = (at) =>
+      tried({
+        nemeses: [{ family: 'kill', target: 'leader' }],
+        faults: [[...kill(10, 15, 'leader'), { firstStepNs: 9.3 * S }]],
+        leaders: [
+          [0, 'n1'],
+          [at, 'n2'],
+        ],
+      })
+    expect(electedAt(9.9)).toMatchObject({ failovers: 1, doubt: undefined })
+    expect(electedAt(9.2)).toMatchObject({ failovers: 0, doubt: expect.stringContaining('no failover') })
   })
 
   it('count no success after a killed server began to start, although its heal was recorded later', () => {
