@@ -8,6 +8,7 @@ export const DEBIAN_BASE: ImageRecipe = {
   name: 'debian',
   version: 'trixie',
   directory: 'harness/runtime/docker/helpers/debian',
-  prepare: { script: 'prepare', tools: ['mmdebstrap'] },
+  // mmdebstrap starts Python for every package, which takes several times as long through a version manager such as pyenv.
+  prepare: { script: 'prepare', tools: ['mmdebstrap'], pathOf: 'mmdebstrap' },
   published: 'debian:trixie-slim',
 }

@@ -72,8 +72,8 @@ function stepsFor(missing: Missing): readonly Step[] {
   const etcd = [...guarantees('etcd', 'etcd'), underFaults('etcd', 'etcd', hasClockSkew)]
   // The quickest tests come first, so that there are verdicts to look at while the images of the brokers are fetched.
   return [
-    PLANTED_DEFECT,
     ...etcd.map(({ cell, passed }) => ({ cell: { ...cell, ...version }, passed })),
+    PLANTED_DEFECT,
     rabbitmq(missing),
     underFaults('kafka', 'Kafka', hasClockSkew),
   ]

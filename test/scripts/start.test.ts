@@ -79,7 +79,9 @@ it("npm start takes Debian's etcd where no other can be pulled, says so, and mee
 })
 
 it('npm start shows the reason for each step that did not pass, and never its claim', () => {
-  const [planted, etcd] = firstSuite({}).include ?? []
+  const [planted, etcd] = ['raft-kv', 'etcd'].map((name) =>
+    firstSuite({}).include.find(({ system }) => system === name),
+  )
   const cells = [
     {
       name: planted.name,
