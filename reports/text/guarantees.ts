@@ -179,7 +179,7 @@ function attemptLines(
   const bare = record.facts.map((fact) => (fact.status === 'proved' ? { ...fact, proofs: [] } : fact))
   const open = record.facts.filter(({ status }) => status !== 'proved')
   const shown = [record.facts, bare].map(linesOf).find(({ length }) => length <= mostLines) ?? [
-    ...linesOf(open).slice(0, mostLines - 1),
+    ...linesOf(open),
     '  … the report has all facts',
   ]
   return shown

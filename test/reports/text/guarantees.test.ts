@@ -51,6 +51,11 @@ const tries = (...records: readonly ScriptRecord[]): Tries =>
 const text = (...attempts: readonly Tries[]) => guaranteesText(PLAN, attempts, false)
 
 describe('the terminal report of a directed scenario', () => {
+  it('shows every refuted fact and the checkers’ results, however many lines they take', () => {
+    const facts = Array.from({ length: 30 }, (_, i) => fact(`kept-${i}`, 'refuted'))
+    expect(text(tries({ ...VIOLATED, facts }))).toMatch(/kept-29 is refuted.*linearizability: valid/s)
+  })
+
   it('counts each attempt by its last try, and says how many reached the situation on the first try', () => {
     const shown = text(tries(HELD), tries(MISSED, HELD), tries(MISSED, MISSED))
     expect(shown).toContain('sample:small  etcd 3.7.3, 3 nodes')
