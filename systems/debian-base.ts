@@ -8,7 +8,6 @@ export const DEBIAN_BASE: ImageRecipe = {
   name: 'debian',
   version: 'trixie',
   directory: 'harness/runtime/docker/helpers/debian',
-  // mmdebstrap starts Python for every package, which takes several times as long through a version manager such as pyenv.
-  prepare: { script: 'prepare', tools: ['mmdebstrap'], pathOf: 'mmdebstrap' },
+  prepare: { script: 'prepare', tools: ['mmdebstrap'] },
   published: 'debian:trixie-slim',
 }

@@ -125,12 +125,7 @@ export type ImageRecipe = {
    * A script in `directory` that first runs on the host as `sh SCRIPT VERSION OUTPUT_DIRECTORY`, and the tools that it
    * needs. Its output is added to the build context. ORDEAL_ARCHITECTURE names the engine's processor, such as `arm64`.
    */
-  readonly prepare?: {
-    readonly script: string
-    readonly tools: readonly string[]
-    /** The folder of this tool comes first on the script's PATH, so that it finds the programs that were installed with it. */
-    readonly pathOf?: string
-  }
+  readonly prepare?: { readonly script: string; readonly tools: readonly string[] }
   /** An image in a registry that can stand in for this one. If it can be pulled, nothing is built. */
   readonly published?: string
   /** The id of an image to copy files from, which the Dockerfile receives as the build argument SERVER. */

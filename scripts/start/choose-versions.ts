@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { HarnessError } from '../../harness/core/errors.ts'
 import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
-import { pullShowing } from '../../harness/runtime/docker/images/get-image.ts'
+import { getImage, pullShowing } from '../../harness/runtime/docker/images/get-image.ts'
 import { namesOf } from '../../harness/runtime/docker/images/image-name.ts'
 import { imagePolicy } from '../../harness/runtime/docker/images/image-policy.ts'
 import type { ImageObserver } from '../../harness/runtime/docker/images/image-progress.ts'
@@ -12,9 +12,9 @@ import { ANSWER_MS } from '../../harness/runtime/docker/images/pull-image.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { image, vendorImage, versions } from '../../systems/etcd/images.ts'
 import { systemNamed } from '../../systems/index.ts'
-import { FIXED_RABBITMQ } from './first-suite.ts'
+import { FIXED_RABBITMQ, PACKAGED_ETCD } from './first-suite.ts'
 
-/** Gets the default etcd if that needs no compiler. Otherwise it returns the reason for taking Debian's. */
+/** Gets the default etcd if that needs no compiler. Otherwise it builds Debian's, and returns the reason. */
 export async function whyPackagedEtcd(observer: ImageObserver): Promise<string | undefined> {
   const { mode, mirror } = imagePolicy()
   if (mode !== 'auto' && mode !== 'build') return undefined
@@ -24,7 +24,10 @@ export async function whyPackagedEtcd(observer: ImageObserver): Promise<string |
   for (const name of [imageTag(image(usual)), ...published]) if (await imageExists(docker, name)) return undefined
   const [name] = published
   const failure = name ? await pullShowing(docker, name, observer, ANSWER_MS) : { why: 'ORDEAL_GET_IMAGES is build' }
-  return failure?.why
+  if (failure === undefined) return undefined
+  // The suite reports a build that fails.
+  await getImage(docker, { title: `etcd ${PACKAGED_ETCD}`, recipe: image(PACKAGED_ETCD) }, observer).catch(() => {})
+  return failure.why
 }
 
 /**

@@ -7,14 +7,12 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa, execaNode } from 'execa'
-import { ignoreSignals, interruptible, type Terminal } from '../../harness/cli/terminal/interruptible.ts'
+import { endOnErrors, ignoreSignals, interruptible, type Terminal } from '../../harness/cli/terminal/interruptible.ts'
 import { HarnessError } from '../../harness/core/errors.ts'
 import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
-import { getHelperImage } from '../../harness/runtime/start.ts'
 import { INDEX_FILE } from '../../reports/write-index.ts'
 import { whyNoClockSkew } from './choose-clocks.ts'
 import { whyNoFixedRabbitmq, whyPackagedEtcd } from './choose-versions.ts'
-import { buildFirstImages } from './first-images.ts'
 import { closingText, firstSuite, type Missing, OUT, PLANTED_DEFECT_RUN, testedSystems } from './first-suite.ts'
 import { IMAGES_LOG, loggingImages } from './images-log.ts'
 
@@ -47,26 +45,8 @@ async function whatIsMissing({ status, signal }: Terminal): Promise<Missing> {
   const versions = Promise.all([whyPackagedEtcd(observer), whyNoFixedRabbitmq(observer)]).then(
     ([newestEtcd, fixedRabbitmq]) => ({ ...(newestEtcd && { newestEtcd }), ...(fixedRabbitmq && { fixedRabbitmq }) }),
   )
-  const clocks = whyNoClockSkew(versions.then(testedSystems), observer)
-  const built = versions.then(({ newestEtcd }) => (newestEtcd ? buildFirstImages(clocks, observer) : undefined))
-  const [clockSkew] = await Promise.all([clocks, built])
+  const clockSkew = await whyNoClockSkew(versions.then(testedSystems), observer)
   return { ...(await versions), ...(clockSkew && { clockSkew }) }
-}
-
-async function begin(terminal: Terminal): Promise<Missing> {
-  // If an engine already runs, it can build while the simulator works. A build that fails is repeated and reported later.
-  getHelperImage({ ...loggingImages(), signal: terminal.signal }).catch(() => {})
-  await showFirstFinding()
-  terminal.signal.throwIfAborted()
-  const { failed } = await execa('sh', [join(import.meta.dirname, '..', 'engine'), '--quiet'], {
-    stdio: 'inherit',
-    reject: false,
-  })
-  if (failed && process.env['ORDEAL_CONTAINERS'] === 'required') {
-    console.error('containers are required (ORDEAL_CONTAINERS=required), and there is no engine')
-    process.exit(NO_ENGINE)
-  }
-  return whatIsMissing(terminal)
 }
 
 async function runSuite(missing: Missing): Promise<number> {
@@ -79,8 +59,12 @@ async function runSuite(missing: Missing): Promise<number> {
     nodeOptions: ['--conditions=ordeal-source'],
     stderr: process.stderr.isTTY ? 'inherit' : 'pipe',
     ipc: false,
+    forceKillAfterDelay: false,
     reject: false,
   })
+  // This process stays until the suite has removed its containers and reported. The suite ignores the copy of a Ctrl-C.
+  ignoreSignals()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => suite.kill(signal))
   if (suite.stderr) passOnCalmly(suite.stderr)
   const { stdout, exitCode } = await suite
   const page = join(OUT, INDEX_FILE)
@@ -98,10 +82,20 @@ function passOnCalmly(input: NodeJS.ReadableStream): void {
   })
 }
 
+endOnErrors()
 mkdirSync(OUT, { recursive: true })
 rmSync(IMAGES_LOG, { force: true })
-const missing = await interruptible(begin, () => 'removing what was started')
-// Ctrl-C reaches the child process too, so it is ignored here until the child has removed its containers and reported.
-ignoreSignals()
-process.on('SIGINT', () => {})
+await showFirstFinding()
+const { failed } = await execa('sh', [join(import.meta.dirname, '..', 'engine'), '--quiet'], {
+  stdio: 'inherit',
+  reject: false,
+})
+if (failed && process.env['ORDEAL_CONTAINERS'] === 'required') {
+  console.error('containers are required (ORDEAL_CONTAINERS=required), and there is no engine')
+  process.exit(NO_ENGINE)
+}
+// After a failure the engine's socket is left alone, because a request would make systemd start a stopped service.
+const missing = failed
+  ? { engine: 'no container engine answers. The lines above that begin with "engine:" say why.' }
+  : await interruptible(whatIsMissing, () => 'removing what was started')
 process.exitCode = await runSuite(missing)

@@ -3,6 +3,7 @@
  * which a cell waits for a build that is under way.
  */
 import { readFileSync } from 'node:fs'
+import { unlessEnding } from '../../harness/runtime/host/cleanup.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { Tested } from './first-suite.ts'
@@ -13,8 +14,10 @@ const cells: readonly Tested[] = JSON.parse(readFileSync(file, 'utf8')).include
 
 /** One image is built at a time, so that a core stays free for the cluster. The cell that needs an image reports its failure. */
 async function getAhead(): Promise<void> {
-  for (const { system, version } of cells)
+  for (const { system, version } of cells) {
+    await unlessEnding()
     await getImages(systemNamed(system), version ? { version } : {}, loggingImages()).catch(() => {})
+  }
 }
 
 void getAhead()

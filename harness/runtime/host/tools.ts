@@ -15,12 +15,8 @@ export function requireTools(tools: readonly string[], purpose: string, otherWay
 }
 
 export function missingTools(tools: readonly string[]): readonly string[] {
-  return tools.filter((tool) => folderOfTool(tool) === undefined)
-}
-
-export function folderOfTool(tool: string): string | undefined {
   const directories = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '')
-  return directories.find((directory) => isExecutable(join(directory, tool)))
+  return tools.filter((tool) => !directories.some((directory) => isExecutable(join(directory, tool))))
 }
 
 /** Returns true if this process may execute the file. */

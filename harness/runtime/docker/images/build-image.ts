@@ -86,13 +86,6 @@ async function buildAlone(docker: Docker, recipe: ImageRecipe, tag: string, opti
   return tag
 }
 
-/** Runs the recipe's prepare script and discards its output. A later build finds the downloads in the tool's own cache. */
-export async function downloadFor(docker: Docker, recipe: ImageRecipe, options: BuildOptions): Promise<void> {
-  const workspace = await makeTemporaryFolder('image')
-  const removeWorkspace = undoLater(() => rm(workspace, { recursive: true, force: true }))
-  await assemble(docker, recipe, workspace, options).finally(removeWorkspace)
-}
-
 /**
  * Pulls a published image if necessary, and gives it the tag of the image that ordeal would otherwise build. Resolves
  * with undefined on success, and otherwise with advice on how the image could be pulled.
@@ -141,7 +134,7 @@ async function assemble(
   if (recipe.prepare !== undefined) {
     await mkdir(output)
     const { Arch: architecture } = await docker.version()
-    await runPrepareScript({ ...recipe, ...recipe.prepare, folder, output, architecture }, options)
+    await runPrepareScript({ ...recipe, script: recipe.prepare.script, folder, output, architecture }, options)
     for (const entry of await readdir(output)) {
       await rm(join(context, entry), { recursive: true, force: true })
       await rename(join(output, entry), join(context, entry))

@@ -11,6 +11,18 @@ import { packageRoot } from '../../host/package-root.ts'
 const DIGITS = 12
 
 /**
+ * Maps the hash of a recipe that only builds faster to that of the released recipe, which makes the same image. Machines that
+ * cannot build thus keep using the images that they have. Any further edit gives a new hash, and so a new image.
+ */
+const RELEASED_AS: { readonly [hash: string]: string } = {
+  '15878e114dae': '7f22b83b3f39', // debian:trixie
+  '9600ee6a262b': 'ee0f70a4b1d7', // links:3
+  '5d3cf2bd9b0f': 'a94652ad5a6e', // kafka:4.3.1
+  '735978b72e85': '5c7d5c4dff19', // kafka:4.4.0
+  a659ddd536dd: 'dcb3cb7319cb', // kafka:3.9.1
+}
+
+/**
  * Returns the tag `ordeal/NAME:VERSION-HASH`. The hash covers the recipe folder's files, the version, the prepare
  * script's name, and the images that it is made from.
  */
@@ -28,7 +40,8 @@ export function imageTag(recipe: ImageRecipe): string {
     add(file)
     add(readFileSync(join(folder, file)))
   }
-  return `ordeal/${recipe.name}:${recipe.version}-${hash.digest('hex').slice(0, DIGITS)}`
+  const digits = hash.digest('hex').slice(0, DIGITS)
+  return `ordeal/${recipe.name}:${recipe.version}-${RELEASED_AS[digits] ?? digits}`
 }
 
 /** Returns true if this is the tag of the recipe's name and version, from this or any other release of ordeal. */

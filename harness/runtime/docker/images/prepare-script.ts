@@ -1,9 +1,8 @@
 /** Runs the prepare script of a recipe on the host, and leaves none of its processes behind. */
-import { delimiter, dirname } from 'node:path'
+import { dirname } from 'node:path'
 import { execa } from 'execa'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { undoLater } from '../../host/cleanup.ts'
-import { folderOfTool } from '../../host/tools.ts'
 import { PATIENCE } from '../engine/engine-connections.ts'
 import { Transcript } from './transcript.ts'
 
@@ -12,7 +11,6 @@ type PrepareScript = {
   readonly name: string
   readonly version: string
   readonly script: string
-  readonly pathOf?: string
   readonly folder: string
   readonly output: string
   /** The engine's processor, such as `amd64` or `arm64`, which need not be that of this machine. */
@@ -23,13 +21,12 @@ type Watcher = { readonly onProgress?: (text: string) => void; readonly signal?:
 
 /** Throws EnvironmentError IMAGE_PREPARE_FAILED with the script's last lines. */
 export async function runPrepareScript(
-  { name, version, script, pathOf, folder, output, architecture }: PrepareScript,
+  { name, version, script, folder, output, architecture }: PrepareScript,
   { onProgress, signal }: Watcher,
 ): Promise<void> {
   signal?.throwIfAborted()
-  const PATH = [pathOf && folderOfTool(pathOf), process.env['PATH']].filter(Boolean).join(delimiter)
   // The script's temporary files go into our workspace, so that they are removed even if the script is killed.
-  const env = { PATH, TMPDIR: dirname(output), ORDEAL_ARCHITECTURE: architecture }
+  const env = { TMPDIR: dirname(output), ORDEAL_ARCHITECTURE: architecture }
   // The script gets its own process group, so that all its children can be ended before the workspace is removed.
   const options = { cwd: folder, env, all: true, reject: false, stdin: 'ignore', detached: true } as const
   const subprocess = execa('sh', [script, version, output], options)
