@@ -154,7 +154,7 @@ function bugsPage(): string {
     markdownTable(['bug', 'story', 'what it breaks'], rows),
     '\n## Which form catches which defect\n\n',
     'Each form of a [directed scenario](../guide/directed-scenarios.md) holds on the correct store. With one of the defects beside it, the\n',
-    'form reaches its situation and is violated. `npm run acceptance raft-kv-convictions` checks both for the seeds 1 to 100.\n',
+    'form reaches its situation and is violated. `npm run acceptance raft-kv-catches` checks both for the seeds 1 to 100.\n',
     'Other defects may violate a form too.\n\n',
     '    npx ordeal guarantees power-loss-after-commit:bare-majority --system raft-kv --set bug=log-before-fsync\n\n',
     markdownTable(

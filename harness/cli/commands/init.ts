@@ -27,7 +27,8 @@ type Facts = {
 }
 
 const SUITE = 'suite.yaml'
-const NEWER = '# The default version has a known bug, which would make this suite fail by chance.'
+const NEWER =
+  '# The default version has a known bug, which would make this suite fail by chance. Delete `version` to test the default.'
 const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */
 const AROUND_FAULT_S = 8

@@ -1,6 +1,6 @@
 /**
  * Maps each scripted scenario to deliberate bugs that it must catch, since a scenario that catches none might pass on any system.
- * The unit tests try each scenario and bug with one seed, and the acceptance test `raft-kv-convictions` with a hundred.
+ * The unit tests try each scenario and bug with one seed, and the acceptance test `raft-kv-catches` with a hundred.
  */
 export const CONVICTIONS: { readonly [form: string]: readonly string[] } = {
   'leader-crash-after-commit:small': ['new-leader-drops-uncommitted'],

@@ -154,7 +154,7 @@ export const CASES = {
   'minority-write-rolled-back-packets': byPackets('minority-write-rolled-back:packets'),
   'minority-write-committed-later-packets': byPackets('minority-write-committed-later:packets'),
   'raft-kv-1000-repeats': simulated,
-  'raft-kv-convictions': convictions,
+  'raft-kv-catches': convictions,
   'raft-kv-readindex-before-own-term-commit': earlyReadIndex,
   'wal-1gb': scriptCase('raft-guarantees/measure-wal.ts', [], ({ bytes, peakMb }) => bytes >= 1e9 && peakMb < 200),
   'wal-as-etcd-reads-it': sameAsEtcd,

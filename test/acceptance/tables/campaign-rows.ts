@@ -4,11 +4,6 @@ import { most, n, total } from './phrases.ts'
 
 export const SIMULATOR = [
   [
-    'the cost of the safety monitors: CPU time of plain runs, against 0.3.0, which runs without them',
-    'plain-run-speed',
-    ([{ runs }]) => `at most ${most(runs, 'ratio', 2)} times as much, over ${runs.length} commands`,
-  ],
-  [
     '10 000 random cases without a defect, over all workloads',
     'explore-10000-seeds',
     ([{ verdicts, markedCases }]) =>

@@ -8,7 +8,7 @@ import { BROKERS } from './broker-rows.ts'
 import { AIMED, SIMULATOR } from './campaign-rows.ts'
 import { CLOCKS, CONFIGURATION, OUTAGES } from './own-cluster-rows.ts'
 import { OWN_RAFT } from './own-raft-rows.ts'
-import { cost, count, most, n, named, percentOver, span, total, valid, values } from './phrases.ts'
+import { cost, count, most, n, named, span, total, valid, values } from './phrases.ts'
 import { POWER_LOSS } from './power-rows.ts'
 import { SHOP } from './shop.ts'
 
@@ -128,7 +128,7 @@ const DIRECTED_SCENARIOS = [
   ],
   [
     'raft-kv, each form with [the defects that it must catch](../generated/bugs.md#which-form-catches-which-defect)',
-    'raft-kv-convictions',
+    'raft-kv-catches',
     ([run]) =>
       `${run.forms} forms, ${run.bugs} defects, ${run.pairs} pairs; each pair violated in ${run.violatedLeast < run.seeds ? 'at least ' : ''}${run.violatedLeast} of ${run.seeds} seeds`,
   ],
@@ -182,12 +182,6 @@ const FAULTS = [
     'idle-helpers',
     ([{ ratio, bareRatio }]) =>
       `${n(ratio.together, 2)} times the time without helpers; two clusters without helpers differ by ${n(100 * Math.abs(bareRatio.together - 1), 1)} %`,
-  ],
-  [
-    "the proxy between etcd's members",
-    'peer-proxy',
-    ([proxy]) =>
-      `${percentOver(proxy.ratio)} slower through the JSON gateway, ${percentOver(proxy.saturated.ratio)} through gRPC`,
   ],
   [
     'TCP over a link that delays data by 10 ms',
@@ -253,6 +247,24 @@ const HISTORIES = [
     ([{ runs, defects, sentences, problems }]) =>
       `${problems} false of ${n(sentences)} in *What* and *Why*; ${runs} runs, ${defects} planted defects`,
   ],
+  ...['register', 'queue', 'log'].map((workload) => [
+    `checking and reporting a generated \`${workload}\` history of eight hours at 1 000 operations a second`,
+    `overnight-${workload}`,
+    ([
+      {
+        whole: { report, historyMb },
+        tenth,
+      },
+    ]) =>
+      `${n(report.cpuSeconds)} s of CPU and ${n(report.peakMb)} MB for a file of ${n(historyMb / 1000, 1)} GB; ` +
+      `${n(report.cpuSeconds / tenth.report.cpuSeconds, 1)} times the CPU time for a tenth of the file`,
+  ]),
+  ...['etcd', 'RabbitMQ'].map((system) => [
+    `20 minutes of ${system} under the default faults, beside other work`,
+    `long-run-${system.toLowerCase()}`,
+    ([run]) =>
+      `${run.verdict}; ${n(run.peakMb)} MB of memory, ${n(run.diskMb)} MB of disk; finished ${run.secondsAfterMain} s after the load`,
+  ]),
   [
     'the report of 100 000 operations',
     'report-page',

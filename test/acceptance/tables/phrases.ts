@@ -10,7 +10,6 @@ export const count = (results, isCounted) => `${results.filter(isCounted).length
 export const valid = (results) => `valid in ${count(results, ({ verdict }) => verdict === 'valid')} runs`
 export const named = (rows, name) => rows.find((row) => row.name === name)
 export const cost = ({ seconds, megabytes }) => `${n(seconds, 1)} s, ${n(megabytes)} MB`
-export const percentOver = (ratio) => `${n(100 * (ratio - 1), 1)} %`
 
 export function span(numbers, decimals) {
   const [low, high] = [n(Math.min(...numbers), decimals), n(Math.max(...numbers), decimals)]
