@@ -6,7 +6,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { execa, execaNode } from 'execa'
+import { execa } from 'execa'
 import { endOnErrors, ignoreSignals, interruptible, type Terminal } from '../../harness/cli/terminal/interruptible.ts'
 import { HarnessError } from '../../harness/core/errors.ts'
 import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
@@ -27,9 +27,11 @@ const PROGRESS = /^\d+ runs? done\b/
 /** Prints the headline of the result, and the rows that explain it. The suite repeats this run, and fails if it finds nothing. */
 async function showFirstFinding(): Promise<void> {
   console.error('testing a simulated store with a planted defect')
-  const { stdout, stderr } = await execaNode(ORDEAL, ['run', ...PLANTED_DEFECT_RUN], { ipc: false, reject: false })
+  const { stdout, stderr, shortMessage } = await execa(process.execPath, [ORDEAL, 'run', ...PLANTED_DEFECT_RUN], {
+    reject: false,
+  })
   const rows = stdout.split(/\n(?= {2}\S)/).filter((row, i) => i === 0 || /^ {2}(example|why|report) /.test(row))
-  console.log(`${rows.join('\n') || stderr}\n`)
+  console.log(`${rows.join('\n') || stderr || shortMessage}\n`)
 }
 
 async function whatIsMissing({ status, signal }: Terminal): Promise<Missing> {
@@ -55,10 +57,9 @@ async function runSuite(missing: Missing): Promise<number> {
   const options = process.argv.slice(2)
   const program = options.length > 0 ? ORDEAL : join(import.meta.dirname, 'suite.ts')
   // `--shard 1/1` keeps the environment variables of a parallel CI job from splitting this suite.
-  const suite = execaNode(program, ['suite', SUITE, '--out', OUT, '--shard', '1/1', '--json', ...options], {
-    nodeOptions: ['--conditions=ordeal-source'],
+  const args = ['suite', SUITE, '--out', OUT, '--shard', '1/1', '--json', ...options]
+  const suite = execa(process.execPath, ['--conditions=ordeal-source', program, ...args], {
     stderr: process.stderr.isTTY ? 'inherit' : 'pipe',
-    ipc: false,
     forceKillAfterDelay: false,
     reject: false,
   })

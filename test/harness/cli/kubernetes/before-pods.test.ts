@@ -1,4 +1,4 @@
-import { symlinkSync } from 'node:fs'
+import { realpathSync, symlinkSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { SuiteFiles } from '../../../../harness/cli/kubernetes/suite-files.ts'
@@ -71,7 +71,7 @@ describe('the files of a suite', () => {
       [{ options: {}, code: [], system, ...cell }],
       further.map((each) => join(folder, each)),
     )
-    return [...all.files, ...all.packages].map((path) => relative(folder, path)).sort()
+    return [...all.files, ...all.packages].map((path) => relative(realpathSync(folder), realpathSync(path))).sort()
   }
 
   it('include what plans, commands and configuration files name, but nothing from a comment', async () => {
