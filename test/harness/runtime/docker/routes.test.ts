@@ -1,5 +1,6 @@
 /** Tests the choice of a way to the nodes, as far as it needs no engine. test/containers/tunnel/ has the rest. */
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { expectedWay, openWay } from '../../../../harness/runtime/docker/routes.ts'
@@ -24,7 +25,9 @@ describe('the expected way to the nodes', () => {
 
   it.each(['', 'never'])('with ORDEAL_TUNNEL=%s on a local engine is direct', needs(LINUX), async (choice) => {
     vi.stubEnv('ORDEAL_TUNNEL', choice)
-    expect(await wayOn({})).toEqual({ way: 'direct', sentence: expect.stringContaining('directly') })
+    // Docker counts as local only where its bridge exists, whereas Podman needs none.
+    const isPodman = !existsSync('/sys/class/net/docker0')
+    expect(await wayOn({ isPodman })).toEqual({ way: 'direct', sentence: expect.stringContaining('directly') })
   })
 
   it('is refused for an unknown value of ORDEAL_TUNNEL', async () => {
