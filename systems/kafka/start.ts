@@ -8,6 +8,8 @@ const LIBS = '/opt/kafka/libs'
 
 /** Kafka would log 300 lines of configuration five times at each start. The run's record already holds the settings. */
 const CONFIG_LOGGERS = ['org.apache.kafka.common.config.AbstractConfig', 'kafka.server.KafkaConfig']
+/** It warns of every failed fetch with the whole request, which names every topic. */
+const FETCHER = 'kafka.server.ReplicaFetcherThread'
 /**
  * These print lines for every topic at each failover, and the controller prints all earlier changes again at each start. Under the
  * default faults they write nine tenths of a log that grows by 200 MB an hour with 36 topics, and a night has 288 topics.
@@ -19,11 +21,13 @@ const PARTITION_LOGGERS = [
   'kafka.cluster',
   'kafka.log',
   'kafka.server.ReplicaFetcherManager',
-  'kafka.server.ReplicaFetcherThread',
+  FETCHER,
 ]
 const PATTERN = '[%d] %p %m (%c)%n'
 
-/** Returns the loggers that print only warnings and errors. */
+const levelOf = (logger: string): string => (logger === FETCHER ? 'ERROR' : 'WARN')
+
+/** Returns the loggers that print less than usual. */
 export function quietLoggers(wantsBriefLogs = false): readonly string[] {
   return wantsBriefLogs ? [...CONFIG_LOGGERS, ...PARTITION_LOGGERS] : CONFIG_LOGGERS
 }
@@ -36,7 +40,7 @@ export const simpleLogger = (quiet: readonly string[]): readonly string[] =>
     // By default, log lines show only the time since the JVM started, which makes clock skew hard to see.
     'dateTimeFormat=yyyy-MM-dd_HH:mm:ss.SSS',
     'logFile=System.out',
-    ...quiet.map((logger) => `log.${logger}=warn`),
+    ...quiet.map((logger) => `log.${logger}=${levelOf(logger).toLowerCase()}`),
   ].map((property) => `-Dorg.slf4j.simpleLogger.${property}`)
 
 /** The releases of Kafka 3 log through reload4j. */
@@ -45,7 +49,7 @@ const log4j = (quiet: readonly string[]): readonly string[] => [
   'log4j.appender.out=org.apache.log4j.ConsoleAppender',
   'log4j.appender.out.layout=org.apache.log4j.PatternLayout',
   `log4j.appender.out.layout.ConversionPattern=${PATTERN}`,
-  ...quiet.map((logger) => `log4j.logger.${logger}=WARN`),
+  ...quiet.map((logger) => `log4j.logger.${logger}=${levelOf(logger)}`),
 ]
 
 /** The releases from Kafka 4 on log through Log4j 2. */
@@ -56,7 +60,7 @@ const log4j2 = (quiet: readonly string[]): readonly string[] => [
   'appender.out.name=out',
   'appender.out.layout.type=PatternLayout',
   `appender.out.layout.pattern=${PATTERN}`,
-  ...quiet.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=WARN`]),
+  ...quiet.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=${levelOf(logger)}`]),
 ]
 
 /**

@@ -13,4 +13,5 @@ it.each([
   const layout = { run: 'run', nodes: [node], settings: resolveSettings(kafka.options, {}), wantsBriefLogs }
   const mentions = JSON.stringify(kafka.container(layout, node)).match(/state\.change\.logger/g) ?? []
   expect(mentions).toHaveLength(isBrief ? 3 : 0)
+  expect(JSON.stringify(kafka.container(layout, node)).match(/=error/gi) ?? []).toHaveLength(isBrief ? 3 : 0)
 })
