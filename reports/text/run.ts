@@ -158,7 +158,7 @@ function planLines(record: RunRecord, height: number, paint: Paint, isShort = fa
   const points = pointsSummary(record)
   if (points !== undefined) {
     const worst = worstPointRow(record)
-    const alone = worst === undefined ? [] : rows(worst.label, worst.text, paint)
+    const alone = worst === undefined ? [] : [row(worst.label, visibleLine(worst.text), paint)]
     const list = pointLines(record, WIDTH - 4, height - 1 - alone.length).map((text) => `    ${text}`)
     return [row('points', points, paint), ...list, ...alone]
   }
