@@ -247,9 +247,9 @@ const HISTORIES = [
     ([{ runs, defects, sentences, problems }]) =>
       `${problems} false of ${n(sentences)} in *What* and *Why*; ${runs} runs, ${defects} planted defects`,
   ],
-  ...['register', 'queue', 'log'].map((workload) => [
-    `checking and reporting a generated \`${workload}\` history of eight hours at 1 000 operations a second`,
-    `overnight-${workload}`,
+  [
+    'checking and reporting a generated `register` history of eight hours at 1 000 operations a second, beside other work',
+    'overnight-register',
     ([
       {
         whole: { report, historyMb },
@@ -258,10 +258,13 @@ const HISTORIES = [
     ]) =>
       `${n(report.cpuSeconds)} s of CPU and ${n(report.peakMb)} MB for a file of ${n(historyMb / 1000, 1)} GB; ` +
       `${n(report.cpuSeconds / tenth.report.cpuSeconds, 1)} times the CPU time for a tenth of the file`,
-  ]),
-  ...['etcd', 'RabbitMQ'].map((system) => [
+  ],
+  ...Object.entries({
+    etcd: 'etcd',
+    rabbitmq: 'RabbitMQ 4.0.5, which has [a known bug](../findings/rabbitmq.md),',
+  }).map(([name, system]) => [
     `20 minutes of ${system} under the default faults, beside other work`,
-    `long-run-${system.toLowerCase()}`,
+    `long-run-${name}`,
     ([run]) =>
       `${run.verdict}; ${n(run.peakMb)} MB of memory, ${n(run.diskMb)} MB of disk; finished ${run.secondsAfterMain} s after the load`,
   ]),
