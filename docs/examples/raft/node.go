@@ -14,7 +14,9 @@ func configure() *raft.Config {
 	config.LocalID, config.LogLevel = raft.ServerID(self), "INFO"
 	// With the library's defaults, a test ends long before the first snapshot.
 	if os.Getenv("SNAPSHOTS") == "often" {
-		config.SnapshotInterval, config.SnapshotThreshold, config.TrailingLogs = 500*time.Millisecond, 20, 10
+		config.SnapshotInterval, config.SnapshotThreshold = 500*time.Millisecond, 20
+		// The library cannot repair a follower whose uncommitted tail is this long. See docs/findings/hashicorp-snapshots.md.
+		config.TrailingLogs = 200
 	}
 	return config
 }

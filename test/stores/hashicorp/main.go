@@ -27,6 +27,10 @@ type store struct {
 
 func open() *store {
 	config := configure()
+	// With so few entries kept, even a short absence makes a follower need a snapshot.
+	if os.Getenv("SNAPSHOTS") == "often" {
+		config.TrailingLogs = 10
+	}
 	config.PreVoteDisabled = os.Getenv("PREVOTE") == "off"
 	if timeout, err := time.ParseDuration(os.Getenv("ELECTION")); err == nil {
 		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout/2
