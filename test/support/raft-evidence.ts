@@ -131,6 +131,7 @@ export type ForgedOp = {
   readonly type?: 'ok' | 'fail' | 'info' | 'open'
   readonly seen?: Json
   readonly error?: OpError
+  readonly tookMs?: number
 }
 
 export type Forgery = {
@@ -149,15 +150,18 @@ export function forged({ roles, numbers, moments, logs, trace, ops, atRest = tru
 } {
   const builder = new HistoryBuilder()
   const operations: Record<string, number> = {}
-  for (const [process, { name, node, f, value, type = 'ok', seen, error }] of ops.entries()) {
+  let nowMs = 0
+  for (const [process, { name, node, f, value, type = 'ok', seen, error, tookMs = 5 }] of ops.entries()) {
     operations[name] = builder.length
     const op: Omit<ClientOp, 'index' | 'time' | 'type'> = { process, f, value, key: SCRIPT_KEY, node }
-    builder.add({ ...op, index: builder.length, time: process * 10e6, type: 'invoke' })
+    const beganMs = nowMs
+    nowMs += tookMs + 5
+    builder.add({ ...op, index: builder.length, time: beganMs * 1e6, type: 'invoke' })
     if (type === 'open') continue
     builder.add({
       ...op,
       index: builder.length,
-      time: process * 10e6 + 5e6,
+      time: (beganMs + tookMs) * 1e6,
       type,
       value: type === 'ok' ? (seen ?? [process + 1, value]) : value,
       ...(error === undefined ? {} : { error }),

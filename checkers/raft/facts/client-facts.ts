@@ -14,6 +14,9 @@ export type NotedOperation = { readonly invocation: ClientOp; readonly completio
 /** These error codes mean that the client stopped waiting, whatever the system would have answered. */
 export const CLIENT_GAVE_UP: readonly string[] = ['deadline', 'NO_ANSWER', 'DEADLINE_EXCEEDED', 'CANCELLED']
 
+/** gRPC tells the server the client's deadline, so the server's error for it may arrive just before the client's own timer ends. */
+const NEAR_DEADLINE_MS = 50
+
 /**
  * Returns the invocation and completion of the operation that the scenario's script labelled `name`, or undefined if
  * there is none.
@@ -96,14 +99,20 @@ export function unacknowledged(notes: ScriptNotes, history: History): Finding {
 
 /**
  * Checks who ended the scenario's write with an error. With `who` set to 'client', the client must have timed out or
- * cancelled. With 'system', the server must have returned the error.
+ * cancelled, or the error must have come at the write's `deadlineMs`. With 'system', the server must have returned the error.
  */
-export function endedBy(notes: ScriptNotes, history: History, who: 'system' | 'client'): Finding {
-  const completion = operationOf(notes, history, 'write')?.completion
-  if (completion === undefined) return unknown('the end of the write is not recorded')
+export function endedBy(
+  notes: ScriptNotes,
+  history: History,
+  who: 'system' | 'client',
+  deadlineMs = Infinity,
+): Finding {
+  const { invocation, completion } = operationOf(notes, history, 'write') ?? {}
+  if (invocation === undefined || completion === undefined) return unknown('the end of the write is not recorded')
   const code = completion.error?.code ?? 'none'
   const proofs = [{ op: completion.index, shows: `${code}: ${completion.error?.message ?? ''}` }]
-  const byClient = CLIENT_GAVE_UP.includes(code)
+  const isAtDeadline = Math.abs((completion.time - invocation.time) / 1e6 - deadlineMs) <= NEAR_DEADLINE_MS
+  const byClient = CLIENT_GAVE_UP.includes(code) || (completion.type === 'info' && isAtDeadline)
   if (completion.error === undefined || byClient !== (who === 'client'))
     return refuted(`the write ended with ${code}, not by the ${who}`, proofs)
   return proved(

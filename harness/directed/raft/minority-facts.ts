@@ -11,6 +11,7 @@ import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from '../evidence-of.ts'
+import { CLIENT_DEADLINE_MS } from './minority.ts'
 
 export function minorityFacts(
   notes: ScriptNotes,
@@ -23,7 +24,7 @@ export function minorityFacts(
   const isAcknowledged = operationOf(notes, history, 'write')?.completion?.type === 'ok'
   const ended = answeredBySystem
     ? fact('reached', 'failure-answered-by-the-system', endedBy(notes, history, 'system'))
-    : fact('reached', 'client-stopped-waiting', endedBy(notes, history, 'client'))
+    : fact('reached', 'client-stopped-waiting', endedBy(notes, history, 'client', CLIENT_DEADLINE_MS))
   return [
     // Check whether the server or the client gave up on the write, unless the write was acknowledged. That is already a
     // violation.

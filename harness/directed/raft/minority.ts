@@ -23,7 +23,7 @@ export type Minority = Opening & {
  */
 const SERVER_ANSWERS_MS = 15_000
 /** This deadline is shorter than etcd's request timeout, but long enough for a write without faults. */
-const CLIENT_DEADLINE_MS = 1_500
+export const CLIENT_DEADLINE_MS = 1_500
 const REPLICATION_MS = 200
 
 function* assignRoles(context: ScriptContext): Step<Minority> {
