@@ -2,7 +2,7 @@
  * A simulated cluster may count as recovered at the very moment of the heal. A write that was acknowledged too early can then still be
  * on its way to a quorum while every node answers the final reads, so that they are all stale.
  */
-import type { History } from '../harness/core/history/history.ts'
+import { type History, valueAt } from '../harness/core/history/history.ts'
 import { isPhaseOp } from '../harness/core/history/op.ts'
 import { partsOf } from '../harness/core/history/parts.ts'
 import type { Json } from '../harness/core/json.ts'
@@ -64,7 +64,7 @@ function accessesIn(history: History): { readonly reads: readonly Access[]; read
     if (outcome === 'fail') continue
     const name = functions[f[call] as number] as string
     const end = outcome === 'ok' ? (completion as number) : Infinity
-    const [asked, answer = null] = [value[call], value[end]]
+    const [asked, answer = null] = [valueAt(value, call), valueAt(value, end)]
     const access = { key: keys[key[call] as number], call, end, revision: acknowledgedBy(name, answer) }
     const mayBeApplied = outcome === 'info' || answer === true || access.revision !== undefined
     if (name === 'write') writes.push({ ...access, value: asked })

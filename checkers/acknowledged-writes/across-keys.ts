@@ -4,7 +4,7 @@
  */
 
 import { IntegerMap } from '../../harness/core/history/columns.ts'
-import { type History, OP_TYPES } from '../../harness/core/history/history.ts'
+import { type History, OP_TYPES, valueAt } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { acknowledgedBy, observedBy } from '../register-values.ts'
@@ -78,7 +78,7 @@ export function writesSharingRevisions(
 
 function versionAt({ columns }: History, index: number): Version | undefined {
   const { pair, f, functions, key, keys, value } = columns
-  const [name, answer = null] = [functions[f[index] as number] as string, value[index]]
+  const [name, answer = null] = [functions[f[index] as number] as string, valueAt(value, index)]
   const made = acknowledgedBy(name, answer)
   const revision = made ?? observedBy(name, answer)?.[0]
   if (revision === undefined || revision === 0) return undefined

@@ -3,7 +3,7 @@
  * that missed it changed the register, or if all final reads miss it. Otherwise only a stale read is proved.
  */
 
-import { type History, NO_NAME, OP_TYPES } from '../../harness/core/history/history.ts'
+import { type History, NO_NAME, OP_TYPES, valueAt } from '../../harness/core/history/history.ts'
 import { partWith } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { failureText, opsOf, whoWhen } from '../operation-text.ts'
@@ -89,7 +89,8 @@ function conflicts(
     const at = writes.findIndex((write) => {
       const end = pair[write] as number
       return (
-        end < invocation && Number(acknowledgedBy(functions[f[end] as number] ?? '', value[end] ?? null)) >= revision
+        end < invocation &&
+        Number(acknowledgedBy(functions[f[end] as number] ?? '', valueAt(value, end) ?? null)) >= revision
       )
     })
     return at < 0 ? [] : [[writes.splice(at, 1)[0] as number, invocation] as const]
@@ -107,7 +108,7 @@ function missedBy({ columns, length }: History, misses: readonly Miss[]): readon
     const miss = byInvocation.get(index)
     if (miss !== undefined) oldestSeenLater.set(miss.key, Math.min(oldest, miss.revision - Number(miss.isChange)))
     if (oldest === Infinity || OP_TYPES[type[index] as number] !== 'ok') continue
-    const revision = acknowledgedBy(functions[f[index] as number] as string, value[index] ?? null)
+    const revision = acknowledgedBy(functions[f[index] as number] as string, valueAt(value, index) ?? null)
     if (revision !== undefined && revision > oldest) missed.push(pair[index] as number)
   }
   return missed

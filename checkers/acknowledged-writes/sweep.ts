@@ -3,7 +3,7 @@
  * acknowledged before it began, checks that it saw that version or a later one, and checks that somebody can have
  * written the value that it saw. The pass is O(ops) and must stay fast, because it reads every op of every run.
  */
-import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
+import { type History, NEMESIS, NO_PAIR, valueAt } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { acknowledgedBy, observedBy, replacedBy, writtenBy } from '../register-values.ts'
@@ -83,7 +83,8 @@ function sweepPart(history: History): Sweep {
     const register = registerOf(registers, key[index] as number)
     const name = functions[f[index] as number] as string
     // A long history reads each value from its file, so only those that matter are asked for.
-    const opValue = type[index] === OK || (type[index] === INVOKE && name !== 'read') ? (value[index] as Json) : null
+    const opValue =
+      type[index] === OK || (type[index] === INVOKE && name !== 'read') ? (valueAt(value, index) as Json) : null
     if (type[index] === INVOKE) {
       dueAt.set(process[index] as number, register.newest)
       const written = writtenBy(name, opValue)
@@ -99,7 +100,7 @@ function sweepPart(history: History): Sweep {
     const made = acknowledgedBy(name, opValue)
     if (made !== undefined) {
       counts.acknowledged++
-      const replaced = replacedBy(name, value[invocation] as Json)
+      const replaced = replacedBy(name, valueAt(value, invocation) as Json)
       if (replaced !== undefined) noteIfUnwritten(register, index, replaced)
       if (floor !== undefined && made <= floor.revision)
         misses.push({ invocation, revision: made, due: floor, key: key[index] as number, isChange: true })
@@ -136,7 +137,7 @@ export function observationsOf(history: History): ReadonlyMap<number, readonly O
   const observations = new Map<number, Observation[]>()
   for (const { invocation, completion, outcome } of history.operations()) {
     if (outcome !== 'ok' || completion === undefined) continue
-    const seen = observedBy(functions[f[completion] as number] as string, value[completion] as Json)
+    const seen = observedBy(functions[f[completion] as number] as string, valueAt(value, completion) as Json)
     if (seen === undefined) continue
     const ofKey = observations.get(key[invocation] as number) ?? []
     observations.set(key[invocation] as number, ofKey)
@@ -152,7 +153,7 @@ function failedTries(history: History, end: number, content: Json): readonly num
   for (const index of history.indexes()) {
     if (index >= end) break
     if (type[index] !== INVOKE || key[index] !== key[end]) continue
-    if (writtenBy(functions[f[index] as number] as string, value[index] as Json) === content) tries.push(index)
+    if (writtenBy(functions[f[index] as number] as string, valueAt(value, index) as Json) === content) tries.push(index)
   }
   return tries
 }
@@ -166,6 +167,6 @@ const FAIL = 2
 export function sawValueOf({ columns }: History, reader: number, writer: number): boolean {
   const { f, functions, value, pair } = columns
   const nameAt = (index: number) => functions[f[index] as number] as string
-  const seen = observedBy(nameAt(reader), value[pair[reader] as number] as Json)
-  return seen?.[1] === writtenBy(nameAt(writer), value[writer] as Json)
+  const seen = observedBy(nameAt(reader), valueAt(value, pair[reader] as number) as Json)
+  return seen?.[1] === writtenBy(nameAt(writer), valueAt(value, writer) as Json)
 }

@@ -4,7 +4,12 @@
  */
 
 import type { Scalar } from 'porcupine-ts'
-import { type History, NO_NAME, type Operation as RecordedOperation } from '../../harness/core/history/history.ts'
+import {
+  type History,
+  NO_NAME,
+  type Operation as RecordedOperation,
+  valueAt,
+} from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
 
@@ -27,7 +32,7 @@ export function splitHistory(history: History, model: HistoryModel, leftOut: Rea
       operationsLeftOut++
       continue
     }
-    const asked = columns.value[invocation] as Json
+    const asked = valueAt(columns.value, invocation) as Json
     const process = columns.process[invocation] as number
     const translation = model.translate(f, asked, okValue(history, operation), process)
     if (translation.type === 'problem') return { type: 'problem', problem: `op ${invocation}: ${translation.problem}` }
@@ -44,7 +49,7 @@ export function splitHistory(history: History, model: HistoryModel, leftOut: Rea
 }
 
 function okValue({ columns }: History, { completion, outcome }: RecordedOperation): Json | undefined {
-  return outcome === 'ok' && completion !== undefined ? columns.value[completion] : undefined
+  return outcome === 'ok' && completion !== undefined ? valueAt(columns.value, completion) : undefined
 }
 
 /**

@@ -2,7 +2,7 @@
  * Extracts the sends and polls of each log from a history. Their values have the shapes that
  * harness/workloads/log-schema.ts defines, and are validated again here, since a stored history may come from anywhere.
  */
-import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import { type History, NO_NAME, valueAt } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 
 export const SEND = 'send'
@@ -70,15 +70,15 @@ export function logHistories(history: History): LogHistories {
     const log = logOf(history, invocation, logs)
     const process = columns.process[invocation] as number
     const answer = outcome === 'ok' && completion !== undefined ? completion : undefined
-    const asked = columns.value[invocation]
+    const asked = valueAt(columns.value, invocation)
     if (f === SEND) {
-      const offset = answer === undefined ? undefined : offsetIn(columns.value[answer])
+      const offset = answer === undefined ? undefined : offsetIn(valueAt(columns.value, answer))
       if (!isNatural(asked) || offset === 'problem')
-        return problem(answer ?? invocation, f, columns.value[answer ?? invocation])
+        return problem(answer ?? invocation, f, valueAt(columns.value, answer ?? invocation))
       log.sends.push({ value: asked, invocation, process, outcome, acknowledged: answer, offset })
     } else if (answer !== undefined) {
-      const seen = seenIn(columns.value[answer])
-      if (seen === undefined || !isSeek(asked)) return problem(answer, f, columns.value[answer])
+      const seen = seenIn(valueAt(columns.value, answer))
+      if (seen === undefined || !isSeek(asked)) return problem(answer, f, valueAt(columns.value, answer))
       log.polls.push({ invocation, completion: answer, process, asked, ...seen })
     } else if (asked !== 'next') log.failedSeeks.push({ invocation, process })
   }

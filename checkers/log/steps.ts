@@ -2,7 +2,7 @@
  * Defines the operations of transactions and consumer groups. An operation has no key. Its value lists micro-operations, such as
  * sends and polls on any logs, which take effect atomically. docs/reference/logs.md gives the rules for recording them.
  */
-import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import { type History, NO_NAME, valueAt } from '../../harness/core/history/history.ts'
 import { isNatural } from './log-history.ts'
 
 /** The op types (`f`) whose value is a list of micro-operations, such as sends and polls. */
@@ -45,7 +45,7 @@ export function hasSteps(history: History): boolean {
   return history.operations().some(({ invocation }) => {
     // Steps name their own logs, so a long history need not read the values of ops that have a key.
     if (partLength !== undefined && key[invocation] !== NO_NAME) return false
-    const steps = STEP_FUNCTIONS.includes(functions[f[invocation] as number] as string) && value[invocation]
+    const steps = STEP_FUNCTIONS.includes(functions[f[invocation] as number] as string) && valueAt(value, invocation)
     return (
       Array.isArray(steps) && steps.some((step) => Array.isArray(step) && (step[0] === 'send' || step[0] === 'poll'))
     )
@@ -58,8 +58,8 @@ export function* stepOperations(history: History, problems: string[]): Generator
   for (const { invocation, completion, outcome } of history.operations()) {
     const f = functions[names[invocation] as number] as string
     const at = completion ?? invocation
-    const steps = STEP_FUNCTIONS.includes(f) ? value[at] : NONE
-    const keys = KEY_FUNCTIONS.includes(f) ? value[invocation] : NONE
+    const steps = STEP_FUNCTIONS.includes(f) ? valueAt(value, at) : NONE
+    const keys = KEY_FUNCTIONS.includes(f) ? valueAt(value, invocation) : NONE
     if (!areSteps(steps) || !areKeys(keys)) {
       const [op, malformed] = areKeys(keys) ? [at, steps] : [invocation, keys]
       problems.push(`op ${op}: ${f} of ${JSON.stringify(malformed)?.slice(0, 80)}`)

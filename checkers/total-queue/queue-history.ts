@@ -5,7 +5,7 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
-import { type History, NO_NAME, type Operation } from '../../harness/core/history/history.ts'
+import { type History, NO_NAME, type Operation, valueAt } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -102,15 +102,15 @@ export function queueHistories(history: History, windows?: Windows): QueueHistor
     const queue = queueOf(history, invocation, queues)
     const code = completion === undefined ? undefined : columns.error.get(completion)?.code
     if (f === 'publish' || f === 'enqueue') {
-      const message = columns.value[invocation]
+      const message = valueAt(columns.value, invocation)
       if (!isCount(message)) return problem(invocation, f, message)
       const publisher = clientOf(columns.process[invocation] as number, windows)
       queue.publishes.push({ message, invocation, publisher, outcome: code === 'UNCONFIRMED' ? 'sent' : outcome })
     } else if (f === 'dequeue') {
-      noteDequeue(queue, { invocation, completion, outcome }, columns.value[completion ?? invocation])
+      noteDequeue(queue, { invocation, completion, outcome }, valueAt(columns.value, completion ?? invocation))
     } else if (outcome === 'ok' && completion !== undefined) {
-      if (!receive(queue, f, invocation, completion, columns.value[completion]))
-        return problem(completion, f, columns.value[completion])
+      if (!receive(queue, f, invocation, completion, valueAt(columns.value, completion)))
+        return problem(completion, f, valueAt(columns.value, completion))
     } else if (outcome === 'info' && (code === undefined || MADE_BY_HARNESS.includes(code))) {
       queue.unaccounted.push(invocation)
     }

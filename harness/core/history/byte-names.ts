@@ -1,7 +1,7 @@
 /**
  * Caches strings that recur in a file, such as keys and node names. Each is decoded once and then looked up by its
  * bytes, without allocating a string. The cache is a hash table with open addressing that is at most half full. It
- * keeps 65 536 names, and further names are decoded each time.
+ * starts afresh after 65 536 names, because a long run retires its keys and goes on with new ones.
  */
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
@@ -50,7 +50,10 @@ export class ByteNames {
     } catch {
       return undefined
     }
-    if (this.#kept === NAMES_MAX) return name
+    if (this.#kept === NAMES_MAX) {
+      this.#slots.fill(undefined)
+      this.#kept = 0
+    }
     if (++this.#kept > this.#slots.length / 2) this.#grow()
     place(this.#slots, { hash, bytes, name })
     return name

@@ -64,7 +64,7 @@ export class History {
     const { time, process, type, f, key, node, value, error, functions, keys, nodes } = this.columns
     const common = { index, time: time[index] as number, f: functions[f[index] as number] as string }
     if (process[index] === NEMESIS) {
-      return { ...common, process: 'nemesis', type: 'info', value: value[index] } as unknown as Op
+      return { ...common, process: 'nemesis', type: 'info', value: valueAt(value, index) } as unknown as Op
     }
     const opError = error.get(index)
     // An object that begins with a spread is larger, and several times slower to build.
@@ -74,7 +74,7 @@ export class History {
       f: common.f,
       process: process[index] as number,
       type: OP_TYPES[type[index] as number] as OpType,
-      value: value[index] as Json,
+      value: valueAt(value, index) as Json,
     }
     if (key[index] !== NO_NAME) op.key = keys[key[index] as number] as string
     if (node[index] !== NO_NAME) op.node = nodes[node[index] as number] as string
@@ -96,6 +96,14 @@ export class History {
     for (let index = 0; index < this.length; index++)
       if (process[index] !== NEMESIS && type[index] === 0) yield operationAt(this.columns, index)
   }
+}
+
+/**
+ * Returns `values[index]`, for loops over a whole history. The values of a long history are a proxy, for which brackets turn each
+ * index into a string. That costs seven times as much as this call, and still more from ten million ops on.
+ */
+export function valueAt(values: HistoryColumns['value'], index: number): Json | undefined {
+  return index >= 0 ? values.at(index) : undefined
 }
 
 export function operationAt({ type, pair }: HistoryColumns, invocation: number): Operation {

@@ -1,6 +1,6 @@
 /** Classifies operations for the detection of outages. It uses only the history and the record, so that a stored run needs no plugin. */
 
-import { type History, NEMESIS, NO_PAIR, OP_TYPES } from '../history/history.ts'
+import { type History, NEMESIS, NO_PAIR, OP_TYPES, valueAt } from '../history/history.ts'
 import { onlyReads } from '../history/only-reads.ts'
 import type { OpError } from '../history/op.ts'
 import type { Json } from '../json.ts'
@@ -73,8 +73,8 @@ export function serviceAsked({ columns }: History, index: number, rules?: Declar
   const answer = pair[index] === NO_PAIR ? index : Math.max(index, pair[index] as number)
   // A long history reads each value from its file, so only the values that matter are asked for.
   const mayBeUnchanged = OP_TYPES[type[answer] as number] === 'ok' && rules?.functions[f]?.unchanged !== undefined
-  if (mayBeUnchanged && changedNothing({ f, value: value[answer] ?? null }, rules)) return undefined
-  return serviceOf({ f, value: f === 'txn' ? (value[index] ?? null) : null }, rules)
+  if (mayBeUnchanged && changedNothing({ f, value: valueAt(value, answer) ?? null }, rules)) return undefined
+  return serviceOf({ f, value: f === 'txn' ? (valueAt(value, index) ?? null) : null }, rules)
 }
 
 /** Returns the topics or queues whose service an op shows. A run's only queue is left out, because its outages equal the cluster's. */
@@ -84,7 +84,7 @@ export function queuesAsked(history: History, index: number, rules?: ServiceRule
   const hasSeveral = (rules?.retirement?.atOnce ?? keys.length) > 1
   if (queue !== undefined)
     return hasSeveral && ON_QUEUE.has(name) && !isProbeKey(queue) ? [seriesOf(queue, rules?.retirement)] : []
-  const steps = (name === 'txn' || name === 'send') && value[index]
+  const steps = (name === 'txn' || name === 'send') && valueAt(value, index)
   if (!Array.isArray(steps)) return []
   const sends = steps.filter((step) => step?.[0] === 'send')
   const topics = [...new Set<string>(sends.map((step) => step[1]))]

@@ -65,9 +65,15 @@ export function readLongHistory(size: number, read: ReadRange): ParsedHistory {
 function computedList(length: number, valueAt: (index: number) => Json): readonly Json[] {
   const indexOf = (name: string | symbol) => (typeof name === 'string' ? Number(name) : -1)
   const isIndex = (index: number) => index >= 0 && index < length
+  const at = (place: number) => {
+    const whole = Math.trunc(place) || 0
+    const index = whole < 0 ? length + whole : whole
+    return isIndex(index) ? valueAt(index) : undefined
+  }
   return new Proxy([], {
     has: (list, name) => isIndex(indexOf(name)) || name in list,
     get(list, name) {
+      if (name === 'at') return at
       const index = indexOf(name)
       if (isIndex(index)) return valueAt(index)
       return name === 'length' ? length : Reflect.get(list, name)

@@ -27,5 +27,7 @@ describe('a history whose values stay in its file', () => {
     expect(long.tornBytes).toBe(short.tornBytes)
     expect([...long.history.ops()]).toEqual([...short.history.ops()])
     expect(long.history.columns.value.filter(Array.isArray)).toEqual(short.history.columns.value.filter(Array.isArray))
+    for (const place of [0, 1.5, -1, -2, 1e6, -1e6])
+      expect(long.history.columns.value.at(place)).toEqual(short.history.columns.value.at(place))
   })
 })
