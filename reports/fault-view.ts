@@ -3,6 +3,7 @@
  * force only if it was verified and never reached the phase `impugned`, which is the history's name for "not confirmed"
  * (harness/core/faults/fault.ts).
  */
+import { injectionBeganNs } from '../harness/core/faults/applied-detail.ts'
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { nodesText } from './fault-links.ts'
@@ -41,7 +42,7 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
   const steps = new Map(record.steps?.filter(({ did }) => did === 'inject').map((step) => [step.fault, step]))
   return record.faults.map((given) => {
     const summary = withRealDirection(given, record)
-    const { type, target, chosen, beganNs, firstStepNs, flapNs, phases } = summary
+    const { type, target, chosen, flapNs, phases } = summary
     const { applied, healed } = phases
     const step = steps.get(summary.fault)
     const asked = target === 'plan' ? (step?.text ?? type) : `${type} ${target}`
@@ -53,7 +54,7 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
       state: faultState(summary),
       ...(applied === undefined
         ? {}
-        : { startNs: beganNs ?? firstStepNs ?? applied, endNs: Math.max(applied, healed ?? record.durationNs) }),
+        : { startNs: injectionBeganNs(summary, applied), endNs: Math.max(applied, healed ?? record.durationNs) }),
       ...(step === undefined ? {} : { step }),
       ...((record.inside ?? record.nodeRoles) !== undefined && { isSimulated: true as const }),
       asked,

@@ -22,3 +22,8 @@ export function readAppliedDetail(detail: Json): AppliedDetail {
     ...(typeof flapNs === 'number' && { flapNs }),
   }
 }
+
+/** Returns the time from which a fault may have disturbed the system. `appliedNs` is the end of its injection. */
+export function injectionBeganNs({ beganNs, firstStepNs }: AppliedDetail, appliedNs: number): number {
+  return beganNs ?? firstStepNs ?? appliedNs
+}

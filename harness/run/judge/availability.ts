@@ -1,5 +1,6 @@
 /** Computes the record's figures on the service that clients got, over the whole run and during each fault, and groups their errors. */
 
+import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { findOutages } from '../../core/outages/find-outages.ts'
@@ -66,11 +67,11 @@ export function availabilityOf(
   endNs: number,
   outages: readonly Outage[] = [],
 ): readonly FaultAvailability[] {
-  return faults.flatMap(({ fault, type, phases, beganNs, firstStepNs }): readonly FaultAvailability[] => {
+  return faults.flatMap(({ fault, type, phases, ...detail }): readonly FaultAvailability[] => {
     const { applied, verified, impugned, healed } = phases
     if (applied === undefined || verified === undefined || impugned !== undefined) return []
     const toNs = Math.max(applied, healed ?? endNs)
-    const fromNs = beganNs ?? firstStepNs ?? applied
+    const fromNs = injectionBeganNs(detail, applied)
     const from = firstAt(history, fromNs)
     const to = firstAt(history, toNs)
     const during = outages.filter((outage) => overlapNs(outage, { fromNs, toNs }) > 0)

@@ -9,6 +9,7 @@ import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
+import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
@@ -115,14 +116,14 @@ function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly str
 
 function spansOf({ history, families, restarts }: Tried): readonly Span[] {
   return faultSummaries(history)
-    .flatMap(({ beganNs, firstStepNs, phases: { applied, verified, healed }, ...fault }) => {
+    .flatMap(({ phases: { applied, verified, healed }, ...fault }) => {
       if (applied === undefined || verified === undefined) return []
       const family = [...families, cut].find(({ type }) => type === fault.type)
       const takesNodesOut = family !== undefined && takesOut(family)
       const toNs = healed ?? applied
       const restartNs = family?.needs.includes('process') ? restarts.allStartedNs(fault.nodes, applied) : toNs
-      const fromNs = beganNs ?? applied
-      const injectedNs = firstStepNs ?? fromNs
+      const fromNs = fault.beganNs ?? applied
+      const injectedNs = injectionBeganNs(fault, applied)
       return { ...fault, injectedNs, fromNs, toNs, countsUntilNs: Math.min(toNs, restartNs), takesNodesOut }
     })
     .sort((a, b) => a.fromNs - b.fromNs)
