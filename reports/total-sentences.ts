@@ -27,8 +27,7 @@ export function totalsText(totals: Totals): string {
     const remark = remarkOn(totals, name)
     const isOpen = totals[name]?.count === 0 && !totals[name].isExact
     // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
-    const doubt =
-      name === 'stale' && totals.lost?.count ? 'not told apart from the losses' : 'neither proved nor ruled out'
+    const doubt = name === 'stale' && totals.lost?.count ? 'not counted separately' : 'neither proved nor ruled out'
     const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`
     return `${amount}${remark ? ` (${remark})` : ''}`
   })

@@ -47,7 +47,7 @@ import {
 import { safetyRows } from '../safety-sentences.ts'
 import { stageTimes, totalTime } from '../timings.ts'
 import { totalsText } from '../total-sentences.ts'
-import { clipped, visibleLine } from '../visible.ts'
+import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 import { pointLines } from './crash-points.ts'
 import { hints } from './hints.ts'
 import { otherAnomalyRows, shortRows } from './short-verdict.ts'
@@ -238,7 +238,7 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
   const totals = rows('totals', totalsText(totalsOf(record)), paint)
   if (diagnosis === undefined) return [`${verdict}  ${facts}`, ...totals]
   const below = wrapped(facts, WIDTH - 2).map((part) => `  ${part}`)
-  return [`${verdict}  ${paint('bold', line(diagnosis.headline, 160))}`, ...below, ...totals]
+  return [`${verdict}  ${paint('bold', line(diagnosis.headline, LONGEST_SENTENCE))}`, ...below, ...totals]
 }
 
 function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, paint: Paint): readonly string[] {

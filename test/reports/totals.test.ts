@@ -60,7 +60,7 @@ describe('the totals', () => {
 
   it.each([
     ['F', '|-r3@7-|', '0 lost, 0 read stale'],
-    ['F', '|-r1@5-|', 'at least 2 lost, stale reads not told apart from the losses'],
+    ['F', '|-r1@5-|', 'at least 2 lost, stale reads not counted separately'],
     ['F', '|-r2@6-| |-r1@5-|', 'at least 1 lost, at least 1 read stale'],
     ['B', '|-r1@5-| |-r3@7-|', 'losses neither proved nor ruled out, at least 2 read stale'],
     ['B', '|-w4@6-| |-w5@7-|', 'at least 2 lost'],

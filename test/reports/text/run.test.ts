@@ -3,6 +3,7 @@ import { BUILT_IN_CHECKERS } from '../../../checkers/index.ts'
 import { withPlainFaults, withPlainNotation } from '../../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { subjectsOf } from '../../../reports/check-subjects.ts'
+import { pointLines } from '../../../reports/text/crash-points.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { expectGolden } from '../../support/golden.ts'
 import { hostileRun } from '../../support/sample-hostile.ts'
@@ -44,6 +45,23 @@ describe('the short report on a terminal', () => {
       expect(text).toContain(SHORT.reportPath)
     },
   )
+
+  it("prints the whole headline of a user's checker", () => {
+    const { record, history } = invalidRun()
+    const headline = `The accounts ${'of one more branch and '.repeat(10)}of the bank do not add up`
+    const anomalies = [{ ...record.results.flatMap((result) => result.anomalies)[0], name: 'unbalanced', headline }]
+    const results = [{ checker: 'mine', verdict: 'invalid', anomalies, stats: {} }]
+    expect(textReport({ ...record, results }, history, SHORT)).toContain(headline)
+  })
+
+  it('keeps the damage of a crash point whose services have long names', () => {
+    const stalled = { from: 'payment-service', to: 'order-service' }
+    const point = { number: 1, stalled, killed: stalled.to, outcome: 'reached', recoveredNs: 1, lost: [1], twice: [2] }
+    expect(pointLines({ crashPoints: { points: [point], shared: { points: [] } } }, 76, 5)).toEqual([
+      '1  kill order-service while it cannot hear from payment-service  1 lost,',
+      '    1 handled twice',
+    ])
+  })
 
   it.each(RUNS.slice(0, 3))('matches the golden file for the %s sample run', (name, run) => {
     const { record, history } = run()
