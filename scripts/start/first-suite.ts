@@ -70,7 +70,7 @@ function stepsFor(missing: Missing): readonly Step[] {
   const hasClockSkew = clockSkew === undefined
   const version = missing.newestEtcd === undefined ? {} : { version: PACKAGED_ETCD }
   const etcd = [...guarantees('etcd', 'etcd'), underFaults('etcd', 'etcd', hasClockSkew)]
-  // The quickest tests come first, so that there are verdicts to look at while the images of the brokers are fetched.
+  // etcd comes first, because its image is ready soonest. So there are verdicts to look at while the images of the brokers are fetched.
   return [
     ...etcd.map(({ cell, passed }) => ({ cell: { ...cell, ...version }, passed })),
     PLANTED_DEFECT,

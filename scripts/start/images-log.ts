@@ -9,15 +9,15 @@ export const IMAGES_LOG = join(OUT, 'images.log')
 /** Returns an observer that writes to the log. `onTick` is called at least once a second while an image is under way. */
 export function loggingImages(onTick: () => void = () => {}): ImageObserver {
   const write = (line: string) => appendFileSync(IMAGES_LOG, `${line}\n`)
-  const written = new Set<string>()
+  const latestOf = new Map<string, string>()
   return {
     onMessage: write,
     onProgress(text) {
       // The progress repeats a build's latest line every second, with a new time.
       const line = text()
-      const timeless = line.replace(/, \d+ s:/, '')
-      if (!written.has(timeless)) write(line)
-      written.add(timeless)
+      const [build = '', output = ''] = line.split(/, \d+ s: (.*)/s)
+      if (latestOf.get(build) !== output) write(line)
+      latestOf.set(build, output)
       onTick()
     },
   }

@@ -4,6 +4,7 @@
  * exits with that command's code.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
@@ -63,14 +64,15 @@ async function runSuite(missing: Missing): Promise<number> {
     forceKillAfterDelay: false,
     reject: false,
   })
-  // This process stays until the suite has removed its containers and reported. The suite ignores the copy of a Ctrl-C.
+  // This process stays until the suite has removed its containers and reported. A Ctrl-C reaches the suite twice,
+  // from the terminal and from here, and the suite counts that as one.
   ignoreSignals()
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => suite.kill(signal))
   if (suite.stderr) passOnCalmly(suite.stderr)
-  const { stdout, exitCode } = await suite
+  const { stdout, exitCode, signal } = await suite
   const page = join(OUT, INDEX_FILE)
   process.stdout.write(stdout.startsWith('{') ? closingText(JSON.parse(stdout), missing, page) : stdout)
-  return exitCode ?? 130
+  return exitCode ?? 128 + constants.signals[signal ?? 'SIGINT']
 }
 
 /** Prints every message of the suite, but its progress only after a silence. */
@@ -95,8 +97,11 @@ if (failed && process.env['ORDEAL_CONTAINERS'] === 'required') {
   console.error('containers are required (ORDEAL_CONTAINERS=required), and there is no engine')
   process.exit(NO_ENGINE)
 }
-// After a failure the engine's socket is left alone, because a request would make systemd start a stopped service.
-const missing = failed
-  ? { engine: 'no container engine answers. The lines above that begin with "engine:" say why.' }
-  : await interruptible(whatIsMissing, () => 'removing what was started')
+// After a failure the local socket is left alone, because a request would make systemd start a stopped service. An engine
+// that the user named is asked again, since only its error tells a wrong certificate from a stopped engine.
+const isNamed = Boolean(process.env['DOCKER_HOST']) || (process.env['DOCKER_CONTEXT'] || 'default') !== 'default'
+const missing =
+  failed && !isNamed
+    ? { engine: 'no container engine answers. The lines above that begin with "engine:" say why.' }
+    : await interruptible(whatIsMissing, () => 'removing what was started')
 process.exitCode = await runSuite(missing)

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import { expect, it } from 'vitest'
 import { warnOfKnownBugs } from '../../harness/execute/known-bugs.ts'
 import { planSuite } from '../../harness/suite/suite-plan.ts'
@@ -26,7 +27,7 @@ it('npm start without an engine runs the simulator, says what is missing, and en
   })
   const [, report] = /^✗ INVALID, as expected .* were lost\n[^✓]*?\n {2}report +(\S+)\n/.exec(stdout)
   expect(existsSync(join(cwd, report))).toBe(true)
-  expect(stdout).toContain('etcd, RabbitMQ and Kafka were left out: no container engine answers')
+  expect(stdout).toMatch(/etcd, RabbitMQ and Kafka were left out: no container engine answers.*no-engine\.sock/s)
   expect(stdout.match(/^ {2}✓ simulator: .*/gm)?.map((row) => row.split(/ {2,}/)[2])).toEqual([
     'a committed write was lost',
     'valid',
@@ -36,6 +37,16 @@ it('npm start without an engine runs the simulator, says what is missing, and en
   ])
   expect(stdout).toMatch(/\n\nreport {2}runs\/start\/index\.html\n$/)
   expect([status, existsSync(join(cwd, 'runs/start/index.html'))]).toEqual([0, true])
+})
+
+it('npm start passes SIGTERM on to its suite, and waits for the report', async () => {
+  const cwd = temporaryFolder()
+  const env = { ORDEAL_CONTAINERS: '', ORDEAL_HOST_CHANGES: 'no', DOCKER_HOST: `unix://${cwd}/no-engine.sock` }
+  const args = [join(ROOT, 'scripts/start.js')]
+  const tour = execa(process.execPath, args, { cwd, env, reject: false, forceKillAfterDelay: false })
+  for await (const line of tour.iterable({ from: 'stderr' }))
+    if (line.startsWith('✓') && !tour.killed) tour.kill('SIGTERM')
+  expect([(await tour).exitCode, existsSync(join(cwd, 'runs/start/index.html'))]).toEqual([143, true])
 })
 
 it.each([
