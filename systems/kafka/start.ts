@@ -6,61 +6,64 @@
 
 const LIBS = '/opt/kafka/libs'
 
+/** Each logger stands with the lowest level that it prints. */
+type LogLevels = readonly (readonly [logger: string, level: 'WARN' | 'ERROR'])[]
+
 /** Kafka would log 300 lines of configuration five times at each start. The run's record already holds the settings. */
-const CONFIG_LOGGERS = ['org.apache.kafka.common.config.AbstractConfig', 'kafka.server.KafkaConfig']
-/** It warns of every failed fetch with the whole request, which names every topic. */
-const FETCHER = 'kafka.server.ReplicaFetcherThread'
+const CONFIG_LOGGERS: LogLevels = [
+  ['org.apache.kafka.common.config.AbstractConfig', 'WARN'],
+  ['kafka.server.KafkaConfig', 'WARN'],
+]
 /**
  * These print lines for every topic at each failover, and the controller prints all earlier changes again at each start. Under the
  * default faults they write nine tenths of a log that grows by 200 MB an hour with 36 topics, and a night has 288 topics.
  */
-const PARTITION_LOGGERS = [
-  'org.apache.kafka.controller',
-  'org.apache.kafka.storage',
-  'state.change.logger',
-  'kafka.cluster',
-  'kafka.log',
-  'kafka.server.ReplicaFetcherManager',
-  FETCHER,
+const PARTITION_LOGGERS: LogLevels = [
+  ['org.apache.kafka.controller', 'WARN'],
+  ['org.apache.kafka.storage', 'WARN'],
+  ['state.change.logger', 'WARN'],
+  ['kafka.cluster', 'WARN'],
+  ['kafka.log', 'WARN'],
+  ['kafka.server.ReplicaFetcherManager', 'WARN'],
+  // A follower's warning about a failed fetch quotes the whole request, which names every topic.
+  ['kafka.server.ReplicaFetcherThread', 'ERROR'],
 ]
 const PATTERN = '[%d] %p %m (%c)%n'
 
-const levelOf = (logger: string): string => (logger === FETCHER ? 'ERROR' : 'WARN')
-
 /** Returns the loggers that print less than usual. */
-export function quietLoggers(wantsBriefLogs = false): readonly string[] {
+export function quietLoggers(wantsBriefLogs = false): LogLevels {
   return wantsBriefLogs ? [...CONFIG_LOGGERS, ...PARTITION_LOGGERS] : CONFIG_LOGGERS
 }
 
 /** Ordeal's own image logs through slf4j-simple, which system properties configure. */
-export const simpleLogger = (quiet: readonly string[]): readonly string[] =>
+export const simpleLogger = (quiet: LogLevels): readonly string[] =>
   [
     'defaultLogLevel=info',
     'showDateTime=true',
     // By default, log lines show only the time since the JVM started, which makes clock skew hard to see.
     'dateTimeFormat=yyyy-MM-dd_HH:mm:ss.SSS',
     'logFile=System.out',
-    ...quiet.map((logger) => `log.${logger}=${levelOf(logger).toLowerCase()}`),
+    ...quiet.map(([logger, level]) => `log.${logger}=${level.toLowerCase()}`),
   ].map((property) => `-Dorg.slf4j.simpleLogger.${property}`)
 
 /** The releases of Kafka 3 log through reload4j. */
-const log4j = (quiet: readonly string[]): readonly string[] => [
+const log4j = (quiet: LogLevels): readonly string[] => [
   'log4j.rootLogger=INFO,out',
   'log4j.appender.out=org.apache.log4j.ConsoleAppender',
   'log4j.appender.out.layout=org.apache.log4j.PatternLayout',
   `log4j.appender.out.layout.ConversionPattern=${PATTERN}`,
-  ...quiet.map((logger) => `log4j.logger.${logger}=${levelOf(logger)}`),
+  ...quiet.map(([logger, level]) => `log4j.logger.${logger}=${level}`),
 ]
 
 /** The releases from Kafka 4 on log through Log4j 2. */
-const log4j2 = (quiet: readonly string[]): readonly string[] => [
+const log4j2 = (quiet: LogLevels): readonly string[] => [
   'rootLogger.level=INFO',
   'rootLogger.appenderRef.out.ref=out',
   'appender.out.type=Console',
   'appender.out.name=out',
   'appender.out.layout.type=PatternLayout',
   `appender.out.layout.pattern=${PATTERN}`,
-  ...quiet.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=${levelOf(logger)}`]),
+  ...quiet.flatMap(([logger, level], i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=${level}`]),
 ]
 
 /**
@@ -71,7 +74,7 @@ const log4j2 = (quiet: readonly string[]): readonly string[] => [
  * Ordeal's own image has a faster start.sh, which needs no JVM to format the storage. The vendor's class archives fit
  * only if the jars are listed in this order. A JVM ignores an archive that does not fit.
  */
-export const startScript = (quiet: readonly string[]): string => `
+export const startScript = (quiet: LogLevels): string => `
 set -eu
 printf '%s' "$PROPERTIES" >/tmp/server.properties
 [ -f "$3/meta.properties" ] || [ -z "\${FEATURES-}" ] ||
