@@ -11,15 +11,15 @@ const KILL = {
   healMs: 210,
   answersAfterMs: 1400,
 }
-const LINE = { case: 'faults-by-node', commit: 'abc', date: '2026-01-02', rows: [KILL] }
+const LINE = { case: 'faults-by-node', ordeal: '0.1.0', rows: [KILL] }
 
 describe('the table of faults by node', () => {
-  it('has one row for each fault and node, and names the commits of its results', () => {
-    const newer = { ...LINE, commit: 'def', rows: [KILL, { ...KILL, node: 'n2', holds: false }] }
+  it('has one row for each fault and node, and names the releases of its results', () => {
+    const newer = { ...LINE, ordeal: '0.4.0', rows: [KILL, { ...KILL, node: 'n2', holds: false }] }
     const links = { ...LINE, case: 'link-faults-by-node', rows: [{ ...KILL, fault: 'clog', measured: [] }] }
     const text = faultTable([links, newer])
     expect(text.split('\n').slice(0, 6)).toEqual([
-      'From `faults-by-node` at def, 2026-01-02; `link-faults-by-node` at abc, 2026-01-02.',
+      'From `faults-by-node` with ordeal 0.4.0; `link-faults-by-node` with ordeal 0.1.0.',
       '',
       '| fault | node | mechanism | measured | healed in | all answer after | in force |',
       '| --- | --- | --- | --- | --- | --- | --- |',

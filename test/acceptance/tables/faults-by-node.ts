@@ -10,7 +10,7 @@ export function faultTable(lines) {
   const results = CASES.flatMap((name) => lines.filter((line) => line.case === name))
   const rows = results.flatMap((line) => line.rows ?? [])
   if (rows.length === 0) return `Not measured yet: \`npm run acceptance ${CASES.join(' ')}\`.`
-  const from = results.map((line) => `\`${line.case}\` at ${line.commit}, ${line.date}`).join('; ')
+  const from = results.map((line) => `\`${line.case}\` with ordeal ${line.ordeal}`).join('; ')
   const head = ['fault', 'node', 'mechanism', 'measured', 'healed in', 'all answer after', 'in force']
   const cells = rows.map((row) => [
     row.fault,

@@ -266,7 +266,7 @@ const HISTORIES = [
     `20 minutes of ${system} under the default faults, beside other work`,
     `long-run-${name}`,
     ([run]) =>
-      `${run.verdict}; ${n(run.peakMb)} MB of memory, ${n(run.diskMb)} MB of disk; finished ${run.secondsAfterMain} s after the load`,
+      `${run.verdict}; ${n(run.peakMb)} MB of memory, ${n(run.diskMb)} MB of disk; finished ${run.secondsAfterMain} s after the main phase`,
   ]),
   [
     'the report of 100 000 operations',
@@ -364,7 +364,7 @@ const ISOLATION = [
     '`ordeal check --isolation serializable` of an EDN file with 1 000 000 list-append transactions, the whole command',
     'isolation-large-file',
     ([{ fileMegabytes, now, growth }]) =>
-      `${n(now.cpuSeconds, 1)} s of CPU and ${n(now.megabytes)} MB for a file of ${n(fileMegabytes)} MB; ${growth} times the CPU time for a tenth of the file`,
+      `${n(now.cpuSeconds, 1)} s of CPU and ${n(now.megabytes)} MB for a file of ${n(fileMegabytes)} MB; ${growth} times the CPU time that a tenth of the file takes`,
   ],
   [
     'a counter history of 1 643 operations with stale reads, strict serializable, the whole command',
