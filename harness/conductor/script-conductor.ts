@@ -133,7 +133,7 @@ export class ScriptConductor {
         return leader === undefined ? {} : { leader, isInferred: runtime.cluster.isLeaderInferred === true }
       }
       case 'find':
-        return yield* this.#find(command.values)
+        return yield* this.#find(command.values, command.nodes)
       case 'cut': {
         const operations: number[] = []
         const send = () => operations.push(...(command.calls ?? []).map((call) => this.#begin(call)))
@@ -161,8 +161,8 @@ export class ScriptConductor {
   }
 
   /** A failed search of the files is returned as an answer rather than thrown, because a script may continue with weaker evidence. */
-  *#find(values: readonly (number | string)[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
-    const search = this.#setting.runtime.cluster.findValues?.(values)
+  *#find(values: readonly (number | string)[], nodes?: readonly string[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
+    const search = this.#setting.runtime.cluster.findValues?.(values, nodes)
     if (search === undefined) return { seen: 'the files of such a cluster cannot be searched' }
     try {
       return { found: yield* settled(search) }

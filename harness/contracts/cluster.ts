@@ -59,8 +59,8 @@ export interface AsyncCluster {
   followQueue?(queue: string): void
   /** This is set if the system cannot be asked for its leader, so that `leader` returns ordeal's own guess. */
   readonly isLeaderInferred?: true
-  /** Searches the files of all nodes, whether their servers run or not. Rejects if a node's files cannot be read. */
-  findValues?(values: readonly FoundValue['value'][]): Promise<readonly FoundValue[]>
+  /** Searches the files of all nodes, or `only` of these, whether their servers run or not. Rejects if files cannot be read. */
+  findValues?(values: readonly FoundValue['value'][], only?: readonly string[]): Promise<readonly FoundValue[]>
   /**
    * Returns the leader, term and indexes that each node reports, leaving out nodes that do not answer. Not every system
    * has it.
@@ -172,8 +172,8 @@ export interface SimCluster {
   /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined
-  /** Searches the files of all nodes, whether their servers run or not. */
-  findValues?(values: readonly FoundValue['value'][]): readonly FoundValue[]
+  /** Searches the files of all nodes, or `only` of these, whether their servers run or not. */
+  findValues?(values: readonly FoundValue['value'][], only?: readonly string[]): readonly FoundValue[]
   /**
    * Registers a callback that is called once, from `advance`, when a node next becomes leader. The method is absent if
    * elections are not observed.

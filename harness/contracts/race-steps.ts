@@ -60,10 +60,14 @@ export function knownLeader(): Step<Pick<ScriptAnswer, 'leader' | 'isInferred'>>
 
 /**
  * Searches the nodes' files for several values, as `holders` does for one. If they cannot be searched, `seen` says why.
+ * With `nodes`, it searches only those, which is faster.
  * @example const { found = [] } = yield* steps.find([1_928_374_655, 1_837_465_928])
  */
-export function find(values: readonly (number | string)[]): Step<Pick<ScriptAnswer, 'found' | 'seen'>> {
-  return checkedStep(find, {}, function* (): ReturnType<typeof find> {
-    return yield { do: 'find', values }
+export function find(
+  values: readonly (number | string)[],
+  nodes?: readonly string[],
+): Step<Pick<ScriptAnswer, 'found' | 'seen'>> {
+  return checkedStep(find, { ...(nodes && { nodes }) }, function* (): ReturnType<typeof find> {
+    return yield { do: 'find', values, ...(nodes && { nodes }) }
   })
 }

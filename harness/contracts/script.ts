@@ -91,8 +91,8 @@ export type ScriptCommand =
   | { readonly do: 'delay'; readonly links: Grudge; readonly ms: number }
   /** Asks once for the leader, and does not wait for one. */
   | { readonly do: 'leader' }
-  /** Searches the files of all nodes for these values. */
-  | { readonly do: 'find'; readonly values: readonly FoundValue['value'][] }
+  /** Searches the files of `nodes`, or else of all nodes, for these values. */
+  | { readonly do: 'find'; readonly values: readonly FoundValue['value'][]; readonly nodes?: readonly string[] }
   /** Replaces the rules for messages between nodes, for all links at once. An empty list lets every message pass. */
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'wait-for'; readonly condition: Condition; readonly deadlineMs: number }

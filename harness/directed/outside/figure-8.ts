@@ -55,9 +55,11 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   yield* store.say(`${old} must not have acknowledged or applied the entry that was overwritten.`, [FACT])
 }
 
-function* strandWrite(store: Store, { old, rival }: Setup, hasBacklog: boolean): Step<number> {
+function* strandWrite(store: Store, { old, rival, delayMs }: Setup, hasBacklog: boolean): Step<number> {
   if (hasBacklog) {
     yield* store.fill([old, rival], BACKLOG)
+    // A periodic snapshot that is due should come before the last entry, so that it cannot bring the voter the whole backlog.
+    yield* steps.sleep(4 * delayMs)
     yield* store.put(old, write(END_OF_BACKLOG, 'end-of-backlog'))
   }
   const [written = 0] = yield* cutAndSend(store, [], [{ node: old, request: write(NEW), deadlineMs: PATIENCE_MS }])
@@ -125,7 +127,7 @@ function* arrives(
   const beganNs = yield* steps.now()
   while (!(yield* holds(node, marker))) {
     if ((yield* msSince(beganNs)) > limitMs || (unlessLeading && (yield* succeeds(node, read(), ASK_MS)))) return false
-    yield* steps.sleep(Math.max(POLL_MS, Math.round(delayMs / 3)))
+    yield* steps.sleep(Math.max(POLL_MS, Math.round(delayMs / 10)))
   }
   return true
 }

@@ -26,7 +26,7 @@ export function* succeeds(node: string, request: ClientRequest, deadlineMs: numb
 }
 
 export function* holds(node: string, marker: number): Step<boolean> {
-  return holdersOf(marker, (yield* steps.find([marker])).found ?? []).includes(node)
+  return holdersOf(marker, (yield* steps.find([marker], [node])).found ?? []).includes(node)
 }
 
 /** The read comes first, because each write that times out needs a new client. */

@@ -24,6 +24,7 @@ export function* longerOlderLog(store: Store): Step<void> {
   const { leader: old, followers, others } = yield* opening(store)
   const [next = '', voter = ''] = [...followers, ...others]
   yield* store.fill([old, next], MISSED)
+  yield* warmClients(store, old)
   yield* store.link()
   const cutNs = yield* steps.now()
   yield* growTail(store, old, TAIL_ENTRIES, TAIL)

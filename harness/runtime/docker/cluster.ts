@@ -301,7 +301,7 @@ async function assembleCluster(
       copyRaftLog: (name: string, directory: string) => copyRaftLog(nodeNamed(nodes, name), raftLog, directory),
     }),
     probe: serverProbe(options.run, nodes),
-    findValues: (values) => findValues(nodes, values),
+    findValues: (values, only) => findValues(nodes, values, only),
     packages: () => packageLists(nodes, (node) => serverImage({ ...options, image }, node)),
     saveLogs: async (directory) => {
       await Promise.all(nodes.map(({ name, server }) => saveContainerLog(server, join(directory, name, 'server.log'))))

@@ -119,8 +119,8 @@ function clusterOf(
     wakeFirstAt: (timeNs, wake) => world.timeline.pushFirst(startUs + Math.ceil(timeNs / 1000), { type: 'wake', wake }),
     ready: () => isReady(system, world),
     watch: (watched, notify) => world.watches.add(watched, notify),
-    findValues: (values) =>
-      world.nodes.flatMap((node) => {
+    findValues: (values, only = world.nodes) =>
+      only.flatMap((node) => {
         const { disk } = world.process(node)
         return disk.find(values).map((found) => ({ ...found, node }))
       }),

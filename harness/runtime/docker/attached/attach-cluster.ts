@@ -191,7 +191,7 @@ async function clusterOf(
     ready: (deadlineMs, limitMs) =>
       awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
     probe: serverProbe(run, nodes),
-    findValues: (values) => findValues(nodes, values),
+    findValues: (values, only) => findValues(nodes, values, only),
     saveLogs: async (directory) => {
       await Promise.all(
         nodes.map(({ name, server }) =>

@@ -25,13 +25,16 @@ const TRIES = 3
 export async function findValues(
   nodes: readonly Node[],
   values: readonly FoundValue['value'][],
+  only?: readonly string[],
   bytesMax = BYTES_MAX,
 ): Promise<readonly FoundValue[]> {
   const scan = scanFor(values)
   const inspected = await Promise.all(nodes.map(async (node) => ({ ...(await node.server.inspect()), node })))
+  // The other nodes are still inspected, because a folder that they share belongs to no node.
+  const wanted = inspected.filter(({ node }) => only?.includes(node.name) ?? true)
   // The engine locks a container while it reads its files, so no search may outlast this call and delay a fault.
   const searches = await Promise.allSettled(
-    inspected.map(async ({ node, Mounts, HostConfig }) => {
+    wanted.map(async ({ node, Mounts, HostConfig }) => {
       const others = inspected.flatMap((other) => (other.node === node ? [] : other.Mounts))
       for (let tries = 1; ; tries++) {
         const search = new NodeSearch(node, scan, bytesMax)

@@ -45,6 +45,7 @@ describe('the search of containers', () => {
       files: [...files, '/out/x'],
     })
     expect(await placesIn(first, second)).toEqual(['n1 /data/log', 'n2 /data/inbox/x', 'n2 /data/log'])
+    expect(await findValues([first, second], [VALUE], ['n1'])).toMatchObject([{ node: 'n1', file: '/data/log' }])
   })
 
   it("reads what changed in the container's layer, but no file of the image and none that has vanished", async () => {
@@ -75,7 +76,7 @@ describe('the search of containers', () => {
 
   it('rejects if a node has more data than the limit', async () => {
     const large = node('n1', { ...DATA, content: Buffer.alloc(2 ** 20 + 1) })
-    await expect(findValues([large], [VALUE], 2 ** 20)).rejects.toThrow(
+    await expect(findValues([large], [VALUE], undefined, 2 ** 20)).rejects.toThrow(
       'the files of n1 could not be searched: they exceed the limit of 1 MiB, which was reached in /data/log',
     )
   })
