@@ -190,13 +190,7 @@ const FAULTS = [
   ],
 ]
 
-const firstStart = ([{ exit, firstVerdictSeconds, seconds }]) =>
-  `exit ${exit}; first real verdict after ${firstVerdictSeconds} s, end after ${seconds} s`
-
 const INSTALLATION = [
-  ['`npm start` in a fresh clone, which builds every image', 'start-idle', firstStart],
-  ['the same beside two busy loops', 'start-busy', firstStart],
-  ['the same with a registry on loopback, without Go and Maven', 'start-registry', firstStart],
   [
     'the commands of the README in an empty folder, from a tarball and from a git URL',
     'readme',
@@ -248,7 +242,7 @@ const HISTORIES = [
       `${problems} false of ${n(sentences)} in *What* and *Why*; ${runs} runs, ${defects} planted defects`,
   ],
   [
-    'checking and reporting a generated `register` history of eight hours at 1 000 operations a second, beside other work',
+    'checking and reporting a generated `register` history of eight hours at 1 000 operations a second',
     'overnight-register',
     ([
       {
@@ -257,7 +251,7 @@ const HISTORIES = [
       },
     ]) =>
       `${n(report.cpuSeconds)} s of CPU and ${n(report.peakMb)} MB for a file of ${n(historyMb / 1000, 1)} GB; ` +
-      `${n(report.cpuSeconds / tenth.report.cpuSeconds, 1)} times the CPU time for a tenth of the file`,
+      `a tenth of the file takes ${n(tenth.report.cpuSeconds)} s`,
   ],
   ...Object.entries({
     etcd: 'etcd',
