@@ -82,12 +82,10 @@ function sweepPart(history: History): Sweep {
     if (process[index] === NEMESIS) continue
     const register = registerOf(registers, key[index] as number)
     const name = functions[f[index] as number] as string
-    // A long history reads each value from its file, so only those that matter are asked for.
-    const opValue =
-      type[index] === OK || (type[index] === INVOKE && name !== 'read') ? (valueAt(value, index) as Json) : null
     if (type[index] === INVOKE) {
       dueAt.set(process[index] as number, register.newest)
-      const written = writtenBy(name, opValue)
+      // A long history reads each value from its file, so only those that matter are asked for.
+      const written = name === 'read' ? undefined : writtenBy(name, valueAt(value, index) as Json)
       if (written === undefined) continue
       const completion = pair[index] as number
       const isPossible = completion === NO_PAIR || type[completion] !== FAIL
@@ -97,6 +95,7 @@ function sweepPart(history: History): Sweep {
     const invocation = pair[index] as number
     const floor = dueAt.get(process[index] as number)
     if (type[index] !== OK) continue
+    const opValue = valueAt(value, index) as Json
     const made = acknowledgedBy(name, opValue)
     if (made !== undefined) {
       counts.acknowledged++
