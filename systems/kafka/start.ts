@@ -6,7 +6,7 @@
 
 const LIBS = '/opt/kafka/libs'
 
-/** Each logger stands with the lowest level that it prints. */
+/** Each logger is paired with the lowest level that it prints. */
 type LogLevels = readonly (readonly [logger: string, level: 'WARN' | 'ERROR'])[]
 
 /** Kafka would log 300 lines of configuration five times at each start. The run's record already holds the settings. */
