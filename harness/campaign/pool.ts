@@ -8,11 +8,12 @@
  */
 
 import { Worker } from 'node:worker_threads'
+import { packageFile } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { type Answer, dataOf, errorOf } from './pool-message.ts'
 
 export type PoolOptions = {
-  /** The module that each thread runs. It must call `serveTasks` from pool-worker.ts. See `workerModule`. */
+  /** The module that each thread runs. It must call `serveTasks` from pool-worker.ts. See `entryPoint`. */
   readonly module: URL
   /** The number of threads, at least 1. */
   readonly workers: number
@@ -25,17 +26,9 @@ export type PoolOptions = {
   readonly signal?: AbortSignal | undefined
 }
 
-/**
- * Resolves a path relative to the caller and adds the caller's extension: './x' becomes x.ts in the sources and x.js in
- * a build.
- */
-export function workerModule(callerUrl: string, path: string): URL {
-  return new URL(`${path}${callerUrl.slice(callerUrl.lastIndexOf('.'))}`, callerUrl)
-}
-
 /** A thread or a child process inherits neither the resolve hook nor the compile cache that the TypeScript sources need. */
 export function nodeOptionsFor(module: URL): string[] {
-  const hooks = new URL('../from-source.js', import.meta.url).href
+  const hooks = packageFile('harness/from-source.js').href
   return module.pathname.endsWith('.ts') ? ['--import', hooks, '--disable-warning=ExperimentalWarning'] : []
 }
 

@@ -3,8 +3,9 @@
  * of the others. Each child prepares the same command again (job-main.ts), and then does one task at a time.
  */
 import { type ChildProcess, fork } from 'node:child_process'
-import { nodeOptionsFor, workerModule } from '../campaign/pool.ts'
+import { nodeOptionsFor } from '../campaign/pool.ts'
 import { type Answer, errorOf } from '../campaign/pool-message.ts'
+import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
@@ -90,7 +91,7 @@ class Jobs<Task, Result> {
   }
 
   #start(): ChildProcess {
-    const main = workerModule(import.meta.url, './job-main')
+    const main = entryPoint('harness/cli/job-main')
     // The child is detached, so that Ctrl-C reaches only this process, which first writes the reports.
     const child = fork(main, { execArgv: nodeOptionsFor(main), detached: true, serialization: 'advanced' })
     const ended = endOf(child)

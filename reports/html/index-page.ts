@@ -59,8 +59,8 @@ const SCRIPT = constantMarkup(`'use strict';
 ${onFilters}
 ${onCompared}
 document.documentElement.classList.add('scripted')
-onFilters(document)
-onCompared(document)
+${onFilters.name}(document)
+${onCompared.name}(document)
 })()
 `)
 

@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { MethodDefinition, PackageDefinition } from '@grpc/proto-loader'
 import { loadSync } from '@grpc/proto-loader'
+import { packageFile } from '../../harness/core/entry-points.ts'
 import { InternalError } from '../../harness/core/errors.ts'
 
 export type ResponseHeader = {
@@ -128,18 +129,11 @@ export type WatchResponse = {
   }[]
 }
 
-/**
- * etcd.proto is beside this file in the sources. Built code runs from dist/, where the .proto file is not copied, so it
- * uses the second path.
- */
-const PROTO_PLACES = ['./etcd.proto', '../../../systems/etcd/etcd.proto']
-
 export function loadProto(): PackageDefinition {
-  const places = PROTO_PLACES.map((place) => fileURLToPath(new URL(place, import.meta.url)))
-  const found = places.find((place) => existsSync(place))
-  if (found === undefined)
-    throw new InternalError('PROTO_MISSING', 'etcd.proto is not in the package', { facts: { places } })
-  return loadSync(found, { keepCase: true, longs: String, enums: String, defaults: true, arrays: true, oneofs: true })
+  const path = fileURLToPath(packageFile('systems/etcd/etcd.proto'))
+  if (!existsSync(path))
+    throw new InternalError('PROTO_MISSING', 'etcd.proto is not in the package', { facts: { places: [path] } })
+  return loadSync(path, { keepCase: true, longs: String, enums: String, defaults: true, arrays: true, oneofs: true })
 }
 
 const proto = loadProto()

@@ -14,6 +14,7 @@ import {
   writeGuaranteesJunit,
   writeGuaranteesPage,
 } from '../../../reports/write.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import { invariant } from '../../core/errors.ts'
 import { readOption } from '../../core/option-rows.ts'
 import type { Expectation } from '../../core/scenario.ts'
@@ -112,7 +113,7 @@ type AttemptTask = Pick<PreparedAttempt, 'spec'> & { readonly label: string }
 function jobsOf(words: readonly string[], given: GuaranteesOptions): Pick<FormsOptions, 'jobs' | 'attemptInJob'> {
   const jobs = readOption(given, 'jobs')
   if ((jobs ?? 1) === 1) return { jobs }
-  const run = inJobs<AttemptTask, Tries>(import.meta.url, words, given)
+  const run = inJobs<AttemptTask, Tries>(entryPoint('harness/cli/commands/guarantees').href, words, given)
   return { jobs, attemptInJob: ({ spec }, label, _, observer) => run({ spec, label }, observer) }
 }
 

@@ -7,6 +7,7 @@ import { randomInt, randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { counted } from '../../../reports/format.ts'
 import { table } from '../../../reports/text/table.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
 import { readOption } from '../../core/option-rows.ts'
 import { integer, SEED_MAX } from '../../core/option-values.ts'
@@ -111,7 +112,7 @@ export function commandOf(path: string, options: PlanOptions): string {
 }
 
 export function runnerInJobs(path: string, options: PlanOptions, identity: SuiteOutline['identity']) {
-  return inJobs<RunTask, CellRun>(import.meta.url, path, options, identity)
+  return inJobs<RunTask, CellRun>(entryPoint('harness/cli/commands/suite').href, path, options, identity)
 }
 
 /** `--seeds` is a count in `ordeal explore`, so a user may expect a single number to run that many seeds. */

@@ -5,8 +5,8 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
-import { workerModule } from '../../campaign/pool.ts'
 import { type ErrorData, errorOf } from '../../campaign/pool-message.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import { storeError } from '../../run/store/store-error.ts'
 import { packageRoot } from '../../runtime/host/package-root.ts'
 import type { JournalEntry, SuiteOutline } from '../../suite/journal.ts'
@@ -114,7 +114,7 @@ function connect(
   { kubectl, archive, signal, onMessage, onProgress }: Session,
   ending: AbortController,
 ) {
-  const main = fileURLToPath(workerModule(import.meta.url, './pod-main'))
+  const main = fileURLToPath(entryPoint('harness/cli/kubernetes/pod-main'))
   const hooks = main.endsWith('.ts') ? [`--import=./files${join(packageRoot(), 'harness/from-source.js')}`] : []
   const command = ['sh', '-c', START, String(archive.length), ...hooks, `files${main}`]
   const child = kubectl.start(['exec', '--stdin', name, '--container=shard', '--', ...command], signal)

@@ -6,8 +6,9 @@ import { totalsText } from '../../../reports/total-sentences.ts'
 import { campaignName } from '../../campaign/case-record.ts'
 import { drawCase } from '../../campaign/draw/draw-case.ts'
 import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
-import { inOrder, workerModule } from '../../campaign/pool.ts'
+import { inOrder } from '../../campaign/pool.ts'
 import type { Explored, Tally } from '../../campaign/tally.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import type { CampaignRecord, FailingSeed } from '../../core/results/campaign-record.ts'
 import { totalsOf } from '../../core/results/totals.ts'
@@ -84,7 +85,7 @@ export function exploreTasks(
   workers: number,
   signal: AbortSignal | undefined,
 ): AsyncIterable<Explored> {
-  const module = workerModule(import.meta.url, './explore-worker')
+  const module = entryPoint('harness/execute/campaign/explore-worker')
   return inOrder<ExploreTask, Explored>(tasks, { module, workers, signal })
 }
 

@@ -6,7 +6,8 @@
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import { type AttemptResult, type FormAttempts, firstOfWorst, type Tries } from '../../../reports/form-attempts.ts'
-import { inOrder, workerModule } from '../../campaign/pool.ts'
+import { inOrder } from '../../campaign/pool.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import type { Observer } from '../observer.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'
@@ -89,7 +90,7 @@ async function* attemptsOf(forms: readonly PreparedAttempt[], repeat: number, wo
     forms.length * repeat < ATTEMPTS_FOR_THREADS
       ? servedHere(tasksOf(forms, repeat, 1), signal)
       : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(forms, repeat, PARCEL), {
-          module: workerModule(import.meta.url, './simulated-attempts-worker'),
+          module: entryPoint('harness/execute/directed/simulated-attempts-worker'),
           workers,
           signal,
         })

@@ -2,7 +2,8 @@
 
 import { availableParallelism } from 'node:os'
 import type { Algorithm } from '../../../systems/elections/algorithm.ts'
-import { inOrder, workerModule } from '../../campaign/pool.ts'
+import { inOrder } from '../../campaign/pool.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import type { DefectRow, ElectionRow } from '../../core/results/election-table.ts'
 import type { Observer } from '../observer.ts'
 import { sumOfRows } from './rows.ts'
@@ -24,7 +25,7 @@ export async function runMixed(plan: MixedSeeds, { signal, onProgress }: Observe
   const tasks = [...tasksOf(plan)]
   const rows = new Map<string, ElectionRow>()
   const defects: DefectRow[] = []
-  const module = workerModule(import.meta.url, './seeds-worker')
+  const module = entryPoint('harness/execute/elections/seeds-worker')
   const workers = Math.max(1, Math.min(availableParallelism(), tasks.length))
   let done = 0
   for await (const row of inOrder<SeedsTask, ElectionRow>(tasks, {

@@ -2,12 +2,14 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, LocalNode } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, noSuchPort } from '../../contracts/ports.ts'
 import { INSTALLED } from '../../contracts/system.ts'
+import { entryPoint } from '../../core/entry-points.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { LOOPBACK } from '../../core/server-address.ts'
@@ -116,7 +118,7 @@ function requirePlatform(name: string, version: string): void {
 
 /** Starts the keeper process (keeper-main.ts), and returns a function that notifies it of started and ended servers. */
 async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
-  const entry = join(import.meta.dirname, `keeper-main${extname(import.meta.filename)}`)
+  const entry = fileURLToPath(entryPoint('harness/runtime/local/keeper-main'))
   // The cleanup process is detached, so that a signal to the terminal's process group, such as Ctrl-C, does not end it
   // along with ordeal.
   const keeper = spawn(process.execPath, [entry, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })

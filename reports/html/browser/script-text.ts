@@ -23,17 +23,19 @@ import * as reading from './reading.ts'
 import * as start from './start.ts'
 
 const FUNCTIONS = [
-  ...[count, duration, threeDigits, niceAtLeast, scaleTop, ticks],
-  ...[choosing, decode, draw, frame, inspector, latency, layout, moves].flatMap((file) => Object.values(file)),
-  ...[navigation, operations, panels, pointing, processLanes, reading, start].flatMap((file) => Object.values(file)),
-] as readonly ((...parts: never[]) => unknown)[]
+  { count, duration, threeDigits, niceAtLeast, scaleTop, ticks },
+  ...[choosing, decode, draw, frame, inspector, latency, layout, moves],
+  ...[navigation, operations, panels, pointing, processLanes, reading, start],
+].flatMap((file) => Object.entries<(...parts: never[]) => unknown>(file))
 
-const NAMES = FUNCTIONS.map(({ name }) => name).join(', ')
+const SOURCES = FUNCTIONS.map(([, code]) => String(code)).join('\n')
+/** The build renames a function if another file uses the same name, so each function is passed under the name of its export. */
+const NAMES = FUNCTIONS.map(([exported, { name }]) => `${exported}: ${name}`).join(', ')
 
 /**
  * This text goes into a script element unescaped. That is safe because none of the functions contains a closing script
  * tag.
  */
 export const SCRIPT = constantMarkup(
-  `'use strict';\n(() => {\n${FUNCTIONS.map(String).join('\n')}\nstart(document, window, { ${NAMES} })\n})()\n`,
+  `'use strict';\n(() => {\n${SOURCES}\n${start.start.name}(document, window, { ${NAMES} })\n})()\n`,
 )

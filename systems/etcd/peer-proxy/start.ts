@@ -3,9 +3,9 @@
  * harness/contracts/peer-proxy.ts.
  */
 import { type ChildProcess, fork } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
 import type { LinkCount, PeerProxy, PeerProxyLayout, PeerTunnel } from '../../../harness/contracts/peer-proxy.ts'
 import type { WatchedEvent } from '../../../harness/contracts/watch.ts'
+import { entryPoint } from '../../../harness/core/entry-points.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
 import { type ServerAddress, serverAt } from '../../../harness/core/server-address.ts'
@@ -88,11 +88,8 @@ class ProxyProcess {
   #isOver = false
 
   constructor() {
-    // The entry point has the same extension as this file: .ts in the sources and .js in built code.
-    const here = import.meta.url
-    const entry = fileURLToPath(new URL(`./main${here.slice(here.lastIndexOf('.'))}`, here))
     // `detached` gives the proxy its own session, and so its own share of CPU time. See useBatchScheduling() in main.ts.
-    this.#process = fork(entry, [], {
+    this.#process = fork(entryPoint('systems/etcd/peer-proxy/main'), [], {
       detached: true,
       execArgv: [], // A Node option of the user's program, such as --input-type, could keep the proxy from starting.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { inOrder, type PoolOptions, workerModule } from '../../../harness/campaign/pool.ts'
+import { inOrder, type PoolOptions } from '../../../harness/campaign/pool.ts'
 import { UsageError } from '../../../harness/core/errors.ts'
 import type { TestTask } from './pool/worker.ts'
 
-const module = workerModule(import.meta.url, './pool/worker')
+const module = new URL('./pool/worker.ts', import.meta.url)
 
 async function results(tasks: Iterable<TestTask>, options: Partial<PoolOptions> = {}): Promise<number[]> {
   const got: number[] = []

@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
+import { entryPoint } from '../../../core/entry-points.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { identityOf, type ProcessIdentity } from '../../host/process-identity.ts'
 import type { KeeperOrder } from './keeper-main.ts'
@@ -25,9 +25,7 @@ export class Keeper {
 
   /** Starts the keeper process, or throws EnvironmentError NO_KEEPER. */
   static start(): Keeper {
-    // The keeper's entry point has the same extension as this file: .ts in the sources and .js in the build.
-    const here = import.meta.url
-    const entry = fileURLToPath(new URL(`./keeper-main${here.slice(here.lastIndexOf('.'))}`, here))
+    const entry = entryPoint('harness/runtime/docker/attached/keeper-main')
     // The keeper is detached (setsid), so that a signal to the terminal's process group does not end it too.
     // It gets none of the Node options of the user's program, since some, such as --input-type, would keep it from starting.
     const child = fork(entry, [], { detached: true, execArgv: [], stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })

@@ -1,0 +1,30 @@
+/**
+ * Finds the modules that ordeal loads by their path, in a thread or in another process. The build joins all other modules into a few
+ * files (see rolldown.config.ts), so no module may look for a file beside itself.
+ */
+export const ENTRY_POINTS = [
+  'harness/cli/commands/guarantees',
+  'harness/cli/commands/suite',
+  'harness/cli/job-main',
+  'harness/cli/kubernetes/pod-main',
+  'harness/cli/main',
+  'harness/execute/campaign/explore-worker',
+  'harness/execute/directed/simulated-attempts-worker',
+  'harness/execute/elections/seeds-worker',
+  'harness/runtime/docker/attached/keeper-main',
+  'harness/runtime/docker/reaping/watchdog-main',
+  'harness/runtime/local/keeper-main',
+  'systems/etcd/peer-proxy/main',
+] as const
+
+const HERE = import.meta.url
+
+/** Returns the module's TypeScript source in a clone, and its built file in an installed package. */
+export function entryPoint(path: (typeof ENTRY_POINTS)[number]): URL {
+  return packageFile(HERE.endsWith('.ts') ? `${path}.ts` : `dist/${path}.js`)
+}
+
+/** This code runs from harness/core/ or from dist/chunks/. Both are two folders below the root of the package. */
+export function packageFile(path: string): URL {
+  return new URL(`../../${path}`, HERE)
+}

@@ -1,0 +1,39 @@
+/** Joins the sources of each package into fewer files in its dist/. scripts/build.js says why. */
+import { readFileSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
+import type { BuildOptions } from 'rolldown'
+import { ENTRY_POINTS } from './harness/core/entry-points.ts'
+
+type Manifest = { readonly exports: Record<string, string | { readonly 'ordeal-source': string }> }
+
+/** Node 22 has no `using`, so the build rewrites it with functions of this package, which users do not have. */
+const SYNTAX_HELPERS = '@oxc-project/runtime/'
+
+function packageIn(folder: string, entryPoints: readonly string[]): BuildOptions {
+  const cwd = join(import.meta.dirname, folder)
+  const manifest: Manifest = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'))
+  const exported = Object.values(manifest.exports).flatMap((target) =>
+    typeof target === 'string' ? [] : target['ordeal-source'].slice('./'.length, -'.ts'.length),
+  )
+  return {
+    cwd,
+    input: Object.fromEntries([...exported, ...entryPoints].map((path) => [path, `./${path}.ts`])),
+    external: (name) => !name.startsWith('.') && !isAbsolute(name) && !name.startsWith(SYNTAX_HELPERS),
+    // The platform `node` would add an import of node:module, but the checkers also run in a browser.
+    platform: 'neutral',
+    transform: { target: 'es2024' },
+    // Shared code must not move into an entry point, since importing that would start its program.
+    preserveEntrySignatures: 'strict',
+    // Most tests run the sources, so the build changes them as little as it can.
+    treeshake: false,
+    optimization: { inlineConst: false },
+    output: { dir: 'dist', chunkFileNames: 'chunks/[name].js', minify: false, minifyInternalExports: false, comments: false },
+  }
+}
+
+/** Ordeal comes last, because its declarations need those of the other two. */
+export default [
+  packageIn('checkers/isolation-ts', []),
+  packageIn('checkers/porcupine-ts', ['workers/part-worker']),
+  packageIn('.', ENTRY_POINTS),
+]
