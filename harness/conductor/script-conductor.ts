@@ -162,7 +162,10 @@ export class ScriptConductor {
 
   /** A failed search of the files is returned as an answer rather than thrown, because a script may continue with weaker evidence. */
   *#find(values: readonly (number | string)[], nodes?: readonly string[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
-    const search = this.#setting.runtime.cluster.findValues?.(values, nodes)
+    const { cluster } = this.#setting.runtime
+    const unknown = nodes?.find((node) => !cluster.nodes.includes(node))
+    if (unknown !== undefined) throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${unknown}'`)
+    const search = cluster.findValues?.(values, nodes)
     if (search === undefined) return { seen: 'the files of such a cluster cannot be searched' }
     try {
       return { found: yield* settled(search) }

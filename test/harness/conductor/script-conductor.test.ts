@@ -251,3 +251,10 @@ describe('the conductor of scripts', () => {
     expect(String(driven(script).error)).toMatch(/unknown function 'fly'/)
   })
 })
+
+it('refuses to search the files of an unknown node, rather than report that it lacks the value', () => {
+  function* script() {
+    yield { do: 'find', values: [1], nodes: ['n1', 'n9'] }
+  }
+  expect(driven(script).error).toMatchObject({ code: 'UNKNOWN_NODE', message: "the cluster has no node 'n9'" })
+})

@@ -1,6 +1,6 @@
 /** Searches the files of nodes in containers, whether their servers run, are paused or are dead. */
 import { posix } from 'node:path'
-import { EnvironmentError, messageOf, PluginError } from '../../../core/errors.ts'
+import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { FoundValue } from '../../../core/found-value.ts'
 import { type ContainerFile, filesOf } from '../container-files.ts'
 import { statusOf } from '../engine/engine-errors.ts'
@@ -28,8 +28,6 @@ export async function findValues(
   only?: readonly string[],
   bytesMax = BYTES_MAX,
 ): Promise<readonly FoundValue[]> {
-  const unknown = only?.find((name) => !nodes.some((node) => node.name === name))
-  if (unknown !== undefined) throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${unknown}'`)
   const scan = scanFor(values)
   const inspected = await Promise.all(nodes.map(async (node) => ({ ...(await node.server.inspect()), node })))
   // The other nodes are still inspected, because a folder that they share belongs to no node.

@@ -36,10 +36,6 @@ describe('the search of containers', () => {
     ])
   })
 
-  it('refuses an unknown node, rather than report that it lacks the value', async () => {
-    await expect(findValues([node('n1', DATA)], [VALUE], ['n9'])).rejects.toThrow("the cluster has no node 'n9'")
-  })
-
   it('leaves out read-only mounts and whatever another node can write', async () => {
     const common = [bind('/host/all', '/data/all'), bind('/host', '/data/code', false)]
     const files = ['/data/all/log', '/data/code/x', '/data/inbox/x', '/data/log']
