@@ -84,7 +84,7 @@ function sweepPart(history: History): Sweep {
     const name = functions[f[index] as number] as string
     if (type[index] === INVOKE) {
       dueAt.set(process[index] as number, register.newest)
-      // A long history reads each value from its file, so only those that matter are asked for.
+      // A long history reads each value from its file, so a value is read only where it is used.
       const written = name === 'read' ? undefined : writtenBy(name, valueAt(value, index) as Json)
       if (written === undefined) continue
       const completion = pair[index] as number

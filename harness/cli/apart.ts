@@ -5,11 +5,10 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, statSync } from 'node:fs'
-import { constants } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { EnvironmentError } from '../core/errors.ts'
-import { EXIT_CODES } from '../runtime/host/cleanup.ts'
+import { END_SIGNALS, exitCodeAfter } from '../runtime/host/cleanup.ts'
 import { heapLimit, heapUsed, largerHeap } from '../runtime/host/heap.ts'
 import { packageRoot } from '../runtime/host/package-root.ts'
 import { relay } from './terminal/output.ts'
@@ -31,14 +30,14 @@ export async function apartIfLarge(paths: readonly string[], argv: readonly stri
     env: { ...process.env, [IS_CHILD]: '1' },
     stdio: ['inherit', 'inherit', 'pipe'],
   })
-  for (const signal of Object.keys(EXIT_CODES) as NodeJS.Signals[]) process.once(signal, () => child.kill(signal))
+  for (const signal of END_SIGNALS) process.once(signal, () => child.kill(signal))
   let isOutOfMemory = false
   createInterface(child.stderr).on('line', (line) => {
     isOutOfMemory ||= OUT_OF_MEMORY.test(line)
     if (!isOutOfMemory) relay('stderr', `${line}\n`)
   })
   const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals]
-  if (!isOutOfMemory && signal !== 'SIGKILL') return code ?? 128 + constants.signals[signal]
+  if (!isOutOfMemory && signal !== 'SIGKILL') return code ?? exitCodeAfter(signal)
   const why = isOutOfMemory
     ? `is too large for Node's heap of ${Math.round(heapLimit() / 1e6)} MB`
     : 'was being checked when the process was killed, most likely because this machine ran out of memory'

@@ -1,6 +1,6 @@
 /** Keeps Ctrl-C in a user's program from leaving a cluster behind. */
 import { EnvironmentError } from '../core/errors.ts'
-import { EXIT_CODES, undoOnSignals, unlessEnding } from '../runtime/host/cleanup.ts'
+import { END_SIGNALS, undoOnSignals, unlessEnding } from '../runtime/host/cleanup.ts'
 
 const running = new Set<AbortController>()
 let removeHandlers: (() => void) | undefined
@@ -15,7 +15,7 @@ export async function removingOnSignals<Result>(
 ): Promise<Result> {
   const own = new AbortController()
   running.add(own)
-  if (Object.keys(EXIT_CODES).every((name) => process.listenerCount(name) === 0))
+  if (END_SIGNALS.every((name) => process.listenerCount(name) === 0))
     removeHandlers = undoOnSignals((name) => {
       for (const each of running) each.abort(new EnvironmentError('INTERRUPTED', `interrupted by ${name}`))
     })

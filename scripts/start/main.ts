@@ -4,18 +4,18 @@
  * exits with that command's code.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { constants } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
 import { endOnErrors, ignoreSignals, interruptible, type Terminal } from '../../harness/cli/terminal/interruptible.ts'
 import { HarnessError } from '../../harness/core/errors.ts'
 import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
+import { END_SIGNALS, exitCodeAfter } from '../../harness/runtime/host/cleanup.ts'
 import { INDEX_FILE } from '../../reports/write-index.ts'
 import { whyNoClockSkew } from './choose-clocks.ts'
 import { whyNoFixedRabbitmq, whyPackagedEtcd } from './choose-versions.ts'
 import { closingText, firstSuite, type Missing, OUT, PLANTED_DEFECT_RUN, testedSystems } from './first-suite.ts'
-import { IMAGES_LOG, loggingImages } from './images-log.ts'
+import { IMAGES_LOG, LOG_WRITER } from './images-log.ts'
 
 const SUITE = join(OUT, 'suite.json')
 const ORDEAL = join(import.meta.dirname, '..', '..', 'harness', 'cli', 'ordeal.js')
@@ -44,7 +44,7 @@ async function whatIsMissing({ status, signal }: Terminal): Promise<Missing> {
   }
   const startMs = performance.now()
   const text = () => `getting images, ${Math.round((performance.now() - startMs) / 1_000)} s; see ${IMAGES_LOG}`
-  const observer = { ...loggingImages(() => status.progress(text, QUIET_MS)), signal }
+  const observer = { ...LOG_WRITER, onProgress: () => status.progress(text, QUIET_MS), signal }
   const versions = Promise.all([whyPackagedEtcd(observer), whyNoFixedRabbitmq(observer)]).then(
     ([newestEtcd, fixedRabbitmq]) => ({ ...(newestEtcd && { newestEtcd }), ...(fixedRabbitmq && { fixedRabbitmq }) }),
   )
@@ -67,12 +67,12 @@ async function runSuite(missing: Missing): Promise<number> {
   // This process stays until the suite has removed its containers and reported. A Ctrl-C reaches the suite twice,
   // from the terminal and from here, and the suite counts that as one.
   ignoreSignals()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => suite.kill(signal))
+  for (const signal of END_SIGNALS) process.on(signal, () => suite.kill(signal))
   if (suite.stderr) passOnCalmly(suite.stderr)
   const { stdout, exitCode, signal } = await suite
   const page = join(OUT, INDEX_FILE)
   process.stdout.write(stdout.startsWith('{') ? closingText(JSON.parse(stdout), missing, page) : stdout)
-  return exitCode ?? 128 + constants.signals[signal ?? 'SIGINT']
+  return exitCode ?? exitCodeAfter(signal ?? 'SIGINT')
 }
 
 /** Prints every message of the suite, but its progress only after a silence. */

@@ -7,7 +7,7 @@ import { unlessEnding } from '../../harness/runtime/host/cleanup.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { Tested } from './first-suite.ts'
-import { loggingImages } from './images-log.ts'
+import { LOG_WRITER } from './images-log.ts'
 
 const [, , , file = ''] = process.argv
 const cells: readonly Tested[] = JSON.parse(readFileSync(file, 'utf8')).include
@@ -16,7 +16,7 @@ const cells: readonly Tested[] = JSON.parse(readFileSync(file, 'utf8')).include
 async function getAhead(): Promise<void> {
   for (const { system, version } of cells) {
     await unlessEnding()
-    await getImages(systemNamed(system), version ? { version } : {}, loggingImages()).catch(() => {})
+    await getImages(systemNamed(system), version ? { version } : {}, LOG_WRITER).catch(() => {})
   }
 }
 

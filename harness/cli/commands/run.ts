@@ -12,7 +12,7 @@ import { confirmRun } from '../../execute/rerun.ts'
 import { tryRisks } from '../../execute/try-risks.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
 import { storedKind } from '../../run/store/store.ts'
-import { EXIT_CODES } from '../../runtime/host/cleanup.ts'
+import { exitCodeAfter } from '../../runtime/host/cleanup.ts'
 import { allFamilies } from '../../scenario/all-families.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
@@ -76,7 +76,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   const exitCodes: number[] = []
   for (const task of tasks) {
     exitCodes.push(await executeAndPrint(task, out, reruns, { json, verbose, open }))
-    if (wasInterrupted()) return EXIT_CODES.SIGINT
+    if (wasInterrupted()) return exitCodeAfter('SIGINT')
   }
   return worstExitCode(exitCodes)
 }

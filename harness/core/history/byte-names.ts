@@ -1,7 +1,7 @@
 /**
  * Caches strings that recur in a file, such as keys and node names. Each is decoded once and then looked up by its
  * bytes, without allocating a string. The cache is a hash table with open addressing that is at most half full. It
- * starts afresh after 65 536 names, because a long run retires its keys and goes on with new ones.
+ * is emptied after 65 536 names, because a long run retires its keys and goes on with new ones.
  */
 const QUOTE = 0x22
 const BACKSLASH = 0x5c

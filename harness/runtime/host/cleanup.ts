@@ -2,6 +2,7 @@
  * Tracks what must be cleaned up before this process exits, such as containers, networks and temporary folders. SIGKILL
  * cannot be caught, so its leftovers are removed at the next start (reaper.ts).
  */
+import { constants } from 'node:os'
 
 export type Undo = () => Promise<unknown>
 
@@ -94,9 +95,13 @@ export function nothingToUndo(): boolean {
   return ofThisProcess.isEmpty
 }
 
-/** The exit code after a signal is 128 plus the signal's number, as shells report it. */
-export const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
-export type EndSignal = keyof typeof EXIT_CODES
+export const END_SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const
+export type EndSignal = (typeof END_SIGNALS)[number]
+
+/** Returns the exit code that shells report for a process that this signal ended. */
+export function exitCodeAfter(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal]
+}
 
 /** A callback that receives the descriptions of what could not be cleaned up, just before the process exits. */
 export type OnLeft = (left: readonly string[]) => void
@@ -144,17 +149,17 @@ export function undoOnSignals(
   isHandled: (signal: EndSignal) => boolean = () => false,
 ): () => void {
   let first: { readonly signal: EndSignal; readonly atMs: number } | undefined
-  const handlers = (['SIGHUP', 'SIGINT', 'SIGTERM'] as const).map((signal) => {
+  const handlers = END_SIGNALS.map((signal) => {
     const handler = (): void => {
       const nowMs = performance.now()
       if (first === undefined) {
         if (isHandled(signal)) return
         first = { signal, atMs: nowMs }
         onSignal(signal)
-        endProcess(EXIT_CODES[signal], onLeft)
+        endProcess(exitCodeAfter(signal), onLeft)
       } else if (signal === first.signal && nowMs - first.atMs > SAME_SIGNAL_MS) {
         onLeft(ofThisProcess.left())
-        process.exit(EXIT_CODES[signal])
+        process.exit(exitCodeAfter(signal))
       }
     }
     process.on(signal, handler)

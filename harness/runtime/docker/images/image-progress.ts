@@ -5,6 +5,8 @@ export type ImageObserver = {
   readonly signal?: AbortSignal
   /** This callback receives one line for each image that is pulled or built. */
   readonly onMessage?: (line: string) => void
+  /** This callback receives each line that a pull or a build prints, whereas the progress repeats the latest one. */
+  readonly onImageOutput?: (line: string) => void
   readonly onStep?: (text: string) => void
   readonly onProgress?: (text: () => string) => void
 }
@@ -14,7 +16,7 @@ const TICK_MS = 1_000
 /** Runs `work`, and shows its latest output line with the elapsed time. The display updates at each line and once a second. */
 export async function showing<Result>(
   what: string,
-  { onProgress }: ImageObserver,
+  { onProgress, onImageOutput }: ImageObserver,
   work: (onLine: (line: string) => void) => Promise<Result>,
 ): Promise<Result> {
   const startMs = performance.now()
@@ -23,6 +25,7 @@ export async function showing<Result>(
   const ticks = setInterval(show, TICK_MS)
   try {
     return await work((line) => {
+      if (line !== newest) onImageOutput?.(`${what}: ${line}`)
       newest = line
       show()
     })
