@@ -27,7 +27,13 @@ function packageIn(folder: string, entryPoints: readonly string[]): BuildOptions
     // Most tests run the sources, so the build changes them as little as it can.
     treeshake: false,
     optimization: { inlineConst: false },
-    output: { dir: 'dist', chunkFileNames: 'chunks/[name].js', minify: false, minifyInternalExports: false, comments: false },
+    output: {
+      dir: 'dist',
+      chunkFileNames: 'chunks/[name].js',
+      minify: false,
+      minifyInternalExports: false,
+      comments: false,
+    },
   }
 }
 

@@ -36,7 +36,7 @@ function build() {
  * to the bundled packages stay, because npm packs them after this script.
  */
 function buildInFreshClone() {
-  console.error('getting the compiler')
+  console.error('getting the build tools')
   const workspaces = ['ordeal-toolchain', ...BUNDLED].map((name) => `--workspace ${name}`).join(' ')
   try {
     npm(`ci ${workspaces} --include=optional --ignore-scripts --no-dry-run --loglevel=error`)

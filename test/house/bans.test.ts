@@ -49,6 +49,18 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'systems/',
     ],
   },
+  // The build moves code into other files, so a module cannot find anything beside itself.
+  {
+    what: 'the location of a module',
+    pattern: /\bimport\.meta\b/,
+    but: [
+      'harness/core/entry-points.ts',
+      'harness/plugins/import-plugin.ts',
+      'harness/runtime/host/package-root.ts',
+      'checkers/porcupine-ts/workers/check-in-workers.ts',
+      'systems/eventbridge/image/',
+    ],
+  },
   {
     what: 'global randomness',
     pattern: /\bMath\.random|\bcrypto\.random|randomBytes\(/,

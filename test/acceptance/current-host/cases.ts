@@ -112,15 +112,17 @@ END
 RUN --mount=type=cache,target=/cache sleep 11
 RUN --mount=type=secret,id=optional test -x /query && echo $HTTP_PROXY >>/query`,
   )
-  const modules = '/opt/node_modules/ordeal/dist/harness/runtime/docker'
   await write(
-    'build.mjs',
-    `import { connectEngine } from '${modules}/engine/engine.js'
-import { buildOwnImage } from '${modules}/images/own-image.js'
-console.log((await buildOwnImage((await connectEngine()).docker, { dockerfile: 'image/Dockerfile' }, 'own', {})).reference)`,
+    'own.mjs',
+    `import { commandClient, defineSystem } from 'ordeal'
+export default defineSystem({
+  name: 'own', image: { dockerfile: 'image/Dockerfile' }, port: 7100, start: () => ({ command: ['false'] }),
+  client: commandClient(['cat']), functions: ['read', 'write'],
+})`,
   )
-  const image = await text(`${AS_USER} http_proxy=http://proxy.test node build.mjs`)
-  const content = await text(`docker run --rm --network none ${image} cat /query`)
+  // The image has no server, so the run stops after the build.
+  await text(`${AS_USER} http_proxy=http://proxy.test ordeal run --system ./own.mjs --nodes 1 --nemesis none || true`)
+  const content = await text('docker run --rm --network none ordeal-own/own cat /query')
   return { figures: { content }, met: content === 'FROM jobs\nhttp://proxy.test' }
 }
 

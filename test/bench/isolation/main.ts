@@ -39,7 +39,7 @@ const REPEATS = 9
 
 const args = process.argv.slice(2)
 if (args.every((name) => name in CASES)) {
-  execFileSync('npx', ['tsc', '-p', join(import.meta.dirname, '../../../checkers/isolation-ts/tsconfig.build.json')])
+  execFileSync('npm', ['run', '--silent', 'build'])
   const rows = []
   for (const name of args.length > 0 ? args : Object.keys(CASES)) rows.push(row(name))
   console.log(JSON.stringify({ rows }))

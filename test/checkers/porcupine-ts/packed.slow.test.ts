@@ -6,7 +6,9 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { build } from 'rolldown'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import BUILDS from '../../../rolldown.config.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 const SOURCE = join(ROOT, 'checkers/porcupine-ts')
@@ -20,9 +22,15 @@ function run(command: string, args: readonly string[], cwd: string): string {
   return execFileSync(command, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
-beforeAll(() => {
+beforeAll(async () => {
   cpSync(SOURCE, PACKAGE, { recursive: true, filter: (path) => !path.startsWith(join(SOURCE, 'dist')) })
-  run(process.execPath, [TSC, '-p', join(SOURCE, 'tsconfig.build.json'), '--outDir', join(PACKAGE, 'dist')], ROOT)
+  run(
+    process.execPath,
+    [TSC, '--noCheck', '-p', join(SOURCE, 'tsconfig.build.json'), '--outDir', join(PACKAGE, 'dist')],
+    ROOT,
+  )
+  const options = BUILDS.find(({ cwd }) => cwd === SOURCE)
+  await build({ ...options, output: { ...options.output, dir: join(PACKAGE, 'dist') } })
   run('npm', ['pack', '--ignore-scripts', '--pack-destination', FOLDER], PACKAGE)
   mkdirSync(APP)
   writeFileSync(join(APP, 'package.json'), '{ "name": "app", "private": true, "type": "module" }')

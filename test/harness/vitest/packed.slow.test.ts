@@ -4,7 +4,9 @@
  */
 import { execFileSync } from 'node:child_process'
 import {
+  cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -16,7 +18,12 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import TOOLCHAIN from '../../../scripts/toolchain/package.json' with { type: 'json' }
+import { BROWSER, launchBrowser } from '../../support/chromium.ts'
+import { SHIM } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { README, readmeSteps, saveReadmeFiles } from '../../support/readme.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { typeLine } from '../../support/typed-lines.ts'
@@ -181,5 +188,51 @@ describe('the command, installed from the packed tarball', () => {
     const printed = typeLine('npx ordeal suite none.yaml 2>&1 # exit 2', APP)
     const [page] = /\S*docs\/\S+\.md/.exec(printed) ?? []
     expect([page, existsSync(join(APP, page))]).toEqual(['node_modules/ordeal/docs/guide/suites.md', true])
+  })
+})
+
+describe('the build, which joins the modules', { timeout: 3 * MINUTE_MS }, () => {
+  const RUN = 'run --system raft-kv --nemesis all --time 20s --rate 100 --seed 1'
+  beforeAll(() => void typeLine(`npx ordeal ${RUN} --out built`, APP), MINUTE_MS)
+
+  it('records the same history for a seed as the sources do', () => {
+    run(process.execPath, [SHIM, ...RUN.split(' '), '--out', 'source'], APP)
+    const [built, source] = ['built', 'source'].map((out) => readFileSync(join(APP, out, 'latest/history.jsonl')))
+    expect(built.equals(source)).toBe(true)
+  })
+
+  it('finds the modules that it starts as threads and as processes', () => {
+    writeFileSync(join(APP, 'jobs.yaml'), '{ time: 2s, rate: 100, nemesis: none, seeds: [1, 2] }')
+    expect(typeLine('npx ordeal suite jobs.yaml --jobs 2', APP)).toContain('2 passed')
+    expect(typeLine('npx ordeal explore --seeds 4 --workers 2', APP)).toContain('valid 4')
+  })
+
+  it('writes pages whose scripts run in a browser', needs(BROWSER), async () => {
+    const browser = await launchBrowser()
+    onTestFinished(() => browser.close())
+    const page = await browser.newPage()
+    await page.goto(pathToFileURL(join(APP, 'built/index.html')).href)
+    expect(await page.pageErrors()).toEqual([])
+    await page.goto(`${pathToFileURL(join(APP, 'built/latest/report.html'))}#timeline`)
+    await page.waitForSelector('html.painted')
+    expect(await page.pageErrors()).toEqual([])
+  })
+
+  // Without a package that it needs, tsc would silently declare an inferred type as `any`.
+  it('declares the same types in a clone that has only the build tools', () => {
+    const clone = mkdtempSync(join(tmpdir(), 'ordeal-clone-'))
+    onTestFinished(() => rmSync(clone, { recursive: true }), MINUTE_MS)
+    for (const path of globSync('{harness,systems,nemesis,checkers,reports,scripts,*.json,*.ts}', { cwd: ROOT }))
+      cpSync(join(ROOT, path), join(clone, path), { recursive: true })
+    mkdirSync(join(clone, 'node_modules'))
+    for (const name of ['.bin', ...Object.keys(TOOLCHAIN.dependencies)])
+      symlinkSync(join(ROOT, 'node_modules', name), join(clone, 'node_modules', name))
+    for (const name of ['isolation-ts', 'porcupine-ts'])
+      symlinkSync(`../checkers/${name}`, join(clone, 'node_modules', name))
+    run('npm', ['run', 'build'], clone)
+
+    const paths = globSync('{.,checkers/*}/dist/**/*.d.ts', { cwd: ROOT })
+    expect(paths).toContain('dist/harness/index.d.ts')
+    expect(paths.filter((path) => !readFileSync(join(clone, path)).equals(readFileSync(join(ROOT, path))))).toEqual([])
   })
 })
