@@ -1,4 +1,4 @@
-/** Joins the sources of each package into fewer files in its dist/. scripts/build.js says why. */
+/** Bundles the sources of each package into fewer files in its dist/. scripts/build.js says why. */
 import { readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import type { BuildOptions } from 'rolldown'
@@ -6,7 +6,7 @@ import { ENTRY_POINTS } from './harness/core/entry-points.ts'
 
 type Manifest = { readonly exports: Record<string, string | { readonly 'ordeal-source': string }> }
 
-/** Node 22 has no `using`, so the build rewrites it with functions of this package, which users do not have. */
+/** Rolldown rewrites some syntax, such as a tagged template with a closing script tag, with functions that users have not installed. */
 const SYNTAX_HELPERS = '@oxc-project/runtime/'
 
 function packageIn(folder: string, entryPoints: readonly string[]): BuildOptions {
@@ -19,7 +19,7 @@ function packageIn(folder: string, entryPoints: readonly string[]): BuildOptions
     cwd,
     input: Object.fromEntries([...exported, ...entryPoints].map((path) => [path, `./${path}.ts`])),
     external: (name) => !name.startsWith('.') && !isAbsolute(name) && !name.startsWith(SYNTAX_HELPERS),
-    // The platform `node` would add an import of node:module, but the checkers also run in a browser.
+    // The platform `node` would add an import of node:module, but the checkers must run without Node's modules.
     platform: 'neutral',
     transform: { target: 'es2024' },
     // Shared code must not move into an entry point, since importing that would start its program.

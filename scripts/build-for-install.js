@@ -2,7 +2,7 @@
  * npm runs this script as `prepare`. For `npm pack` and `npm install git+...` it builds dist/, which the installed
  * package needs. After `npm ci` in a contributor's own clone it builds nothing, because a clone runs from its sources.
  */
-import { execSync } from 'node:child_process'
+import { execSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -16,7 +16,9 @@ const isForPnpm = process.env.npm_config_user_agent?.startsWith('pnpm/') && igno
 
 const MODULES = join(ROOT, 'node_modules')
 const BUNDLED = ['isolation-ts', 'porcupine-ts']
+const INSTALL = '--include=optional --ignore-scripts --no-dry-run --loglevel=error'
 
+if (ignoresScripts !== 'true' && existsSync(join(MODULES, 'node'))) completeRolldown()
 if (isPacking || isForPnpm || relative(ROOT, INIT_CWD).startsWith('..')) {
   if (existsSync(join(MODULES, 'typescript'))) build()
   else if (isPacking && !existsSync(join(MODULES, '.package-lock.json'))) buildInFreshClone()
@@ -39,12 +41,20 @@ function buildInFreshClone() {
   console.error('getting the build tools')
   const workspaces = ['ordeal-toolchain', ...BUNDLED].map((name) => `--workspace ${name}`).join(' ')
   try {
-    npm(`ci ${workspaces} --include=optional --ignore-scripts --no-dry-run --loglevel=error`)
+    npm(`ci ${workspaces} ${INSTALL}`)
+    completeRolldown(workspaces)
     build()
   } finally {
     for (const name of existsSync(MODULES) ? readdirSync(MODULES) : [])
       if (!BUNDLED.includes(name)) rmSync(join(MODULES, name), { recursive: true })
   }
+}
+
+/** On an old Node, npm silently leaves out the binary of rolldown, which vitest needs too. So npm runs again on the clone's own Node. */
+function completeRolldown(workspaces = '') {
+  if (spawnSync(process.execPath, ['--eval', "import('rolldown')"], { cwd: ROOT }).status === 0) return
+  if (!existsSync(join(MODULES, 'node/bin/node'))) npm('rebuild node --no-dry-run --loglevel=error')
+  npm(`install --no-save ${workspaces} ${INSTALL}`)
 }
 
 /** Everything is printed on stderr, because scripts read the name of the tarball from npm's stdout. */

@@ -1,6 +1,6 @@
 /**
- * Builds dist/ of ordeal and of the two packages that it bundles. npm's time to pack and to install grows with the number of files.
- * So rolldown joins the modules, and only those type declarations stay that an export refers to.
+ * Builds dist/ of ordeal and of the two packages that it includes. npm's time to pack and to install grows with the number of files.
+ * So rolldown bundles the modules, and this script removes the type declarations that no export needs.
  */
 import { execFile } from 'node:child_process'
 import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
@@ -15,12 +15,11 @@ for (const options of await loadConfig(resolve('rolldown.config.ts'))) {
 }
 
 async function writeDeclarations(folder) {
-  const tsc = async (...args) => (await promisify(execFile)('tsc', args, { cwd: folder })).stdout.trim()
-  await tsc('--noCheck', '--project', 'tsconfig.build.json')
+  await tsc(folder, '--noCheck', '--project', 'tsconfig.build.json')
 
   const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
   const entries = Object.values(exports).flatMap(({ types = [] }) => types)
-  const listed = await tsc('--ignoreConfig', '--module', 'nodenext', '--noLib', '--listFilesOnly', ...entries)
+  const listed = await tsc(folder, '--ignoreConfig', '--module', 'nodenext', '--noLib', '--listFilesOnly', ...entries)
   const needed = new Set(listed.split('\n').map((file) => realpathSync(file)))
   if (!entries.every((file) => needed.has(join(folder, file))))
     throw new Error(`tsc did not list the exports' declarations:\n${listed}`)
@@ -28,5 +27,13 @@ async function writeDeclarations(folder) {
   for (const name of readdirSync(join(folder, 'dist'), { recursive: true })) {
     const file = join(folder, 'dist', name)
     if (file.endsWith('.d.ts') && !needed.has(file)) rmSync(file)
+  }
+}
+
+async function tsc(cwd, ...args) {
+  try {
+    return (await promisify(execFile)('tsc', args, { cwd })).stdout.trim()
+  } catch ({ message, stdout }) {
+    throw new Error(`${message}\n${stdout}`) // tsc prints its errors on stdout.
   }
 }

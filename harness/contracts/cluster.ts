@@ -59,7 +59,7 @@ export interface AsyncCluster {
   followQueue?(queue: string): void
   /** This is set if the system cannot be asked for its leader, so that `leader` returns ordeal's own guess. */
   readonly isLeaderInferred?: true
-  /** Searches the files of the nodes in `only`, or else of all nodes, whether they run or not. Rejects if files cannot be read. */
+  /** Searches the files of the given nodes (all by default), even of stopped ones. Rejects if files cannot be read. */
   findValues?(values: readonly FoundValue['value'][], only?: readonly string[]): Promise<readonly FoundValue[]>
   /**
    * Returns the leader, term and indexes that each node reports, leaving out nodes that do not answer. Not every system
@@ -172,7 +172,7 @@ export interface SimCluster {
   /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined
-  /** Searches the files of the nodes in `only`, or else of all nodes, whether they run or not. */
+  /** Searches the files of the given nodes (all by default), even of stopped ones. */
   findValues?(values: readonly FoundValue['value'][], only?: readonly string[]): readonly FoundValue[]
   /**
    * Registers a callback that is called once, from `advance`, when a node next becomes leader. The method is absent if

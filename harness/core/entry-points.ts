@@ -1,6 +1,6 @@
 /**
- * Finds the modules that ordeal loads by their path, in a thread or in another process. The build joins all other modules into a few
- * files (see rolldown.config.ts), so no module may look for a file beside itself.
+ * Finds the modules that ordeal loads by their path, in a thread or in another process. The build bundles all other modules into shared
+ * chunks (see rolldown.config.ts), so no module may look for a file relative to its own location.
  */
 export const ENTRY_POINTS = [
   'harness/cli/commands/guarantees',

@@ -49,14 +49,13 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'systems/',
     ],
   },
-  // The build moves code into other files, so a module cannot find anything beside itself.
+  // The build moves code into other files, so a module cannot find a file relative to its own location.
   {
     what: 'the location of a module',
     pattern: /\bimport\.meta\b/,
     but: [
       'harness/core/entry-points.ts',
       'harness/plugins/import-plugin.ts',
-      'harness/runtime/host/package-root.ts',
       'checkers/porcupine-ts/workers/check-in-workers.ts',
       'systems/eventbridge/image/',
     ],

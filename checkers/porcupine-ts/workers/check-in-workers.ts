@@ -76,7 +76,7 @@ export async function checkOperationsInWorkers(
 
 /** Returns the worker's TypeScript source if this file runs from source, and otherwise its compiled file. */
 function workerUrl(): URL {
-  return new URL(import.meta.url.endsWith('.ts') ? './part-worker.ts' : './part-worker.js', import.meta.url)
+  return new URL(import.meta.url.endsWith('.ts') ? './part-worker.ts' : '../workers/part-worker.js', import.meta.url)
 }
 
 function ended(thread: Worker, note: (message: PartMessage) => void): Promise<void> {

@@ -1,20 +1,16 @@
-/**
- * Finds the root folder of the ordeal package, which image recipes are relative to. It searches upwards, since this
- * file runs both from the sources and from dist/, which has no Dockerfiles.
- */
+/** Finds the root folder of the ordeal package, which image recipes are relative to. */
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { packageFile } from '../../core/entry-points.ts'
 import { InternalError } from '../../core/errors.ts'
 
 const PACKAGE = 'ordeal'
 
-/** Returns the nearest folder at or above `from` whose package.json is named ordeal. */
-export function packageRoot(from: string = import.meta.dirname): string {
-  for (let directory = from; ; directory = dirname(directory)) {
-    if (packageName(join(directory, 'package.json')) === PACKAGE) return directory
-    if (dirname(directory) === directory)
-      throw new InternalError('NO_PACKAGE_ROOT', `no package.json of '${PACKAGE}' above ${from}`)
-  }
+/** Throws InternalError NO_PACKAGE_ROOT if this code was moved out of its package, as a user's bundler would do. */
+export function packageRoot(folder: string = fileURLToPath(packageFile(''))): string {
+  if (packageName(join(folder, 'package.json')) === PACKAGE) return resolve(folder)
+  throw new InternalError('NO_PACKAGE_ROOT', `${folder} has no package.json of '${PACKAGE}'`)
 }
 
 function packageName(file: string): unknown {

@@ -191,7 +191,7 @@ describe('the command, installed from the packed tarball', () => {
   })
 })
 
-describe('the build, which joins the modules', { timeout: 3 * MINUTE_MS }, () => {
+describe('the bundled build', { timeout: 3 * MINUTE_MS }, () => {
   const RUN = 'run --system raft-kv --nemesis all --time 20s --rate 100 --seed 1'
   beforeAll(() => void typeLine(`npx ordeal ${RUN} --out built`, APP), MINUTE_MS)
 

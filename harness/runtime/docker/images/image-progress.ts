@@ -5,7 +5,7 @@ export type ImageObserver = {
   readonly signal?: AbortSignal
   /** This callback receives one line for each image that is pulled or built. */
   readonly onMessage?: (line: string) => void
-  /** This callback receives each line that a pull or a build prints, whereas the progress repeats the latest one. */
+  /** This callback receives each new line that a pull or a build prints. */
   readonly onImageOutput?: (line: string) => void
   readonly onStep?: (text: string) => void
   readonly onProgress?: (text: () => string) => void

@@ -57,13 +57,11 @@ describe('the tag of an image', () => {
 })
 
 describe('the package root', () => {
-  it('is found from the sources and from dist', () => {
-    const root = packageRoot()
-    expect(packageRoot(join(root, 'dist/harness/runtime/docker'))).toBe(root)
-    expect(packageRoot(join(root, 'checkers/porcupine-ts/src'))).toBe(root)
+  it('is the folder of the clone', () => {
+    expect(packageRoot()).toBe(join(import.meta.dirname, '../../../..'))
   })
 
-  it('gives an internal error if no parent folder is the ordeal package', () => {
+  it('gives an internal error if the folder is not the ordeal package', () => {
     expect(() => packageRoot('/')).toThrow(expect.objectContaining({ code: 'NO_PACKAGE_ROOT' }))
   })
 })
