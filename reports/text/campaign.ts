@@ -7,7 +7,7 @@ import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds
 import type { CampaignRecord, FailingSeed } from '../../harness/core/results/campaign-record.ts'
 import { count, counted, wrapped } from '../format.ts'
 import { VERDICT_SYMBOL } from '../run-sentences.ts'
-import { clipped, visibleLine } from '../visible.ts'
+import { visibleLine } from '../visible.ts'
 
 const MISSED_SHOWN = 4
 
@@ -78,7 +78,7 @@ function neverMade({ marks }: Pick<CampaignRecord, 'marks'>): readonly string[] 
  * value'.
  */
 export function failingText(failing: FailingSeed): string {
-  return clipped(visibleLine(`seed ${failing.seed}  ${headline(failing)}`), WIDTH)
+  return visibleLine(`seed ${failing.seed}  ${headline(failing)}`)
 }
 
 function headline({ verdict, anomaly, reason, cause }: FailingSeed): string {
