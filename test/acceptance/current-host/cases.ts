@@ -121,7 +121,9 @@ export default defineSystem({
 })`,
   )
   // The image has no server, so the run stops after the build.
-  await text(`${AS_USER} http_proxy=http://proxy.test ordeal run --system ./own.mjs --nodes 1 --nemesis none || true`)
+  await text(
+    `${AS_USER} http_proxy=http://proxy.test ordeal run --system ./own.mjs --nodes 1 --nemesis none || docker image inspect ordeal-own/own`,
+  )
   const content = await text('docker run --rm --network none ordeal-own/own cat /query')
   return { figures: { content }, met: content === 'FROM jobs\nhttp://proxy.test' }
 }
