@@ -77,6 +77,14 @@ describe('the history in docs/reference/checking-a-history.md', () => {
   })
 })
 
+it.each(['checking-a-history', 'logs'])('accepts the history that shows how to record one: %s', async (name) => {
+  const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
+  const file = join(temporaryFolder(), 'history.jsonl')
+  writeFileSync(file, codeBlocks(page).findLast(({ language }) => language === 'jsonl').code)
+  const { stdout, stderr } = await ordealHere(['check', file])
+  expect(stdout, stderr).toMatch(/^. (VALID|UNKNOWN|LINEARIZABLE)/)
+})
+
 describe('the plans in the reference', () => {
   it.each(['client-faults', 'clocks', 'mishaps', 'plans', 'power-loss', 'shrinking'])(
     'are accepted by the reader of plans: %s',
@@ -90,7 +98,7 @@ describe('the plans in the reference', () => {
 })
 
 describe('the suites in the reference', () => {
-  it.each(['many-machines', 'suite-files', 'suite-results'])(
+  it.each(['many-machines', 'risks', 'suite-files', 'suite-results'])(
     'are accepted by `ordeal suite --list`: %s',
     async (name) => {
       const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
