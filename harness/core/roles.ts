@@ -84,6 +84,14 @@ export function testedCount({ nodes, roles }: Sized): number {
   return quorumGroups(nodeNames(nodes), roles).flat().length
 }
 
+/** Returns true if no client calls any of the `hit` nodes, and nothing shows that the called nodes depend on one of them. */
+export function mayBeUnrelated(hit: readonly string[], nodes: readonly string[], roles: Roles | undefined): boolean {
+  return hit.every((node) => {
+    const { clients, needed, kind } = roles?.[nodes.indexOf(node)] ?? {}
+    return clients === false && needed !== undefined && kind !== 'controller'
+  })
+}
+
 /** Returns the nodes that stand in for a cloud service. */
 export function standInsOf(nodes: readonly string[], roles: Roles | undefined): readonly string[] {
   return nodes.filter((_, i) => roles?.[i]?.standIn === true)

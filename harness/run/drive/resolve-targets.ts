@@ -14,6 +14,7 @@ import { sparedBy, takesOut } from '../../contracts/takes-out.ts'
 import { type Fault, hitsFollowers } from '../../core/faults/fault.ts'
 import { Random } from '../../core/random.ts'
 import {
+  mayBeUnrelated,
   nodesLedBy,
   nodesNamed,
   nodesOfKind,
@@ -26,6 +27,8 @@ import {
 import type { Scenario } from '../../core/scenario.ts'
 
 const LINK_PORTS: readonly PortName[] = ['links', 'quality', 'rate']
+/** Other faults may leave no server to hit, so the draws must end. */
+const DRAWS_MAX = 100
 
 export function resolveTargets(
   { seed, intensity, beyondPromises, roles }: Scenario,
@@ -68,7 +71,7 @@ export function resolveTargets(
       harmOf: (hit) => harmOf(family, { id, fault, hit, nodes: cluster }),
     })
   }
-  return (fault, leader, ...rest) => {
+  const resolve: ResolveTarget = (fault, leader, ...rest) => {
     const isByGroup = quorums.length > 1 && fault.role === undefined && ['minority', 'majority'].includes(fault.target)
     const drawn = isByGroup ? quorums.flatMap((group) => resolveAmong(group, fault, leader, ...rest) ?? []) : []
     const hit = drawn.length > 0 ? drawn : resolveAmong(choiceOf(fault, leader, cluster, roles), fault, leader, ...rest)
@@ -77,6 +80,20 @@ export function resolveTargets(
       ({ type, needs }) => type === fault.type && needs.some((port) => LINK_PORTS.includes(port)),
     )
     return isOnLinks && hit?.length !== 1 && quorums.flat().every((node) => hit?.includes(node)) ? cluster : hit
+  }
+  return reachingServers(resolve, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, roles))
+}
+
+/** If a family's first fault hits only services that may be unrelated, its next fault is drawn until it hits a server. */
+function reachingServers(resolve: ResolveTarget, misses: (hit: readonly string[]) => boolean): ResolveTarget {
+  const hasReached = new Map<string, boolean>()
+  return (fault, ...rest) => {
+    let hit = resolve(fault, ...rest)
+    if (hit === undefined || fault.role !== undefined || hasReached.get(fault.type)) return hit
+    for (let draws = 1; hasReached.has(fault.type) && misses(hit) && draws < DRAWS_MAX; draws++)
+      hit = resolve(fault, ...rest) ?? hit
+    hasReached.set(fault.type, !misses(hit))
+    return hit
   }
 }
 

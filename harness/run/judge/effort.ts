@@ -10,14 +10,16 @@ import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
 import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
-import { type History, NEMESIS } from '../../core/history/history.ts'
+import { isRole } from '../../core/faults/fault.ts'
+import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
+import { serviceAsked } from '../../core/outages/requests.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
-import { quorumGroups } from '../../core/roles.ts'
+import { mayBeUnrelated, quorumGroups } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { type CheckResult, unknown } from '../../core/verdict.ts'
 import { faultSummaries } from './summary.ts'
@@ -98,7 +100,12 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
     ...(leaders && { failovers: failoversOf(leaders, spans) }),
     restarts: restarts.count,
   }
-  const doubts = [...missing, ...progressDoubts(tried, successesOf(history), spans), ...failoverDoubts(tried, spans)]
+  const doubts = [
+    ...missing,
+    ...progressDoubts(tried, successesOf(history), spans),
+    ...failoverDoubts(tried, spans),
+    ...missedServers(tried, spans),
+  ]
   return { effort, results: unknownFor(doubts) }
 }
 
@@ -186,7 +193,38 @@ function progressDoubts(tried: Tried, successes: Generator<Success>, spans: read
     return [`no operation succeeded between the first fault and the final phase. ${advice}`]
   if (lastSuccessNs < firstHealNs && hasLaterFault)
     return [`no operation succeeded between the end of the first fault and the final phase. ${advice}`]
+  if (isDrawn && haveWritesStopped(tried.history, firstHealNs))
+    return [
+      `no write succeeded after the end of the first fault. If the system is only slow to recover, give a longer --time`,
+    ]
   return []
+}
+
+/** Returns true if writes succeeded before `sinceNs` but never again, although clients still tried long afterwards. */
+function haveWritesStopped(history: History, sinceNs: number): boolean {
+  const { time, type } = history.columns
+  let wereTried = false
+  for (let index = time.length - 1; index >= 0; index--) {
+    if (serviceAsked(history, index) !== 'write') continue
+    const [kind, timeNs] = [OP_TYPES[type[index] as number], time[index] as number]
+    if (kind === 'ok') return wereTried && timeNs < sinceNs
+    wereTried ||= kind === 'invoke' && timeNs >= sinceNs + STALLED_NS
+  }
+  return false
+}
+
+/** In a user's cluster, a random kill or pause may hit a service such as a mail server, which says nothing about the store. */
+function missedServers({ scenario, families }: Tried, spans: readonly Span[]): string[] {
+  return families.flatMap(({ type, needs }) => {
+    const isAtRandom = scenario.nemeses.some(
+      ({ family, target = 'one', role }) => family === type && !isRole(target) && role === undefined,
+    )
+    const hit = [...new Set(spans.flatMap((span) => (span.type === type ? span.nodes : [])))]
+    if (!isAtRandom || !needs.includes('process') || hit.length === 0) return []
+    return mayBeUnrelated(hit, nodesOfScenario(scenario), scenario.roles)
+      ? `the fault '${type}' hit only ${hit.join(', ')}, which no client calls. Give a longer --time, or choose a service with ${type}:NAME`
+      : []
+  })
 }
 
 /** The user who aims at the leader means to test a failover, so a run without one has missed its purpose. */

@@ -6,8 +6,16 @@ import { SCENARIO } from '../../../support/simulate.ts'
 
 const S = 1e9
 
-/** Faults are [family, target, nodes, from, to], and successes [from, to], in seconds. The final phase begins at 100 s. */
-function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses = [{ family: 'kill' }], ...more }) {
+/** Faults are [family, target, nodes, from, to], successes [from, to] and other calls [from, f, outcome], in seconds. The final phase begins at 100 s. */
+function tried({
+  faults,
+  successes = [[50, 51]],
+  leaders = [[0, 'n1']],
+  nemeses = [{ family: 'kill' }],
+  roles,
+  calls = [],
+  ...more
+}) {
   const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
   const ops = [
     ...faults.flatMap(([f, target, nodes, from, to, detail = null], fault) =>
@@ -16,14 +24,17 @@ function tried({ faults, successes = [[50, 51]], leaders = [[0, 'n1']], nemeses 
       ),
     ),
     ofNemesis(100, 'phase', { phase: 'final' }),
-    ...[...successes, [101, 102]].flatMap((times, process) =>
+    ...[...calls, [101, 'read', 'ok']].flatMap(([at, f, outcome], i) =>
+      ['invoke', outcome].map((type, n) => ({ time: (at + n) * S, process: 100 + i, type, f, value: 1 })),
+    ),
+    ...successes.flatMap((times, process) =>
       times.map((at, i) => ({ time: at * S, process, type: i === 0 ? 'invoke' : 'ok', f: 'write', value: 1 })),
     ),
   ]
   const builder = new HistoryBuilder()
   for (const [index, op] of ops.sort((a, b) => a.time - b.time).entries()) builder.add({ index, ...op })
   const { effort, results } = effortOf({
-    scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses },
+    scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses, roles },
     history: builder.finish(),
     families: FAULT_FAMILIES,
     leaders: leaders.map(([at, leader]) => ({ timeNs: at * S, leader })),
@@ -142,5 +153,33 @@ describe('a run tested too little', () => {
       }).doubt,
     ).toBeUndefined()
     expect(tried({ nemeses, faults: [...faults, ['pause', 'one', ['n2'], 11, 14]] }).doubt).toBeUndefined()
+  })
+})
+
+describe('a store that only serves reads after the first fault', () => {
+  const doubtAfter = (...calls) =>
+    tried({ faults: [kill(10, 20)], successes: [[1, 2]], calls: [[50, 'read', 'ok'], ...calls] }).doubt
+
+  it('makes the run unknown', () => {
+    expect(doubtAfter([25, 'write', 'fail'])).toContain('no write succeeded after the end of the first fault')
+  })
+
+  it('is accepted if clients stopped writing early, or if a write succeeded again', () => {
+    expect(doubtAfter([24, 'write', 'fail'])).toBeUndefined()
+    expect(doubtAfter([21, 'write', 'ok'], [60, 'write', 'fail'])).toBeUndefined()
+  })
+})
+
+describe('a kill of a service that may be unrelated', () => {
+  const roles = [{ role: 'kv' }, { role: 'db', clients: false }, { role: 'mail', clients: false, needed: 'unknown' }]
+  const faults = [kill(10, 20, 'one', 'n3')]
+
+  it('makes the run unknown if no other node was killed', () => {
+    expect(tried({ roles, faults }).doubt).toContain("the fault 'kill' hit only n3, which no client calls")
+  })
+
+  it('is accepted if a needed service was killed too, or if the user chose the service', () => {
+    expect(tried({ roles, faults: [...faults, kill(30, 40, 'one', 'n2')] }).doubt).toBeUndefined()
+    expect(tried({ roles, faults, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
   })
 })
