@@ -16,6 +16,7 @@ import {
   type FailureRow,
   failureRows,
   failureTitle,
+  LONG_OUTAGES,
   notRunRows,
   outcomeCounts,
   STATUS_SYMBOL,
@@ -103,6 +104,7 @@ function banner(result: SuiteResult, remarks: Content): Markup {
 
 function remarksOf(result: SuiteResult): readonly Content[] {
   const lists = sentenceLists(result, SENTENCES_SHOWN).map(({ title, lines }) => {
+    if (title === LONG_OUTAGES) return undefined // The table of runs has these warnings.
     const items = lines.map((line) =>
       splitAtLinks(title, line).map((part, i) => (i % 2 === 0 ? part : html`<a href="${part}">${part}</a>`)),
     )

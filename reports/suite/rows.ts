@@ -149,6 +149,8 @@ export function secondsOf(runs: CellResult['runs']): number {
   return runs.reduce((sum, { seconds }) => sum + seconds, 0)
 }
 
+export const LONG_OUTAGES = 'Long outages'
+
 /**
  * Returns the suite's problems, its new, known and vanished failures, and its notes as titled lists. Empty lists are
  * omitted, and each list is cut to `most` lines.
@@ -168,6 +170,10 @@ export function sentenceLists(
     'Risky settings': cells.flatMap(({ name, runs }) =>
       [...new Set(runs.flatMap(({ figures }) => figures?.risks ?? []))].map((line) => `${name}: ${line}`),
     ),
+    [LONG_OUTAGES]: cells.flatMap(({ name, runs }) => {
+      const run = runs.find(({ figures }) => figures?.warning !== undefined)
+      return run === undefined ? [] : `${name}, seed ${run.seed}: ${run.figures?.warning}`
+    }),
     Notes: notes,
   })
     .filter(([, lines]) => lines.length > 0)
