@@ -90,9 +90,15 @@ function hook(): void {
         const file = fileURLToPath(found.url)
         if (!file.includes(`${sep}node_modules${sep}`)) noted.add(file)
       }
-      return found
+      return isModuleInCommonJs(found) ? { ...found, format: 'module-typescript' } : found
     },
   })
+}
+
+/** `npm init` writes "type": "commonjs", and Node then refuses `import` and `export` in a .ts file. Plugins may use them anyway. */
+function isModuleInCommonJs({ url, format }: nodeModule.ResolveFnOutput): boolean {
+  if (format !== 'commonjs-typescript' || !noted?.has(fileURLToPath(url))) return false
+  return /^\uFEFF?(import|export) (?!type |interface |declare )/m.test(readFileSync(new URL(url), 'utf8'))
 }
 
 /**
@@ -164,7 +170,6 @@ async function importAlone(
       throw new PluginError(code, `${path}: ${message}`, { ...(hint && { hint }), facts: { ...facts, file } })
     }
     const why = cause instanceof Error ? cause.message : String(cause)
-    // `npm init` writes "type": "commonjs", so this is often the first error that a new project gets.
     const hint =
       /outside a module|Unexpected token 'export'/.test(why) &&
       'If your project is CommonJS, run `npm pkg set type=module`, or end the name of the file in .mts or .mjs.'

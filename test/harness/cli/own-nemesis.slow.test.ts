@@ -42,8 +42,18 @@ describe('a nemesis from a user’s file', () => {
     expect(two.map(({ type }) => type)).toEqual(['mine', 'yours'])
   })
 
-  it('is refused with the remedy in a CommonJS project', async () => {
-    const file = written("import 'ordeal'", 'mine.ts')
+  it.each(['export default', 'module.exports ='])(
+    'loads from TypeScript with `%s` in a CommonJS project',
+    async (exporting) => {
+      const file = written(`import type {} from 'ordeal'\n${SOUND}\n${exporting} family`, 'mine.ts')
+      writeFileSync(join(dirname(file), 'package.json'), '{ "type": "commonjs" }')
+      const { exitCode, stderr } = await ordeal(['run', '--system', 'raft-kv', '--nemesis', file, '--dry-run'])
+      expect(exitCode, stderr).toBe(0)
+    },
+  )
+
+  it('is refused with the remedy if it is a JavaScript module in a CommonJS project', async () => {
+    const file = written("import 'ordeal'", 'mine.js')
     writeFileSync(join(dirname(file), 'package.json'), '{ "type": "commonjs" }')
     const { stderr } = await ordeal(['run', '--nemesis', file, '--dry-run'])
     expect(stderr).toContain('npm pkg set type=module')
