@@ -29,6 +29,7 @@ type Facts = {
 const SUITE = 'suite.yaml'
 const NEWER =
   '# The default version has a known bug, which would make this suite fail by chance. Delete `version` to test the default.'
+const SIMULATED = '# This system is a simulation inside ordeal, so the suite does not test your project yet.'
 const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */
 const AROUND_FAULT_S = 8
@@ -50,6 +51,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
       .replace('time: ', (line) => (version === undefined ? line : `${NEWER}\nversion: ${version}\n${line}`))
       .replace('--system SYSTEM', (words) => (compose ? `${words} --compose ${compose.file}` : words))
       .replace('system: SYSTEM', (line) => (compose ? `${line}\ncompose: ${compose.file}` : line))
+      .replace('system: SYSTEM', (line) => (needsEngine ? line : `${SIMULATED}\n${line}`))
       .replace('SYSTEM', () => quoted(system))
       .replace('    - partition\n', (line) => (isCluster ? line : '    - pause\n'))
   const files = {

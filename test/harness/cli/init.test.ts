@@ -51,12 +51,21 @@ describe('ordeal init', () => {
       /only ordeal's simulated.*`ordeal init --system NAME`.*of compose\.yaml, see/s,
     )
     expect((await init()).stdout).not.toContain('The suite tests')
+    expect(readFileSync('suite.yaml', 'utf8')).toContain('does not test your project')
+  })
+
+  it('says that an override of the compose file is not tested', async () => {
+    write('compose.yaml', 'services: { mq: { image: rabbitmq } }')
+    write('compose.override.yml')
+    expect((await init()).stdout).toContain('compose.override.yml is not tested')
   })
 
   it('tests the system whose client library the project has, and names the others', async () => {
     write('package.json', JSON.stringify({ dependencies: { pg: '8', amqplib: '2' } }))
     write('compose.yaml', 'services: [')
-    expect((await init()).stdout).toMatch(/tests rabbitmq, because package.json has amqplib.*--system postgres/s)
+    expect((await init()).stdout).toMatch(
+      /tests rabbitmq, because package.json has amqplib.*neither your code.*--system postgres/s,
+    )
     expect(yamlIn('suite.yaml')).toMatchObject({ system: 'rabbitmq', version: '4.2.5' })
   })
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { CLIENT_PACKAGES } from '../../../../systems/client-packages.ts'
 import { SHIPPED_SYSTEMS } from '../../../../systems/index.ts'
 import { DEFAULTS } from '../../../core/defaults.ts'
-import { programsAsWritten } from '../../../runtime/docker/compose/compose-file.ts'
+import { overrideWarnings, programsAsWritten } from '../../../runtime/docker/compose/compose-file.ts'
 import { dependenciesIn } from './repository.ts'
 
 export type Subject = {
@@ -29,6 +29,7 @@ export function findSubject(chosen: string | undefined): Subject {
     found === undefined
       ? "The suite tests only ordeal's simulated store, because init found no server or client library that it knows."
       : `The suite tests ${found.because}.`,
+    ...(found === undefined ? [] : leftOutOf(found)),
     ...(others.length > 0 ? [`This project also uses ${others.join(' and ')}.`] : []),
     ...(found === undefined || others.length > 0
       ? [
@@ -41,6 +42,15 @@ export function findSubject(chosen: string | undefined): Subject {
       : []),
   ]
   return { system: DEFAULTS.system, ...found, notes }
+}
+
+/** Says which parts of the user's project a passed suite proves nothing about. */
+function leftOutOf({ compose }: Found): readonly string[] {
+  if (compose !== undefined) return overrideWarnings(compose.file).map((warning) => `${warning}.`)
+  return [
+    "It uses ordeal's own servers and clients, so it tests neither your code nor your configuration.",
+    'For those, see docs/guide/test-your-own-code.md and docs/guide/your-configuration.md.',
+  ]
 }
 
 /** Returns the systems that have servers in the file. The one with the most servers comes first. */

@@ -1,5 +1,6 @@
 /** Reads a compose file through `compose config`, which resolves its variables, profiles, includes and paths. */
 import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
 import { UsageError } from '../../../core/errors.ts'
 import { hideSecrets } from '../../../core/hide-secrets.ts'
@@ -12,6 +13,11 @@ type Variables = { readonly [name: string]: string }
 
 /** These variables describe the machine, so a repeated run takes them from its own environment. */
 const OF_THE_MACHINE = ['HOME', 'PWD', 'PATH', 'USER', 'UID', 'GID']
+
+const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((stem) => [
+  `${stem}.override.yaml`,
+  `${stem}.override.yml`,
+])
 
 /** These match the values in the errors of compose's parsers for YAML, interpolation and .env files. */
 const QUOTED_VALUES = [
@@ -56,6 +62,15 @@ export function programsAsWritten(file: string): readonly ReturnType<typeof prog
   } catch {
     return []
   }
+}
+
+/** Warns of an override file. A plain `docker compose up` merges it, so the user may not expect it to be left out. */
+export function overrideWarnings(file: string): readonly string[] {
+  if (!/^(docker-)?compose\.ya?ml$/.test(basename(file))) return []
+  return OVERRIDE_FILES.filter((name) => existsSync(join(dirname(file), name))).map(
+    (name) =>
+      `${name} is not tested. To test it, give ordeal a compose file with the line \`include: [{ path: [${basename(file)}, ${name}] }]\``,
+  )
 }
 
 /** The secrets of a file that cannot be parsed are not known yet, so every value that compose's error quotes is left out. */

@@ -27,7 +27,7 @@ import { CONTAINER_KINDS } from '../rights.ts'
 import { requireRunName } from '../run-name.ts'
 import { runOnce } from '../run-once.ts'
 import { runningCopies } from './addresses.ts'
-import { readComposeFile, withSecrets } from './compose-file.ts'
+import { overrideWarnings, readComposeFile, withSecrets } from './compose-file.ts'
 import { runCompose } from './compose-program.ts'
 import { firstExit, watchExits } from './early-exits.ts'
 import { controlOfStandIn, standInOf, withStandIn } from './eventbridge.ts'
@@ -229,7 +229,8 @@ class Project {
     const isolated = isolateProject(this.#config, { name, subnet, labels, copies })
     const { builds, warnings } = isolated
     const others = this.#options.discover ? [] : await runningCopies(docker, this.#config)
-    for (const warning of [...warnings, ...others]) onWarning(`warning: ${warning}`)
+    for (const warning of [...overrideWarnings(this.#options.file), ...warnings, ...others])
+      onWarning(`warning: ${warning}`)
     if (this.#disks !== undefined && builds.length > 0 && !Object.values(this.#config.services).some(mayKeepData))
       onWarning(
         'warning: no service has a volume, so disk faults are refused after the build unless an image declares a VOLUME',

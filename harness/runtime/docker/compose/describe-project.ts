@@ -1,7 +1,7 @@
 /** Describes, for `--dry-run`, how ordeal would change and run a compose project. */
 import { nodesOfKind, nodesWithClients, type Roles } from '../../../core/roles.ts'
 import type { AttachedCluster } from '../../../core/scenario.ts'
-import { readComposeFile } from './compose-file.ts'
+import { overrideWarnings, readComposeFile } from './compose-file.ts'
 import { isolateProject } from './isolate-project.ts'
 import { copiesOf } from './mounts.ts'
 import { type ComposeService, membersOf } from './project-config.ts'
@@ -49,6 +49,6 @@ export async function describeProject(
     withoutClients: nodes.filter((node) => !called.includes(node)),
     controllers: nodesOfKind(nodes, roles, 'controller'),
     bystanders: nodesOfKind(nodes, roles, 'bystander'),
-    changes: [...warnings, ...usual],
+    changes: [...overrideWarnings(compose), ...warnings, ...usual],
   }
 }
