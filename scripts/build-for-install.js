@@ -21,11 +21,16 @@ const INSTALL = '--include=optional --ignore-scripts --no-dry-run --loglevel=err
 if (ignoresScripts !== 'true' && existsSync(join(MODULES, 'node'))) completeRolldown()
 if (isPacking || isForPnpm || relative(ROOT, INIT_CWD).startsWith('..')) {
   if (existsSync(join(MODULES, 'typescript'))) build()
-  else if (isPacking && !existsSync(join(MODULES, '.package-lock.json'))) buildInFreshClone()
+  else if (isPacking && installed().every((name) => name === '.cache')) buildInFreshClone()
   else {
     console.error(`error: ordeal cannot be built without its packages. Run \`npm ci\` in ${ROOT} first.`)
     process.exit(1)
   }
+}
+
+/** Returns what node_modules holds, apart from the links that an earlier `npm pack` has left. */
+function installed() {
+  return existsSync(MODULES) ? readdirSync(MODULES).filter((name) => !BUNDLED.includes(name)) : []
 }
 
 function build() {
@@ -45,8 +50,7 @@ function buildInFreshClone() {
     completeRolldown(workspaces)
     build()
   } finally {
-    for (const name of existsSync(MODULES) ? readdirSync(MODULES) : [])
-      if (!BUNDLED.includes(name)) rmSync(join(MODULES, name), { recursive: true })
+    for (const name of installed()) rmSync(join(MODULES, name), { recursive: true })
   }
 }
 
