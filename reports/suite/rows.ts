@@ -9,6 +9,7 @@ import {
   type NotRun,
   OUTCOMES,
   type Outcome,
+  outageNsOf,
   outcomeOfRun,
   STATUSES,
   type Status,
@@ -149,7 +150,7 @@ export function secondsOf(runs: CellResult['runs']): number {
   return runs.reduce((sum, { seconds }) => sum + seconds, 0)
 }
 
-export const LONG_OUTAGES = 'Long outages'
+export const LONG_OUTAGES = 'Long outages (the longest of each cell)'
 
 /**
  * Returns the suite's problems, its new, known and vanished failures, and its notes as titled lists. Empty lists are
@@ -171,7 +172,9 @@ export function sentenceLists(
       [...new Set(runs.flatMap(({ figures }) => figures?.risks ?? []))].map((line) => `${name}: ${line}`),
     ),
     [LONG_OUTAGES]: cells.flatMap(({ name, runs }) => {
-      const run = runs.find(({ figures }) => figures?.warning !== undefined)
+      const [run] = runs
+        .filter(({ figures }) => figures?.warning !== undefined)
+        .sort((a, b) => outageNsOf(b) - outageNsOf(a))
       return run === undefined ? [] : `${name}, seed ${run.seed}: ${run.figures?.warning}`
     }),
     Notes: notes,

@@ -67,9 +67,11 @@ export function programsAsWritten(file: string): readonly ReturnType<typeof prog
 /** Warns of an override file. A plain `docker compose up` merges it, so the user may not expect it to be left out. */
 export function overrideWarnings(file: string): readonly string[] {
   if (!/^(docker-)?compose\.ya?ml$/.test(basename(file))) return []
-  return OVERRIDE_FILES.filter((name) => existsSync(join(dirname(file), name))).map(
+  const text = readFileSync(file, 'utf8').replace(/#.*/g, '')
+  return OVERRIDE_FILES.filter((name) => existsSync(join(dirname(file), name)) && !text.includes(name)).map(
     (name) =>
-      `${name} is not tested. To test it, give ordeal a compose file with the line \`include: [{ path: [${basename(file)}, ${name}] }]\``,
+      `${name} is not tested. To test it, give ordeal a new compose file in the same folder, ` +
+      `with the line \`include: [{ path: [${basename(file)}, ${name}] }]\``,
   )
 }
 
