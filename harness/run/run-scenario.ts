@@ -198,7 +198,7 @@ function gatherFindings(
   const leaders = driven.leaders.with(plans?.leaders ?? [])
   const { hasLeader, failsOver } = leaderFactsOf(run, run.runtime.hasLeader)
   const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts, isLeaderInferred }
-  const { effort, results: doubts } = effortOf({ ...run, history, failsOver, ...seen })
+  const { effort, results: doubts } = effortOf({ ...run, history, failsOver, rules: conditions?.rules, ...seen })
   const isStopped = driven.early.sighting !== undefined
   const ended = { history, faults: faultSummaries(history), checked, isStopped }
   const observed = driven.observations.map((each) => each.conclude(ended))

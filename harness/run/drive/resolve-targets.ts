@@ -81,18 +81,21 @@ export function resolveTargets(
     )
     return isOnLinks && hit?.length !== 1 && quorums.flat().every((node) => hit?.includes(node)) ? cluster : hit
   }
-  return reachingServers(resolve, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, roles))
+  return serversFirst(resolve, families, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, roles))
 }
 
-/** If a family's first fault hits only services that may be unrelated, its next fault is drawn until it hits a server. */
-function reachingServers(resolve: ResolveTarget, misses: (hit: readonly string[]) => boolean): ResolveTarget {
-  const hasReached = new Map<string, boolean>()
+/** A short run may have only one kill or pause. So the first of each is drawn again until it hits a node that clients depend on. */
+function serversFirst(
+  resolve: ResolveTarget,
+  families: readonly FaultFamily[],
+  misses: (hit: readonly string[]) => boolean,
+): ResolveTarget {
+  const pending = new Set(families.filter(({ needs }) => needs.includes('process')).map(({ type }) => type))
   return (fault, ...rest) => {
     let hit = resolve(fault, ...rest)
-    if (hit === undefined || fault.role !== undefined || hasReached.get(fault.type)) return hit
-    for (let draws = 1; hasReached.has(fault.type) && misses(hit) && draws < DRAWS_MAX; draws++)
-      hit = resolve(fault, ...rest) ?? hit
-    hasReached.set(fault.type, !misses(hit))
+    if (hit === undefined || fault.role !== undefined || !pending.has(fault.type)) return hit
+    for (let draws = 1; misses(hit) && draws < DRAWS_MAX; draws++) hit = resolve(fault, ...rest) ?? hit
+    if (!misses(hit)) pending.delete(fault.type)
     return hit
   }
 }

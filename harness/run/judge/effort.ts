@@ -15,7 +15,8 @@ import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
-import { serviceAsked } from '../../core/outages/requests.ts'
+import type { ServiceRules } from '../../core/outages/outage.ts'
+import { isSuccess, serviceAsked } from '../../core/outages/requests.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
@@ -66,6 +67,7 @@ export type Tried = {
   readonly isLeaderInferred?: true | undefined
   readonly failsOver: boolean
   readonly restarts: Restarts
+  readonly rules?: ServiceRules | undefined
   readonly plans?: { readonly plans: readonly FaultPlan[] } | undefined
 }
 
@@ -193,22 +195,22 @@ function progressDoubts(tried: Tried, successes: Generator<Success>, spans: read
     return [`no operation succeeded between the first fault and the final phase. ${advice}`]
   if (lastSuccessNs < firstHealNs && hasLaterFault)
     return [`no operation succeeded between the end of the first fault and the final phase. ${advice}`]
-  if (isDrawn && haveWritesStopped(tried.history, firstHealNs))
+  if (isDrawn && haveWritesStopped(tried, firstHealNs))
     return [
-      `no write succeeded after the end of the first fault. If the system is only slow to recover, give a longer --time`,
+      'no write succeeded after the end of the first fault. If the system is only slow to recover, give a longer --time or --quiet-time',
     ]
   return []
 }
 
 /** Returns true if writes succeeded before `sinceNs` but never again, although clients still tried long afterwards. */
-function haveWritesStopped(history: History, sinceNs: number): boolean {
+function haveWritesStopped({ history, rules }: Tried, sinceNs: number): boolean {
   const { time, type } = history.columns
   let wereTried = false
   for (let index = time.length - 1; index >= 0; index--) {
-    if (serviceAsked(history, index) !== 'write') continue
-    const [kind, timeNs] = [OP_TYPES[type[index] as number], time[index] as number]
-    if (kind === 'ok') return wereTried && timeNs < sinceNs
-    wereTried ||= kind === 'invoke' && timeNs >= sinceNs + STALLED_NS
+    if (serviceAsked(history, index, rules) !== 'write') continue
+    const timeNs = time[index] as number
+    if (isSuccess(history, index)) return wereTried && timeNs < sinceNs
+    wereTried ||= OP_TYPES[type[index] as number] === 'invoke' && timeNs >= sinceNs + STALLED_NS
   }
   return false
 }

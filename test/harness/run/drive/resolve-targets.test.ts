@@ -128,13 +128,13 @@ describe('a cluster with brokers, controllers and a dashboard', () => {
   })
 })
 
-it('kills the server by the second fault, although the first may hit any service', () => {
+it('kills the server first, and then any service', () => {
   const nodes = ['kv', 'mail', 'worker']
   const roles = nodes.map((role) => ({ role, ...(role !== 'kv' && { clients: false, needed: 'unknown' }) }))
   const runs = Array.from({ length: 20 }, (_, seed) => {
     const resolve = resolveTargets({ seed, roles }, nodes, FAMILIES)
     return [1, 2].flatMap((id) => resolve(planned('kill', 'one'), undefined, id, []))
   })
-  expect(new Set(runs.map(([first]) => first))).toEqual(new Set(nodes))
-  expect(runs.filter((hit) => !hit.includes('kv'))).toEqual([])
+  expect(new Set(runs.map(([first]) => first))).toEqual(new Set(['kv']))
+  expect(new Set(runs.map(([, second]) => second))).toEqual(new Set(nodes))
 })

@@ -157,11 +157,16 @@ describe('a run tested too little', () => {
 })
 
 describe('a store that only serves reads after the first fault', () => {
+  const rules = { functions: { cas: { unchanged: 1 } } }
   const doubtAfter = (...calls) =>
-    tried({ faults: [kill(10, 20)], successes: [[1, 2]], calls: [[50, 'read', 'ok'], ...calls] }).doubt
+    tried({ faults: [kill(10, 20)], successes: [[1, 2]], rules, calls: [[50, 'read', 'ok'], ...calls] }).doubt
 
   it('makes the run unknown', () => {
     expect(doubtAfter([25, 'write', 'fail'])).toContain('no write succeeded after the end of the first fault')
+  })
+
+  it('is not excused by a compare-and-set that it refused', () => {
+    expect(doubtAfter([25, 'write', 'fail'], [30, 'cas', 'ok'])).toContain('no write succeeded')
   })
 
   it('is accepted if clients stopped writing early, or if a write succeeded again', () => {
