@@ -21,6 +21,11 @@ describe('the limit on outages', () => {
   it.each([
     ['refused writes', 6000, down()],
     ['refused reads beside working writes', 6000, [...down({ f: 'read' }), ...up()]],
+    [
+      'refused transactions beside those that only read',
+      6000,
+      [...down({ f: 'transaction', value: [['w', 'x', 1]] }), ...up({ f: 'transaction', value: [['r', 'x', null]] })],
+    ],
     ['refused publishes beside working consumers', 6000, [...down({ f: 'publish' }), ...up({ f: 'consume' })]],
     ['refused sends beside a function that needs no cluster', 6000, [...down({ f: 'send' }), ...up({ f: 'assign' })]],
     ['one topic beside a working one', 6000, [...down({ f: 'send', key: 'k1' }), ...up({ f: 'send' })]],

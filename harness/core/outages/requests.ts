@@ -2,7 +2,7 @@
 
 import { type History, NEMESIS, NO_PAIR, OP_TYPES, valueAt } from '../history/history.ts'
 import { onlyReads } from '../history/only-reads.ts'
-import type { OpError } from '../history/op.ts'
+import { type OpError, TRANSACTION } from '../history/op.ts'
 import type { Json } from '../json.ts'
 import { isProbeKey } from '../probes.ts'
 import { seriesOf } from '../retirement.ts'
@@ -74,7 +74,8 @@ export function serviceAsked({ columns }: History, index: number, rules?: Declar
   // A long history reads each value from its file, so only the values that matter are asked for.
   const mayBeUnchanged = OP_TYPES[type[answer] as number] === 'ok' && rules?.functions[f]?.unchanged !== undefined
   if (mayBeUnchanged && changedNothing({ f, value: valueAt(value, answer) ?? null }, rules)) return undefined
-  return serviceOf({ f, value: f === 'txn' ? (valueAt(value, index) ?? null) : null }, rules)
+  const hasStatements = f === TRANSACTION || f === 'txn'
+  return serviceOf({ f, value: hasStatements ? (valueAt(value, index) ?? null) : null }, rules)
 }
 
 /** Returns the topics or queues whose service an op shows. A run's only queue is left out, because its outages equal the cluster's. */
