@@ -84,8 +84,18 @@ export function testedCount({ nodes, roles }: Sized): number {
   return quorumGroups(nodeNames(nodes), roles).flat().length
 }
 
-/** Returns true if no client calls any of the `hit` nodes, and nothing shows that the called nodes depend on one of them. */
-export function mayBeUnrelated(hit: readonly string[], nodes: readonly string[], roles: Roles | undefined): boolean {
+type Services = Pick<Sized, 'roles'> & { readonly attached?: { readonly compose?: string | undefined } | undefined }
+
+/**
+ * Returns true if no client calls any of the `hit` nodes, and nothing shows that the called nodes depend on one of them. That can happen only
+ * with a compose file, since a user who attaches to running containers has named each of them as a target.
+ */
+export function mayBeUnrelated(
+  hit: readonly string[],
+  nodes: readonly string[],
+  { roles, attached }: Services,
+): boolean {
+  if (attached?.compose === undefined) return false
   return hit.every((node) => {
     const { clients, needed, kind } = roles?.[nodes.indexOf(node)] ?? {}
     return clients === false && needed !== undefined && kind !== 'controller'

@@ -31,7 +31,7 @@ const LINK_PORTS: readonly PortName[] = ['links', 'quality', 'rate']
 const DRAWS_MAX = 100
 
 export function resolveTargets(
-  { seed, intensity, beyondPromises, roles }: Scenario,
+  { seed, intensity, beyondPromises, roles, attached }: Scenario,
   cluster: readonly string[],
   families: readonly FaultFamily[],
   system: System | undefined,
@@ -81,7 +81,7 @@ export function resolveTargets(
     )
     return isOnLinks && hit?.length !== 1 && quorums.flat().every((node) => hit?.includes(node)) ? cluster : hit
   }
-  return serversFirst(resolve, families, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, roles))
+  return serversFirst(resolve, families, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, { roles, attached }))
 }
 
 /** A short run may have only one kill or pause. So the first of each is drawn again until it hits a node that clients depend on. */

@@ -223,8 +223,9 @@ function missedServers({ scenario, families }: Tried, spans: readonly Span[]): s
     )
     const hit = [...new Set(spans.flatMap((span) => (span.type === type ? span.nodes : [])))]
     if (!isAtRandom || !needs.includes('process') || hit.length === 0) return []
-    return mayBeUnrelated(hit, nodesOfScenario(scenario), scenario.roles)
-      ? `the fault '${type}' hit only ${hit.join(', ')}, which no client calls. Give a longer --time, or choose a service with ${type}:NAME`
+    return mayBeUnrelated(hit, nodesOfScenario(scenario), scenario)
+      ? `the fault '${type}' hit only ${hit.join(', ')}, which no client calls and no server is known to need. ` +
+          `Give a longer --time, or choose a service with ${type}:NAME`
       : []
   })
 }

@@ -132,7 +132,7 @@ it('kills the server first, and then any service', () => {
   const nodes = ['kv', 'mail', 'worker']
   const roles = nodes.map((role) => ({ role, ...(role !== 'kv' && { clients: false, needed: 'unknown' }) }))
   const runs = Array.from({ length: 20 }, (_, seed) => {
-    const resolve = resolveTargets({ seed, roles }, nodes, FAMILIES)
+    const resolve = resolveTargets({ seed, roles, attached: { compose: 'compose.yaml' } }, nodes, FAMILIES)
     return [1, 2].flatMap((id) => resolve(planned('kill', 'one'), undefined, id, []))
   })
   expect(new Set(runs.map(([first]) => first))).toEqual(new Set(['kv']))

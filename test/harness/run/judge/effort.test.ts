@@ -6,13 +6,14 @@ import { SCENARIO } from '../../../support/simulate.ts'
 
 const S = 1e9
 
-/** Faults are [family, target, nodes, from, to], successes [from, to] and other calls [from, f, outcome], in seconds. The final phase begins at 100 s. */
+/** Faults are [family, target, nodes, from, to], successes [from, to] and other calls [from, f, outcome, value], in seconds. The final phase begins at 100 s. */
 function tried({
   faults,
   successes = [[50, 51]],
   leaders = [[0, 'n1']],
   nemeses = [{ family: 'kill' }],
   roles,
+  attached,
   calls = [],
   ...more
 }) {
@@ -24,8 +25,8 @@ function tried({
       ),
     ),
     ofNemesis(100, 'phase', { phase: 'final' }),
-    ...[...calls, [101, 'read', 'ok']].flatMap(([at, f, outcome], i) =>
-      ['invoke', outcome].map((type, n) => ({ time: (at + n) * S, process: 100 + i, type, f, value: 1 })),
+    ...[...calls, [101, 'read', 'ok']].flatMap(([at, f, outcome, value = 1], i) =>
+      ['invoke', outcome].map((type, n) => ({ time: (at + n) * S, process: 100 + i, type, f, value })),
     ),
     ...successes.flatMap((times, process) =>
       times.map((at, i) => ({ time: at * S, process, type: i === 0 ? 'invoke' : 'ok', f: 'write', value: 1 })),
@@ -34,7 +35,7 @@ function tried({
   const builder = new HistoryBuilder()
   for (const [index, op] of ops.sort((a, b) => a.time - b.time).entries()) builder.add({ index, ...op })
   const { effort, results } = effortOf({
-    scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses, roles },
+    scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses, roles, attached },
     history: builder.finish(),
     families: FAULT_FAMILIES,
     leaders: leaders.map(([at, leader]) => ({ timeNs: at * S, leader })),
@@ -169,6 +170,12 @@ describe('a store that only serves reads after the first fault', () => {
     expect(doubtAfter([25, 'write', 'fail'], [30, 'cas', 'ok'])).toContain('no write succeeded')
   })
 
+  it('is not excused by a transaction that only reads', () => {
+    const refused = [25, 'transaction', 'fail', [['w', 'x', 1]]]
+    expect(doubtAfter(refused, [30, 'transaction', 'ok', [['r', 'x', null]]])).toContain('no write succeeded')
+    expect(doubtAfter(refused, [30, 'transaction', 'ok', [['w', 'x', 2]]])).toBeUndefined()
+  })
+
   it('is accepted if clients stopped writing early, or if a write succeeded again', () => {
     expect(doubtAfter([24, 'write', 'fail'])).toBeUndefined()
     expect(doubtAfter([21, 'write', 'ok'], [60, 'write', 'fail'])).toBeUndefined()
@@ -177,14 +184,19 @@ describe('a store that only serves reads after the first fault', () => {
 
 describe('a kill of a service that may be unrelated', () => {
   const roles = [{ role: 'kv' }, { role: 'db', clients: false }, { role: 'mail', clients: false, needed: 'unknown' }]
+  const attached = { compose: 'compose.yaml', containers: ['n1', 'n2', 'n3'] }
   const faults = [kill(10, 20, 'one', 'n3')]
 
   it('makes the run unknown if no other node was killed', () => {
-    expect(tried({ roles, faults }).doubt).toContain("the fault 'kill' hit only n3, which no client calls")
+    expect(tried({ roles, attached, faults }).doubt).toContain("the fault 'kill' hit only n3, which no client calls")
+  })
+
+  it('is accepted if the user named its container', () => {
+    expect(tried({ roles, attached: { containers: attached.containers }, faults }).doubt).toBeUndefined()
   })
 
   it('is accepted if a needed service was killed too, or if the user chose the service', () => {
-    expect(tried({ roles, faults: [...faults, kill(30, 40, 'one', 'n2')] }).doubt).toBeUndefined()
-    expect(tried({ roles, faults, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
+    expect(tried({ roles, attached, faults: [...faults, kill(30, 40, 'one', 'n2')] }).doubt).toBeUndefined()
+    expect(tried({ roles, attached, faults, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
   })
 })
