@@ -57,6 +57,9 @@ const imported = new Map<string, UserCode['files']>()
 /** Maps the URL of each stored copy of the user's code to the URL of the plugin's original file. */
 const originals = new Map<string | undefined, string>()
 
+/** The URLs of the TypeScript files of a CommonJS project that were loaded as modules. They may import more such files later. */
+const loadedAsModules = new Set<string | undefined>()
+
 let noted: Set<string> | undefined
 let isHooked = false
 
@@ -90,15 +93,22 @@ function hook(): void {
         const file = fileURLToPath(found.url)
         if (!file.includes(`${sep}node_modules${sep}`)) noted.add(file)
       }
-      return isModuleInCommonJs(found) ? { ...found, format: 'module-typescript' } : found
+      if (!isModuleInCommonJs(found, context.parentURL)) return found
+      loadedAsModules.add(found.url)
+      return { ...found, format: 'module-typescript' }
     },
   })
 }
 
 /** `npm init` writes "type": "commonjs", and Node then refuses `import` and `export` in a .ts file. Plugins may use them anyway. */
-function isModuleInCommonJs({ url, format }: nodeModule.ResolveFnOutput): boolean {
-  if (format !== 'commonjs-typescript' || !noted?.has(fileURLToPath(url))) return false
-  return /^\uFEFF?(import|export) (?!type |interface |declare )/m.test(readFileSync(new URL(url), 'utf8'))
+function isModuleInCommonJs({ url, format }: nodeModule.ResolveFnOutput, parentURL: string | undefined): boolean {
+  if (format !== 'commonjs-typescript' || !(noted?.has(fileURLToPath(url)) || loadedAsModules.has(parentURL)))
+    return false
+  const text = readFileSync(new URL(url), 'utf8')
+  // In a file that exports as CommonJS does, such a line belongs to a string, for example to a shell script.
+  return (
+    /^\uFEFF?(import|export) (?!type |interface |declare )/m.test(text) && !/^\uFEFF?(module\.)?exports\b/m.test(text)
+  )
 }
 
 /**

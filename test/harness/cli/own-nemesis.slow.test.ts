@@ -42,8 +42,8 @@ describe('a nemesis from a user’s file', () => {
     expect(two.map(({ type }) => type)).toEqual(['mine', 'yours'])
   })
 
-  it.each(['export default', 'module.exports ='])(
-    'loads from TypeScript with `%s` in a CommonJS project',
+  it.each(['export default', 'module.exports =', 'const script = `\nexport A=1`\nmodule.exports ='])(
+    'loads from TypeScript with %j in a CommonJS project',
     async (exporting) => {
       const file = written(`import type {} from 'ordeal'\n${SOUND}\n${exporting} family`, 'mine.ts')
       writeFileSync(join(dirname(file), 'package.json'), '{ "type": "commonjs" }')
@@ -51,6 +51,15 @@ describe('a nemesis from a user’s file', () => {
       expect(exitCode, stderr).toBe(0)
     },
   )
+
+  it('can import a TypeScript file after it has loaded, in a CommonJS project', async () => {
+    const later = "setTimeout(async () => console.error((await import('./later.ts')).word))"
+    const file = written(`${SOUND}\n${later}\nexport default family`, 'mine.ts')
+    writeFileSync(join(dirname(file), 'later.ts'), "export const word: string = 'loaded later'")
+    writeFileSync(join(dirname(file), 'package.json'), '{ "type": "commonjs" }')
+    const { stderr } = await ordeal(['run', '--system', 'raft-kv', '--nemesis', file, '--time', '5s'])
+    expect(stderr).toMatch(/^loaded later$/m)
+  })
 
   it('is refused with the remedy if it is a JavaScript module in a CommonJS project', async () => {
     const file = written("import 'ordeal'", 'mine.js')
