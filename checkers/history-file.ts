@@ -36,8 +36,13 @@ import { noWriteReason, showsWrite } from './no-writes.ts'
 export { showProgress } from 'porcupine-ts/workers'
 export { type CheckedHistory, type NemesisEvent, nemesisInText, shortened }
 
-/** An error message is shortened to this many characters at each end, which affects only messages that quote a long name. */
+/** An error or a finding is shortened to this many characters at each end, which affects only those that quote a long name or value. */
 export const REFUSAL_END = 250
+
+/** Shortens a line of a result only if it quotes a huge value, so that an ordinary finding stays whole. */
+export function shortenedFinding(line: string): string {
+  return shortened(line, REFUSAL_END)
+}
 
 /**
  * The models that `--model` accepts. Each has a summary, the form of its initial state, and the value shapes of its

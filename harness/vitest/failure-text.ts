@@ -5,12 +5,11 @@ import { capitalized } from '../../reports/format.ts'
 import { againCommand, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { totalsText } from '../../reports/total-sentences.ts'
-import { clipped, visibleLine } from '../../reports/visible.ts'
+import { visibleLine } from '../../reports/visible.ts'
 import type { History } from '../core/history/history.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { totalsOf } from '../core/results/totals.ts'
 
-const REPLAY_LENGTH = 1_000
 const REASONS_MAX = 8
 
 /** `folder` is the run's folder, as it should be shown to the user. */
@@ -23,7 +22,7 @@ export function scenarioText(record: RunRecord, history: History, folder: string
     ...whatBroke(record, history),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
     visibleLine(`report  ${folder}/report.html`),
-    clipped(visibleLine(`replay  ${npxCommand(record.replay, folder)}`), REPLAY_LENGTH),
+    visibleLine(`replay  ${npxCommand(record.replay, folder)}`),
   ].join('\n')
 }
 

@@ -1,6 +1,7 @@
 /** Renders the result of a suite in Markdown, for the step summary of a GitHub job. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
+import { LONGEST_ROW } from '../labelled-rows.ts'
 import { markdownTableLines } from '../text/table.ts'
 import { clipped, visible } from '../visible.ts'
 import {
@@ -18,7 +19,8 @@ import {
 } from './rows.ts'
 
 const MOST = 30
-const TEXT_LENGTH = 1_000
+/** A cause ends with its remedy, so this leaves room for a whole row of a report and the sentences around it. */
+const TEXT_LENGTH = 2 * LONGEST_ROW
 /** GitHub drops a summary that exceeds 1 MiB. This limit stays below that even if every character takes 3 bytes. */
 const SUMMARY_LENGTH = 340_000
 

@@ -3,7 +3,7 @@ import { damageCount } from '../../harness/core/results/crash-points.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { type BlamedPoint, pointOutcome, pointTitle } from '../crash-points.ts'
 import { counted, wrapped } from '../format.ts'
-import { clipped, visibleLine } from '../visible.ts'
+import { visibleLine } from '../visible.ts'
 import { tableLines } from './table.ts'
 
 /** Prints a line for each kill that may have lost or duplicated requests, then for others up to `height`, 'not reached' ones first. */
@@ -20,13 +20,11 @@ export function pointLines(record: RunRecord, width: number, height: number): re
     pointOutcome(point, record),
   ])
   const rest = points.length - kept.length
-  const lines = tableLines(rows, (column) => column === 0).flatMap((line, i) =>
-    isSuspect(shown[i] as BlamedPoint) ? withoutCut(line, width) : clipped(line, width),
-  )
+  const lines = tableLines(rows, (column) => column === 0).flatMap((line) => withoutCut(line, width))
   return rest === 0 ? lines : [...lines, `and ${counted(rest, 'more point')} in the report`]
 }
 
-/** The damage stands last in its row, so a row with long names of services continues on an indented line. */
+/** The outcome stands last in its row, so a row with long names of services continues on an indented line. */
 function withoutCut(row: string, width: number): readonly string[] {
   if (row.length <= width) return [row]
   const indent = row.search(/\S/)

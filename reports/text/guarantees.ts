@@ -130,7 +130,7 @@ export function formText(
 
 function warningLines(shown: KeptTry | undefined): readonly string[] {
   const warnings = shown?.record.warnings ?? []
-  return warnings.slice(0, REASONS_SHOWN).map((warning) => `  warning: ${clipped(visibleLine(warning), 300)}`)
+  return warnings.map((warning) => `  warning: ${clipped(visibleLine(warning), LONGEST_SENTENCE)}`)
 }
 
 /** Reports runs in which a checker found a violation but the scenario's set-up failed. They do not count against the tested guarantee. */
@@ -150,7 +150,7 @@ function retryLines(results: readonly AttemptResult[]): readonly string[] {
   const sorted = [...groups.values()].sort((a, b) => b.length - a.length)
   const lines = sorted.slice(0, REASONS_SHOWN).map((same) => {
     const example = same.some((reason) => reason !== same[0]) ? ', for example' : ''
-    return `  retried ${counted(same.length, 'time')}${example}: ${clipped(visibleLine(same[0] ?? ''), 400)}`
+    return `  retried ${counted(same.length, 'time')}${example}: ${clipped(visibleLine(same[0] ?? ''), LONGEST_SENTENCE)}`
   })
   const others = sorted.slice(REASONS_SHOWN).flat().length
   return others === 0 ? lines : [...lines, `  retried ${counted(others, 'time')} for other reasons`]

@@ -113,10 +113,14 @@ export function closingText({ cells }: SuiteResult, missing: Missing, page: stri
   return `\n${paragraphs.filter(Boolean).join('\n\n')}\n`
 }
 
-/** An error may end with many lines of a log. The page has them all. */
-const MOST_LINES = 6
+/** An error may quote many lines of a log between its first line and its remedy. The page has them all. */
+const LAST_LINES = 6
 
 function troubleOf({ name, runs, notRun }: CellResult): readonly string[] {
   const reasons = [...runs.flatMap(({ failure }) => failure?.cause ?? []), ...notRun.map(({ why }) => why)]
-  return reasons.map((reason) => [name, ...reason.split('\n').slice(0, MOST_LINES)].join('\n  '))
+  return reasons.map((reason) => {
+    const [first, ...rest] = reason.split('\n')
+    const gap = rest.length > LAST_LINES ? ['...'] : []
+    return [name, first, ...gap, ...rest.slice(-LAST_LINES)].join('\n  ')
+  })
 }

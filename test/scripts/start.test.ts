@@ -100,10 +100,16 @@ it('npm start shows the reason for each step that did not pass, and never its cl
       runs: [{ verdict: 'valid', seconds: 1, failure: { cause: 'it was not found' } }],
       notRun: [],
     },
-    { name: etcd.name, status: 'incomplete', runs: [], notRun: [{ why: `n1 died${'\nlog line'.repeat(50)}` }] },
+    {
+      name: etcd.name,
+      status: 'incomplete',
+      runs: [],
+      notRun: [{ why: `n1 died${'\nlog line'.repeat(50)}\nGive it more memory.` }],
+    },
   ]
   const text = closingText({ cells }, {}, 'index.html')
   expect(text).toMatch(/it was not found[\s\S]+n1 died[\s\S]+✗ simulator: .* valid +1 s\n {2}! etcd: .* not run\n/)
+  expect(text).toContain('Give it more memory.')
   expect(text).not.toContain('a committed write was lost')
   expect(text.split('\n').length).toBeLessThan(20)
 })

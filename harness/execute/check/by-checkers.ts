@@ -1,6 +1,6 @@
 /** Gives a file in ordeal's own format to all checkers. */
 import { linesText, notesOnReading } from '../../../checkers/files/workload.ts'
-import { shortened } from '../../../checkers/history-file.ts'
+import { shortenedFinding } from '../../../checkers/history-file.ts'
 import { ordersOf } from '../../../checkers/linearizability/orders.ts'
 import { meaningOf } from '../../../checkers/meanings.ts'
 import type { CheckedFile, Finding } from '../../../reports/checked-file.ts'
@@ -66,7 +66,7 @@ export function byCheckers({ source, options, budget }: Check): CheckedFile & { 
         states,
         failed: failed && { operation: nameOf(failed.invocation), state: failed.state },
       })),
-    shortened,
+    shortened: shortenedFinding,
     jsonWith: (common) => jsonReport({ ...record, ...common }),
   }
 }

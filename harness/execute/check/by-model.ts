@@ -7,6 +7,7 @@ import {
   fitsModel,
   initialIn,
   shortened,
+  shortenedFinding,
 } from '../../../checkers/history-file.ts'
 import { LINEARIZABILITY_ANOMALIES } from '../../../checkers/linearizability/declared.ts'
 import { type CheckedFile, type Finding, nameAt, type Order } from '../../../reports/checked-file.ts'
@@ -64,7 +65,7 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
     notes: [violation?.note ?? [], notesOnReading(read), `The search took ${counted(checked.steps, 'step')}.`].flat(),
     reading: checked.keys > 0 ? 'keyed' : 'plain',
     orders: () => ordersOf(checked),
-    shortened,
+    shortened: shortenedFinding,
     jsonWith: (common) => `${JSON.stringify({ file: source.path, ...checked, ...common })}\n`,
   }
 }

@@ -11,7 +11,7 @@ import {
   notesOnReading,
   verdictOf,
 } from '../../../checkers/files/workload.ts'
-import { readFileText, shortened } from '../../../checkers/history-file.ts'
+import { readFileText, shortenedFinding } from '../../../checkers/history-file.ts'
 import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
 import { noWriteReason } from '../../../checkers/no-writes.ts'
 import { type CheckedFile, nameAt } from '../../../reports/checked-file.ts'
@@ -111,7 +111,7 @@ function resultOf(
     })),
     notes,
     reading: 'plain',
-    shortened,
+    shortened: shortenedFinding,
     jsonWith: (common) => `${JSON.stringify({ file: path, checker, ...judged, anomalies, notes, ...common })}\n`,
   }
 }

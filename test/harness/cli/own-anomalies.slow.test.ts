@@ -1,7 +1,7 @@
 /**
  * The descriptions that a user's checker declares for its anomalies must appear wherever those anomalies are explained.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -53,6 +53,17 @@ describe("the anomalies of a user's checker", () => {
     const check = ['check', 'runs/latest', '--checker', 'ledger']
     expect((await ordeal(check, { cwd })).stdout).toContain(HEADLINE)
     expect((await ordeal([...check, '--plugin', './ledger.mjs'], { cwd })).stdout).toContain('A new headline')
+  })
+
+  it('are printed whole by the check of a history file', async () => {
+    const cwd = folderWith({ overdraft: OVERDRAFT })
+    await ordeal(RUN, { cwd })
+    const file = join(cwd, 'ledger.mjs')
+    const sentence = `the balance ${'of one more branch and '.repeat(20)}of the bank is -1`
+    writeFileSync(file, readFileSync(file, 'utf8').replace('the balance is -1', sentence))
+    copyFileSync(join(cwd, 'runs/latest/history.jsonl'), join(cwd, 'mine.jsonl'))
+    const check = ['check', 'mine.jsonl', '--checker', 'ledger', '--plugin', './ledger.mjs']
+    expect((await ordeal(check, { cwd })).stdout).toContain(sentence)
   })
 
   it('get a generic headline if the checker does not declare them', async () => {

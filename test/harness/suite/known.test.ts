@@ -102,6 +102,12 @@ describe('a baseline', () => {
     expect(combine([withOldFailuresPassed(journal('stale'), parseBaseline(old))]).status).toBe('passed')
   })
 
+  it('keeps the remedy at the end of a long cause in the summary', () => {
+    const result = combine([journal('lost')])
+    result.cells[0].runs[0].failure.cause = `${'A write was lost. '.repeat(100)}Set acks to all.`
+    expect(suiteSummary(result)).toContain('Set acks to all.')
+  })
+
   it('divides the summary into what is new, known and gone', () => {
     expect(summary('stale', 'stale lost')).toMatch(/# New.*\n\n.*\(lost-write\)\n\n### Known\n\n.*\(stale-read\)/)
     expect(summary('lost', 'stale', KNOWN)).toMatch(

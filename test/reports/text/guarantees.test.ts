@@ -56,6 +56,12 @@ describe('the terminal report of a directed scenario', () => {
     expect(text(tries({ ...VIOLATED, facts }))).toMatch(/kept-29 is refuted.*linearizability: valid/s)
   })
 
+  it('prints every warning up to its remedy', () => {
+    const warnings = [1, 2, 3, 4].map((n) => `${'This setting is risky. '.repeat(20)}Change setting ${n}.`)
+    const shown = text(tries({ ...HELD, warnings })).replaceAll(/\s+/g, ' ')
+    for (const warning of warnings) expect(shown).toContain(warning)
+  })
+
   it('counts each attempt by its last try, and says how many reached the situation on the first try', () => {
     const shown = text(tries(HELD), tries(MISSED, HELD), tries(MISSED, MISSED))
     expect(shown).toContain('sample:small  etcd 3.7.3, 3 nodes')

@@ -63,6 +63,13 @@ describe('the short report on a terminal', () => {
     ])
   })
 
+  it('says that a crash point was not reached, even if its services have long names', () => {
+    const stalled = { from: 'payment-service', to: 'order-history-service' }
+    const point = { number: 1, stalled, killed: stalled.to, outcome: 'not-reached', lost: [], twice: [] }
+    const lines = pointLines({ crashPoints: { points: [point], shared: { points: [] } } }, 76, 5)
+    expect(lines.join(' ').replaceAll(/\s+/g, ' ')).toContain('not reached')
+  })
+
   it.each(RUNS.slice(0, 3))('matches the golden file for the %s sample run', (name, run) => {
     const { record, history } = run()
     expectGolden(`report-${name}-short.txt`, textReport(record, history, SHORT))
