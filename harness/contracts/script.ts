@@ -282,7 +282,7 @@ export type DirectedScenario = {
   /** The Raft guarantee that the scenario tests, which decides its heading in the report of `ordeal guarantees`. */
   readonly guarantee?: GuaranteeCase
   /**
-   * Describes what happened in at most eight steps, which the report shows one at a time. It is called only if `facts`
+   * Describes what happened in at most 24 steps, which the report shows one at a time. It is called only if `facts`
    * was evaluated. The script must have recorded the term and index of the log entry under test as `T` and `i`.
    */
   sequence?(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly SequenceStep[]

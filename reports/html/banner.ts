@@ -6,7 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
-import { inPlainWords } from '../../harness/core/plain-words.ts'
+import { inPlainWords, withPlainFaults } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
@@ -154,7 +154,7 @@ function meaning(record: RunRecord): string {
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'
   const judged = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable').length
-  const faults = faultsText(record, MOST_KINDS)
+  const faults = withPlainFaults(faultsText(record, MOST_KINDS))
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`
   const effort = effortText(record)
   const tried = effort === undefined ? [] : [`How hard it tried: ${effort}.`]

@@ -18,7 +18,7 @@ import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { STYLES } from '../../nemesis/schedule/intensity.ts'
 import { DEFAULT_PACE, type Span } from '../../nemesis/schedule/pace.ts'
 import { SYSTEMS } from '../../systems/index.ts'
-import { CONVICTIONS } from '../../systems/raft-kv/bugs/convictions.ts'
+import { CAUGHT_BY_FORM } from '../../systems/raft-kv/bugs/caught-by-form.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { caughtPage } from './caught-page.ts'
 import { clustersPage } from './clusters-page.ts'
@@ -159,7 +159,7 @@ function bugsPage(): string {
     '    npx ordeal guarantees power-loss-after-commit:bare-majority --system raft-kv --set bug=log-before-fsync\n\n',
     markdownTable(
       ['form', 'defects'],
-      Object.entries(CONVICTIONS).map(([form, bugs]) => [code(form), codes(bugs)]),
+      Object.entries(CAUGHT_BY_FORM).map(([form, bugs]) => [code(form), codes(bugs)]),
     ),
   ].join('')
 }

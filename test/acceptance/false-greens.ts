@@ -1,4 +1,4 @@
-/** A failing cell must fail a GitLab matrix, and the rollback scenario must convict the defect that breaks rollback. */
+/** A failing cell must fail a GitLab matrix, and the rollback scenario must catch the defect that breaks rollback. */
 import { writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'

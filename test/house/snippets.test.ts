@@ -135,31 +135,46 @@ describe('the client programs in the reference', () => {
     expect(clientIn('eventually')?.trim()).toBe(readFileSync('docs/examples/shop/client.mjs', 'utf8').trim())
   })
 
+  /** Sends the operations to a page's client, whose server answers with `serve`, and returns the client's answers. */
+  async function answersOf(page, serve, operations) {
+    const server = createServer(serve).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const env = { ORDEAL_TARGET: `127.0.0.1:${server.address().port}` }
+    const client = spawn(process.execPath, ['--input-type=module', '-e', clientIn(page)], { env })
+    const requests = operations.map((operation, id) => ({ id, key: 'k', ...operation, deadlineMs: 60_000 }))
+    client.stdin.end(requests.map((each) => `${JSON.stringify(each)}\n`).join(''))
+    const output = await text(client.stdout).finally(() => server.close())
+    return JSON.parse(`[${output.trim().split('\n')}]`)
+  }
+
   it('include one that reads what it wrote, and does not call a refused write failed', async () => {
     let stored = '0'
-    const server = createServer(async (request, response) => {
+    const serve = async (request, response) => {
       const body = await text(request)
       if (body === '8') response.statusCode = 500
       else if (body !== '') stored = body
       response.end(stored)
-    }).listen(0, '127.0.0.1')
-    await once(server, 'listening')
-    const env = { ORDEAL_TARGET: `127.0.0.1:${server.address().port}` }
-    const client = spawn(process.execPath, ['--input-type=module', '-e', clientIn('client-programs')], { env })
-    const requests = [null, 7, null, 8].map((value, id) => ({
-      id,
-      f: value ? 'write' : 'read',
-      key: 'k',
-      value,
-      deadlineMs: 60_000,
-    }))
-    client.stdin.end(requests.map((each) => `${JSON.stringify(each)}\n`).join(''))
-    const output = await text(client.stdout).finally(() => server.close())
-    expect(JSON.parse(`[${output.trim().split('\n')}]`)).toMatchObject([
+    }
+    const operations = [null, 7, null, 8].map((value) => ({ f: value ? 'write' : 'read', value }))
+    expect(await answersOf('client-programs', serve, operations)).toMatchObject([
       { id: 0, type: 'ok', value: null },
       { id: 1, type: 'ok', value: 7 },
       { id: 2, type: 'ok', value: 7 },
       { id: 3, type: 'info' },
+    ])
+  })
+
+  it('include one that counts, and does not call a refused add failed', async () => {
+    let sum = 0
+    const serve = ({ method }, response) => {
+      if (method === 'POST' && ++sum === 2) response.statusCode = 500
+      response.end(String(sum))
+    }
+    const operations = ['add', 'read', 'add'].map((f) => ({ f, value: f === 'add' ? 1 : null }))
+    expect(await answersOf('plain-objects', serve, operations)).toMatchObject([
+      { id: 0, type: 'ok', value: null },
+      { id: 1, type: 'ok', value: 1 },
+      { id: 2, type: 'info' },
     ])
   })
 })

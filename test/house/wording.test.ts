@@ -10,6 +10,8 @@ const WORDS: Readonly<Record<string, string>> = {
   '(its|the|a) twin|cross-check(s|ed)?|second opinion': 'recheck',
   'in code:': 'one name for both code and docs',
   surely: 'definitely',
+  'convict(s|ed|ions?)?': 'catches',
+  'mend(s|ed)?': 'fixes',
   'for ever': 'permanently',
   'put off': 'skewed',
   doubled: 'duplicated',

@@ -27,8 +27,10 @@ type Facts = {
 }
 
 const SUITE = 'suite.yaml'
-const NEWER =
-  '# The default version has a known bug, which would make this suite fail by chance. Delete `version` to test the default.'
+const NEWER = [
+  '# The default version has a known bug, which would make this suite fail by chance. Delete `version` to test the default.',
+  '# If ordeal can neither pull nor build this version, delete it, and replace `kill` with `pause` here and in plan.yaml.',
+].join('\n')
 const SIMULATED = '# This system is a simulation inside ordeal, so the suite does not test your project yet.'
 const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */

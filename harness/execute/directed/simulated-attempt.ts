@@ -124,7 +124,7 @@ export function simulateTry(
     versions,
     replay: replayOf(spec),
   })
-  if (monitored === undefined || (monitored.findings().length > 0 && isConvictedByRetry(prepared, finished)))
+  if (monitored === undefined || (monitored.findings().length > 0 && isCaughtByRetry(prepared, finished)))
     return finished
   return { ...finished, details: { ...finished.details, monitors: monitored.results() } }
 }
@@ -133,7 +133,7 @@ export function simulateTry(
  * Simulates a retry without the Raft invariant monitors, and returns true if it fails the scenario's own checks. A broken invariant
  * normally stops retries, but this one must still run: its failure is what the scenario tests, and `--expect` may name it.
  */
-function isConvictedByRetry(prepared: PreparedAttempt, finished: FinishedAttempt): boolean {
+function isCaughtByRetry(prepared: PreparedAttempt, finished: FinishedAttempt): boolean {
   const { monitors: _, ...spec } = prepared.spec
   return isRetried(judgeAttempt(finished), spec.attempt) && simulate({ ...prepared, spec }).verdict === 'invalid'
 }

@@ -1,4 +1,4 @@
-/** The forms from outside must hold on correct stores, convict planted mistakes, and find the bugs of three Raft libraries. */
+/** The forms from outside must hold on correct stores, catch planted mistakes, and find the bugs of three Raft libraries. */
 
 import { isRetried } from '../../../harness/core/results/script-record.ts'
 import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'

@@ -32,8 +32,8 @@ const EXPECTED = {
 const FOR_RANDOM_FAULTS = MISTAKES.filter((mistake) => mistake !== 'no-sync')
 const WORKLOADS = { 'live-snapshot': 'list', 'restore-merges': 'plain-set --set unwritten=empty' }
 
-/** All mistakes get the same options, and all forms, since the diagnosis rests on them. The first form that convicts one must then do so twice more. */
-const convicts = (mistake) => (out) => {
+/** All mistakes get the same options, and all forms, since the diagnosis rests on them. The first form that catches one must then do so twice more. */
+const catches = (mistake) => (out) => {
   const args = `${storeArgs('hashicorp')} --set mistake=${mistake} --power-loss`
   const { notHeld, tries, reached, seconds } = guarantees(args, out)
   const { form, fact, cause, anomalies } = notHeld.find(({ verdict }) => verdict === 'invalid') ?? {}
@@ -97,7 +97,7 @@ function storedResults(prefix, mistakes) {
   })
 }
 
-function convictedInAll() {
+function caughtInAll() {
   const results = storedResults('mistake', MISTAKES)
   const figures = {
     convicted: results.filter(({ form }) => form !== undefined).length,
@@ -116,9 +116,9 @@ function foundAtRandomInAll() {
 }
 
 export const MISTAKE_CASES = {
-  ...Object.fromEntries(MISTAKES.map((mistake) => [`mistake-${mistake}`, convicts(mistake)])),
+  ...Object.fromEntries(MISTAKES.map((mistake) => [`mistake-${mistake}`, catches(mistake)])),
   'mistakes-by-best-forms': caughtByBestForms,
-  'mistake-total': convictedInAll,
+  'mistake-total': caughtInAll,
   ...Object.fromEntries(FOR_RANDOM_FAULTS.map((mistake) => [`at-random-${mistake}`, meetsRandomFaults(mistake)])),
   'at-random-control': randomControl,
   'at-random-total': foundAtRandomInAll,

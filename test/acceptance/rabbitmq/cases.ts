@@ -214,8 +214,8 @@ function holds(form, times = 5) {
   }
 }
 
-/** The files must convict the deposed leader in every repeat that shows the bug. */
-function convicted(run) {
+/** The files must catch the deposed leader in every repeat that shows the bug. */
+function provedByFiles(run) {
   return (out) => {
     const { figures, met } = run(out)
     return { figures, met: met && figures.convictedByFiles === figures.violated }
@@ -237,7 +237,7 @@ export const CASES = {
   // This case reproduces the bug rabbitmq/ra#508. Only three of ten repeats must show it, because it stays hidden if
   // the leader happened to have stored its applied index.
   'rabbitmq-ra-508': realBug(deposed('kills'), { least: 3, more: lost }),
-  'rabbitmq-ra-508-files': convicted(realBug(deposed('idle', '', 5), { least: 4, more: lost })),
+  'rabbitmq-ra-508-files': provedByFiles(realBug(deposed('idle', '', 5), { least: 4, more: lost })),
   'rabbitmq-ra-508-files-fixed': survives(deposed('idle', ' --version 4.3.6')),
   'rabbitmq-ra-508-fixed': survives(deposed('kills', ' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),

@@ -6,7 +6,7 @@
 
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
-import { CONVICTIONS } from '../../../systems/raft-kv/bugs/convictions.ts'
+import { CAUGHT_BY_FORM } from '../../../systems/raft-kv/bugs/caught-by-form.ts'
 import { median, rounded, sum } from '../../bench/numbers.ts'
 import { buildImages, recorded } from '../support/records.ts'
 import { runScript, scriptCase } from '../support/script-case.ts'
@@ -81,21 +81,21 @@ function simulated(out) {
 }
 
 /**
- * Runs all forms on raft-kv with a hundred seeds, first without a bug and then with each bug of the table of convictions.
+ * Runs all forms on raft-kv with a hundred seeds, first without a bug and then with each bug of the table CAUGHT_BY_FORM.
  * The correct store must always hold, and each pair of the table must always be reached and violated.
  */
-function convictions(out) {
+function catchesOfForms(out) {
   const seeds = 100
   const run = (bug, forms) =>
     recorded(`guarantees ${forms.join(' ')} --system raft-kv --set bug=${bug} --seed 1 --repeat ${seeds}`, out).record
   const nameOf = ({ plan }) => `${plan.scenario}:${plan.form}`
-  const forms = Object.keys(CONVICTIONS)
-  const bugs = [...new Set(Object.values(CONVICTIONS).flat())]
+  const forms = Object.keys(CAUGHT_BY_FORM)
+  const bugs = [...new Set(Object.values(CAUGHT_BY_FORM).flat())]
   const correct = run('none', forms)
   const pairs = bugs.flatMap((bug) =>
     run(
       bug,
-      forms.filter((form) => CONVICTIONS[form].includes(bug)),
+      forms.filter((form) => CAUGHT_BY_FORM[form].includes(bug)),
     ),
   )
   const missed = [
@@ -154,7 +154,7 @@ export const CASES = {
   'minority-write-rolled-back-packets': byPackets('minority-write-rolled-back:packets'),
   'minority-write-committed-later-packets': byPackets('minority-write-committed-later:packets'),
   'raft-kv-1000-repeats': simulated,
-  'raft-kv-catches': convictions,
+  'raft-kv-catches': catchesOfForms,
   'raft-kv-readindex-before-own-term-commit': earlyReadIndex,
   'wal-1gb': scriptCase('raft-guarantees/measure-wal.ts', [], ({ bytes, peakMb }) => bytes >= 1e9 && peakMb < 200),
   'wal-as-etcd-reads-it': sameAsEtcd,

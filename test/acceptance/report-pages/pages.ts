@@ -36,15 +36,15 @@ const skew = (read, changed) => [
 
 const RAFT = 'run --system raft-kv --time 12s --rate 100 --seed 2'
 
-const CONVICTED = '--system raft-kv --set bug=commit-old-term-by-count --seed 1'
+const WITH_BUG = '--system raft-kv --set bug=commit-old-term-by-count --seed 1'
 
 export const DEAF = `${RAFT} --set check-quorum=off --nemesis [{"at":"1s","partition":"leader","direction":"inbound","for":"9s"}]`
 
 export const PAGES = {
   'long outage': written(DEAF),
   'outage beyond its limit': written(`${DEAF} --max-outage 5s`),
-  guarantees: written(`guarantees ${CONVICTED}`, 'runs/guarantees.html'),
-  attempt: written(`guarantees old-term-entry-overwritten ${CONVICTED}`),
+  guarantees: written(`guarantees ${WITH_BUG}`, 'runs/guarantees.html'),
+  attempt: written(`guarantees old-term-entry-overwritten ${WITH_BUG}`),
   'lost write': written(`${RAFT} --set bug=ack-on-leader-write --nemesis partition:leader`),
   'valid run': written(`${RAFT} --nodes 5 --nemesis all`),
   'missed watch event': written(

@@ -281,7 +281,7 @@ const PORCUPINE = [
     "Porcupine's 102 etcd histories; porcupine-ts uses one core, Porcupine both",
     'etcd-logs',
     ([logs]) =>
-      `1/${n(logs.ratio)} of Porcupine's time; ${logs.wrong.length} verdicts wrong, ${logs.slower} histories slower`,
+      `${n(logs.ratio)} times as fast as Porcupine; ${logs.wrong.length} verdicts wrong, ${logs.slower} histories slower`,
   ],
   [
     '1 000 000 operations on one register, 5 clients',

@@ -5,7 +5,7 @@ function held(runs) {
   const sum = (field) => total(runs, field)
   const logs =
     runs[0].logsAgree > 0 ? `; the logs confirmed ${sum('logsAgree')} and contradicted ${sum('logsContradict')}` : ''
-  const time = runs[0].seconds === undefined ? '' : `; ${span(values(runs, 'seconds'))} s for all forms of that release`
+  const time = runs[0].seconds === undefined ? '' : `; ${span(values(runs, 'seconds'))} s for ${runs[0].forms} forms`
   return `${sum('held')} of ${sum('attempts')} held, ${sum('violated')} violated; ${sum('reached')} of ${sum('tries')} tries reached${logs}${time}`
 }
 

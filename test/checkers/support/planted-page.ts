@@ -21,8 +21,8 @@ export function plantedPage(search: readonly Plant[]): string {
   return `# Errors planted in porcupine-ts
 
 ${ofSearch.length + ofDeciders.length + ofExplanation.length} copies of \
-[porcupine-ts](../../../checkers/porcupine-ts/README.md), each with one error in one rule. The tests that pass the package as it is
-fail on every one of them, or they would fail themselves: a rule that no test holds is no rule. Paths are below \`checkers/porcupine-ts/src\`.
+[porcupine-ts](../../../checkers/porcupine-ts/README.md), each with one error in one rule. The package's tests
+catch every one of these errors. Paths are below \`checkers/porcupine-ts/src\`.
 
 ## Search
 

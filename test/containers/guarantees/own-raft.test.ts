@@ -31,7 +31,7 @@ describeWithEngine(
       expect(runExample(0)).toMatchObject({ outcome: 'held', verdict: 'valid', evidence: 'markers' })
     })
 
-    it('is convicted with the right cause if it reports a lost leadership as a failure', () => {
+    it('is caught with the right cause if it reports a lost leadership as a failure', () => {
       const [, right, wrong] = /replace `(.+?)` with `(.+?)`/.exec(PAGE)
       const { facts, diagnosis } = runExample(1, (source) => source.replace(right, wrong))
       expect(facts.filter(({ status }) => status === 'refuted')).toMatchObject([{ name: 'failure-is-final' }])

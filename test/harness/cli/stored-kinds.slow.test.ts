@@ -8,7 +8,7 @@ import { ran, renamedSystem, withFiles } from '../../support/plan-runs.ts'
 import { elements, parseXml } from '../../support/well-formed-xml.ts'
 
 const ATTEMPT = 'guarantees leader-crash-after-commit:small --system raft-kv --seed 1'
-/** Only the second of the three forms convicts this defect. */
+/** Only the second of the three forms catches this defect. */
 const VIOLATED = 'guarantees leader-crash-after-commit --system raft-kv --seed 1 --set bug=vote-without-log-check'
 const FAILING_CASE = 'explore --bug log-before-fsync --standard --nodes 3 --first-seed 1 --seeds 1 --workers 1'
 

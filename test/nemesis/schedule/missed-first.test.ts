@@ -9,7 +9,7 @@ const planned = (id, type, atNs, durationNs) => ({
 })
 const DRAWN = [planned(0, 'kill', 100, 200), planned(1, 'power', 500, 300), planned(2, 'members', 550, 150)]
 
-describe('a mended rotation', () => {
+describe('a rotation that puts missed families first', () => {
   it('begins with the missed family alone, and compresses the other faults into the time', () => {
     const rows = withMissedFirst(DRAWN, ['members'], 1000).map(({ id, fault, atNs, durationNs, awaitsRecoveryNs }) => [
       id,

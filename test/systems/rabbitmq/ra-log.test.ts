@@ -58,7 +58,7 @@ describe('the files of real nodes', () => {
     expect(words).toMatch(/^N1:1 /)
   })
 
-  it('convicts a deposed leader of 4.0.5 that applied its own entries (rabbitmq/ra#508)', () => {
+  it('catches a deposed leader of 4.0.5 that applied its own entries (rabbitmq/ra#508)', () => {
     const members = ['deposed', 'follower'].map((node) => ({ node, events: eventsOf(captured(`4.0.5 ${node}`)) }))
     const [result] = contradictionsInLogs({ members, atRest: true })
     expect(result?.anomalies.map(({ name }) => name)).toEqual(['committed-entries-differ'])

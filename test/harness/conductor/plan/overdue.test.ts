@@ -27,10 +27,10 @@ describe('a step that is reached after its event', () => {
   it.each([
     ['3500 pause n2', [ISOLATE, { ...HEAL, background: true }, REACT]],
     ['9100 pause n3', [ISOLATE, HEAL, { ...REACT, at: '7s' }]],
-  ])('is on time with either advice of the warning: %s', async (pause, mended) => {
-    const { done, steps } = await staged(mended, { leaders })
+  ])('is on time with either advice of the warning: %s', async (pause, fixed) => {
+    const { done, steps } = await staged(fixed, { leaders })
     expect(done).toContain(pause)
-    expect([...overdueWarnings(steps), ...foreseen(mended)]).toEqual([])
+    expect([...overdueWarnings(steps), ...foreseen(fixed)]).toEqual([])
   })
 
   it.each([

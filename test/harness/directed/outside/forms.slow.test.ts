@@ -52,12 +52,12 @@ describe('the forms from outside', () => {
     ['apply-uncommitted', `${ROLLED_BACK}:leader-returns`, 'leaders-agree'],
     ['apply-uncommitted', `${ROLLED_BACK}:far-behind`, 'answer-is-true'],
     ['new-leader-drops-uncommitted', `${ROLLED_BACK}:then-restart`, 'later-write-survives'],
-  ])('convict the defect %s in %s by the fact %s', (bug, name, fact) => {
-    const convicts = (seed) => {
+  ])('catch the defect %s in %s by the fact %s', (bug, name, fact) => {
+    const catches = (seed) => {
       const record = attempt(name, { set: [`bug=${bug}`], seed })
       return record.outcome === 'violated' && refutedIn(record).includes(fact)
     }
-    expect([1, 2, 3].some(convicts)).toBe(true)
+    expect([1, 2, 3].some(catches)).toBe(true)
   })
 
   it('blame the mapping of errors for a failed write that is committed later, but not for one that is rolled back', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { CONVICTIONS } from '../../../../systems/raft-kv/bugs/convictions.ts'
+import { CAUGHT_BY_FORM } from '../../../../systems/raft-kv/bugs/caught-by-form.ts'
 import { simulatedForms } from '../../../support/simulated-forms.ts'
 
 const HEALTHY = simulatedForms([])
@@ -108,7 +108,7 @@ describe('the sequence of an attempt that went wrong', () => {
 })
 
 describe('the sequence of a violated attempt', () => {
-  it.each(Object.entries(CONVICTIONS).map(([form, [bug]]) => [form, bug]))(
+  it.each(Object.entries(CAUGHT_BY_FORM).map(([form, [bug]]) => [form, bug]))(
     'refutes a step of %s with %s',
     (form, bug) => {
       const [{ record }] = simulatedForms([form], bug)

@@ -2,7 +2,7 @@
  * Maps each scripted scenario to deliberate bugs that it must catch, since a scenario that catches none might pass on any system.
  * The unit tests try each scenario and bug with one seed, and the acceptance test `raft-kv-catches` with a hundred.
  */
-export const CONVICTIONS: { readonly [form: string]: readonly string[] } = {
+export const CAUGHT_BY_FORM: { readonly [form: string]: readonly string[] } = {
   'leader-crash-after-commit:small': ['new-leader-drops-uncommitted'],
   'leader-crash-after-commit:full': ['vote-without-log-check', 'new-leader-drops-uncommitted'],
   'leader-crash-after-commit:packets': ['new-leader-drops-uncommitted'],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
-import { CONVICTIONS } from '../../../systems/raft-kv/bugs/convictions.ts'
+import { CAUGHT_BY_FORM } from '../../../systems/raft-kv/bugs/caught-by-form.ts'
 
 const SYSTEM = { system: 'raft-kv' }
-const PAIRS = Object.entries(CONVICTIONS).flatMap(([form, bugs]) => bugs.map((bug) => [form, bug]))
+const PAIRS = Object.entries(CAUGHT_BY_FORM).flatMap(([form, bugs]) => bugs.map((bug) => [form, bug]))
 
-describe('the table of the defects that each form convicts', () => {
+describe('the table of the defects that each form catches', () => {
   it('has a defect for every form that `ordeal guarantees` runs on raft-kv', () => {
     const forms = prepareAttempts([], SYSTEM, 1).map(({ spec }) => `${spec.scenario}:${spec.form}`)
     expect([...new Set(PAIRS.map(([form]) => form))]).toEqual(forms)
