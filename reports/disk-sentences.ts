@@ -7,12 +7,11 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { isShipped } from './declared.ts'
 import { counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
+import { tellingLine } from './server-log.ts'
 import { clipped } from './visible.ts'
 
 const UNITS = ['kB', 'MB', 'GB'] as const
 const UNDONE = { create: 'the creation of', remove: 'the removal of', rename: 'the rename to' } as const
-/** The lines that most likely say why a server stopped, with the best guess first. */
-const TELLING = [/\bpanic[:"]|\bfatal\b|corrupt/i, /\berror\b|exception/i, /./]
 
 /** Formats a size such as '512 B', '4.1 kB' or '41 kB'. */
 export function bytes(size: number): string {
@@ -132,11 +131,11 @@ export function diskRows(record: RunRecord): readonly Row[] {
   const beyond = record.verdict === 'invalid' ? undefined : lostDataSentence(record)
   if (beyond !== undefined) rows.push({ label: 'promise', text: beyond })
   if (first === undefined) return rows
-  const line = TELLING.map((pattern) => first.lines.findLast((each) => pattern.test(each))).find(Boolean)
+  const line = tellingLine(first.lines)
   const text = [
     downSentence(record, first),
     ...(others.length === 0 ? [] : [`Nor did ${listed(others.map(({ node }) => node))} serve.`]),
-    ...(line === undefined ? [] : [`The log of ${first.node} has: ${line.trim()}`]),
+    ...(line === undefined ? [] : [`The log of ${first.node} has: ${line}`]),
   ]
   return [...rows, { label: 'down', text: text.join(' ') }]
 }

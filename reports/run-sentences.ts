@@ -17,6 +17,7 @@ import { subjectsOf } from './check-subjects.ts'
 import { count, counted, listed, seconds } from './format.ts'
 import { withoutClientsText } from './nodes-called.ts'
 import { plansText } from './plan-steps.ts'
+import { withoutLogTail } from './server-log.ts'
 
 /** Each verdict has a symbol, so that it never depends on colour alone. */
 export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = {
@@ -198,7 +199,7 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
  * not decide.
  */
 export function reasonsOf(record: RunRecord): readonly string[] {
-  return storedReasonsOf(record).map(inPlainWords)
+  return storedReasonsOf(record).map((reason) => inPlainWords(withoutLogTail(reason, record)))
 }
 
 /** Returns the reasons for the verdict exactly as stored in record.json, before they are reworded for reports. */

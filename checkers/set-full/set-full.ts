@@ -81,6 +81,7 @@ function doubtOf(history: History, { counts }: SetFigures, unreadSets: number, r
   const { sets, reads, stable, neverRead } = counts
   if (!reads) return 'no set was ever read'
   if (!stable) return 'no element is known to have been added and read'
+  if (neverRead === 1) return '1 acknowledged element was never read after it was added'
   if (neverRead) return `${neverRead} acknowledged elements were never read after they were added`
   if (!run.expectsFinalPhase) return undefined
   if (finalPhaseStart(history) === undefined) return 'the final phase was never reached'

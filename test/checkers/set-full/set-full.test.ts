@@ -121,7 +121,7 @@ describe('the verdict of set-full', () => {
     ['no read', 'A: |-a1-|', RUN, /no set was ever read/],
     ['no add', 'A: |-r_-|', RUN, /no element is known/],
     ['nothing that was added and read', 'A: |-a1~\nB:        |-r_-|', RUN, /no element is known/],
-    ['an element never read', 'A: |-a1-|        |-a2-|\nB:        |-r1-|', RUN, /1 acknowledged elements were never/],
+    ['an element never read', 'A: |-a1-|        |-a2-|\nB:        |-r1-|', RUN, /1 acknowledged element was never/],
     ['no final phase', 'A: |-a1-|\nB:        |-r1-|', FINAL, /final phase was never reached/],
     ['no read in the final phase', 'A: |-a1-|\nB:        |-r1-|\nC:              |-F-|', FINAL, /1 of 1 sets/],
     [
