@@ -1,7 +1,9 @@
 /** Describes what power losses dropped and which nodes stayed down, in the same words for the terminal and the page. */
+
 import { promisedName } from '../harness/core/faults/conduct.ts'
 import type { DroppedFile, PowerLossOfNode } from '../harness/core/faults/disk-faults.ts'
 import { beyondRaft, losesData } from '../harness/core/faults/mishaps.ts'
+import { withPlainFaults } from '../harness/core/plain-words.ts'
 import type { DownNode } from '../harness/core/results/disk-record.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { isShipped } from './declared.ts'
@@ -83,7 +85,7 @@ export function diskTotals({ disks }: RunRecord): string {
   ].join('; ')
 }
 
-/** Returns a sentence such as 'n2 did not serve after the last heal (dead, exit code 2). Its last disk fault was ...'. */
+/** Returns a sentence such as 'n2 did not recover after the faults ended (dead, exit code 2). Its last disk fault was ...'. */
 export function downSentence({ faults, ownFamilies }: RunRecord, { node, state }: DownNode): string {
   const hits = faults.filter(
     ({ type, nodes, phases }) =>
@@ -92,12 +94,12 @@ export function downSentence({ faults, ownFamilies }: RunRecord, { node, state }
       phases.applied !== undefined,
   )
   const lastOfKinds = [...new Map(hits.map((fault) => [fault.type, fault])).values()]
-  const texts = lastOfKinds.map(({ type, phases }) => `${type} at ${seconds(phases.applied ?? 0, 1)}`)
+  const texts = lastOfKinds.map(({ type, phases }) => `${withPlainFaults(type)} at ${seconds(phases.applied ?? 0, 1)}`)
   const before =
     texts.length === 0
       ? ''
       : ` Its last disk ${texts.length === 1 ? 'fault was' : 'faults of each kind were'} ${listed(texts)}.`
-  return `${clipped(node, 40)} did not serve after the last heal (${clipped(state, 120)}).${before}`
+  return `${clipped(node, 40)} did not recover after the faults ended (${clipped(state, 120)}).${before}`
 }
 
 /** Says that Raft's guarantees do not apply if a fault wiped or restored a node's data. `families` limits which faults count. */
@@ -134,8 +136,8 @@ export function diskRows(record: RunRecord): readonly Row[] {
   const line = tellingLine(first.lines)
   const text = [
     downSentence(record, first),
-    ...(others.length === 0 ? [] : [`Nor did ${listed(others.map(({ node }) => node))} serve.`]),
-    ...(line === undefined ? [] : [`The log of ${first.node} has: ${line}`]),
+    ...(others.length === 0 ? [] : [`${listed(others.map(({ node }) => node))} did not recover either.`]),
+    ...(line === undefined ? [] : [`The log of ${first.node} says: ${line}`]),
   ]
   return [...rows, { label: 'down', text: text.join(' ') }]
 }

@@ -50,9 +50,9 @@ export function majorityShare(
     .filter(({ timeNs }, i, all) => timeNs < toNs && (all[i + 1]?.timeNs ?? Infinity) > fromNs)
     .map(({ nodes, possibly }) => (possibly ? undefined : nodes.some((each) => each === (node ?? each))))
   if (states === undefined) return undefined
-  if (states.includes(undefined) && majorityNs < 1e8) return 'for an unknown part of it'
+  if (states.includes(undefined) && majorityNs < 1e8) return 'for an unknown part of that time'
   if (new Set(states).size === 1) return states[0] ? 'throughout' : 'at no time'
-  return majorityNs < 1e8 ? 'for only a part of it' : `for ${boundsText({ leastNs: majorityNs })} of it`
+  return majorityNs < 1e8 ? 'for only a part of that time' : `for ${boundsText({ leastNs: majorityNs })} of that time`
 }
 
 /** Describes the longest outage, or else the one that deserves a warning. It is undefined if the run did not measure outages. */
@@ -73,13 +73,13 @@ export function outageLine(
   // One topic may have been unreadable for much longer than all of them together.
   const second = during.find(({ of, key }) => of !== outage.of && key === (outage.key ?? key))
   const others = [
-    second && `no ${requestText(second)} for ${boundsText(second)}`,
+    second && `no ${requestsOf(record, second)} for ${boundsText(second)}`,
     whole && `no ${whole.of} at all for ${boundsText(whole)}`,
   ].filter(Boolean)
   const beside = others.length === 0 ? '' : ` (${others.join(', ')})`
   const share = majorityShare(record, outage)
   const majority = share === undefined ? '' : `; ${majorityText(record.conditions, outage)} ${share}`
-  return { text: `${outageText(outage)}${beside}${majority}`, isWarning: long !== undefined, outage }
+  return { text: `${outageText(record, outage)}${beside}${majority}`, isWarning: long !== undefined, outage }
 }
 
 /** Returns extra notes: a client's start, a healthy node that served nothing for long, exits, and when the limit did not apply. */
@@ -94,7 +94,9 @@ export function outageNotes(record: RunRecord): readonly string[] {
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined
       ? []
-      : [`${outageText(node)}; it was in a connected majority ${majorityShare(record, node)}`]),
+      : [
+          `${outageText(record, node)}; ${node.node} was connected to a majority of the servers ${majorityShare(record, node)}`,
+        ]),
     ...(isProven ? [] : exitNotes(record)),
     ...suspensionNotes(record),
     ...shortenedNotes(record),
@@ -146,7 +148,9 @@ export function outageRows(record: RunRecord, anomaly?: string): readonly Row[] 
     return shortenedNotes(record).map((text) => ({ label: 'note', text }))
   const { text, isWarning, outage } = line
   if (anomaly !== undefined)
-    return [{ label: 'outage', text: [outage ? outageText(outage) : text, ...shortenedNotes(record)].join('; ') }]
+    return [
+      { label: 'outage', text: [outage ? outageText(record, outage) : text, ...shortenedNotes(record)].join('; ') },
+    ]
   const notes = outageNotes(record).map((note) => ({ label: 'note', text: note }))
   return [{ label: 'outage', text: isWarning ? `warning: ${text}` : text }, ...notes]
 }
@@ -155,8 +159,15 @@ function isLong({ scenario: { maxOutageMs } }: RunRecord, { majorityNs = 0 }: Ou
   return majorityNs > (maxOutageMs === undefined ? LONG_NS : maxOutageMs * 1e6)
 }
 
-function outageText(outage: Outage): string {
+/** Says whether a name such as k0 is that of a topic or of a queue. */
+function requestsOf({ counts }: RunRecord, outage: Outage): string {
+  if (outage.key === undefined) return requestText(outage)
+  const kind = ['send', 'poll', 'txn'].some((f) => f in counts.byFunction) ? 'topic' : 'queue'
+  return requestText({ ...outage, key: `${kind} ${outage.key}` })
+}
+
+function outageText(record: RunRecord, outage: Outage): string {
   // Only the clients' requests show when an outage began and ended, so its length is known within a range.
   const length = boundsText(outage).replace(/^\d/, 'an estimated $&')
-  return `starting at ${seconds(outage.fromNs, 1)}, no ${requestText(outage)} succeeded for ${length}`
+  return `starting at ${seconds(outage.fromNs, 1)}, no ${requestsOf(record, outage)} succeeded for ${length}`
 }

@@ -18,6 +18,6 @@ export function tellingLine(lines: readonly string[]): string | undefined {
 export function withoutLogTail(reason: string, { disks }: RunRecord): string {
   return reason.replace(DEATH, (_, death: string, node: string, tail: string) => {
     const line = disks?.down.some((down) => down.node === node) ? undefined : tellingLine(tail.split('\n  '))
-    return line ? `${death}, and its log has: ${clipped(line, LONGEST_LINE)}` : death
+    return line ? `${death}, and its log says: ${clipped(line, LONGEST_LINE)}` : death
   })
 }

@@ -31,7 +31,8 @@ export const queueOrder: Checker = {
     const anomalies = judged.flatMap((each) => each.anomalies)
     const common = { checker: NAME, anomalies, stats: { compared } }
     if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
-    if (compared === 0) return { ...common, verdict: 'unknown', reason: 'no consumer received two of one publisher' }
+    if (compared === 0)
+      return { ...common, verdict: 'unknown', reason: 'no consumer received two messages from the same publisher' }
     return { ...common, verdict: 'valid' }
   },
 }

@@ -44,7 +44,9 @@ export function withPlainNotation(sentence: string): string {
     .replace(/\d+\.\d+ s(?= before the run began)/g, 'cluster start-up, $&')
 }
 
-/** Says what a fault such as `wall-jump` hits. */
+/** Says what a fault such as `wall-jump` or `power` does. */
 export function withPlainFaults(faults: string): string {
-  return faults.replace(/\bwall-(jump|drift|strobe)\b/g, 'wall-clock $1')
+  return faults
+    .replace(/\bwall-(jump|drift|strobe)\b/g, 'wall-clock $1')
+    .replace(/(?<![\w-])power(?![\w-])/g, 'power loss')
 }

@@ -104,5 +104,7 @@ function mayHaveSynced(record: RunRecord, { startNs = 0 }: FaultView, hit: reado
 /** Nobody could ask a node that stayed down, so what seems lost may still be on its disk. */
 export function downSentences({ disks }: RunRecord, anomaly: string): readonly string[] {
   const nodes = disks?.down.map(({ node }) => node) ?? []
-  return nodes.length > 0 && isLoss(anomaly) ? [`${listed(nodes)} stayed down, and may still have the data.`] : []
+  if (nodes.length === 0 || !isLoss(anomaly)) return []
+  const [them, their] = nodes.length === 1 ? ['it', 'its disk'] : ['them', 'their disks']
+  return [`${listed(nodes)} stayed down, so clients could not ask ${them}. What seems lost may still be on ${their}.`]
 }

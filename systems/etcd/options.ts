@@ -9,7 +9,8 @@ export const options = {
     default: 'linearizable',
   },
   fsync: {
-    summary: 'off: etcd never syncs its log (--unsafe-no-fsync); harmless to a killed process, not to a power loss',
+    summary:
+      'off: etcd runs with --unsafe-no-fsync, and never syncs its log; harmless to a killed process, not to a power loss',
     values: ['on', 'off'],
     default: 'on',
   },

@@ -40,7 +40,10 @@ function recordOf(requests, conditions) {
 it('gives the reads of the topic whose writes were out, although another topic was read', () => {
   const down = [...steady(1000, 5000, 'fail', { f: 'send' }), ...steady(1000, 4000, 'fail', { f: 'poll' })]
   const up = ['send', 'poll'].flatMap((f) => steady(0, 6000, 'ok', { f, key: 'k1' }))
-  expect(outageLine(recordOf([...down, ...up], conditionsOf())).text).toContain('no read from k0 for at least 3.0 s')
+  const textWith = (byFunction) =>
+    outageLine({ ...recordOf([...down, ...up], conditionsOf()), counts: { byFunction } }).text
+  expect(textWith({ poll: {} })).toContain('no read from topic k0 for at least 3.0 s')
+  expect(textWith({ consume: {} })).toContain('no read from queue k0 for at least 3.0 s')
 })
 
 it('names a server that exited, and does not call it reachable', () => {

@@ -26,7 +26,7 @@ describe('the result’s line on outages', () => {
       'gives the time with one',
       down(),
       conditionsOf({ 950: [], 5000: NODES }),
-      `${SIX}${MAJORITY} for at least 2.0 s of it`,
+      `${SIX}${MAJORITY} for at least 2.0 s of that time`,
     ],
     ['says nothing about a majority that was not recorded', down(), undefined, SIX],
     [
@@ -39,13 +39,13 @@ describe('the result’s line on outages', () => {
       'names a topic beside the cluster',
       [...down({ f: 'send', key: 'k1' }), ...down({ f: 'send' }, 3000)],
       undefined,
-      'starting at 1.0 s, no write to k1 succeeded for an estimated 6.0 to 6.3 s (no write at all for 2.1 to 2.3 s)',
+      'starting at 1.0 s, no write to topic k1 succeeded for an estimated 6.0 to 6.3 s (no write at all for 2.1 to 2.3 s)',
     ],
     [
       'names a healthy node that served nothing',
       [...down({ node: 'n2' }), ...steady(0, 8000, 'ok'), ...steady(50, 8050, 'ok')],
       conditionsOf(),
-      'none was seen that affected the whole cluster|starting at 1.0 s, no write on n2 succeeded for an estimated 6.0 to 6.3 s; it was in a connected majority throughout',
+      'none was seen that affected the whole cluster|starting at 1.0 s, no write on n2 succeeded for an estimated 6.0 to 6.3 s; n2 was connected to a majority of the servers throughout',
     ],
   ])('%s', (_, requests, conditions, expected) => {
     const rows = outageRows(judge(scenario, timedHistory(requests), [], { conditions }))
@@ -57,7 +57,7 @@ describe('the result’s line on outages', () => {
     conditions.majorities[1].possibly = NODES
     const record = judge({ ...scenario, maxOutageMs: 8000 }, timedHistory(down()), [], { conditions })
     expect(outageRows(record).map(({ text }) => text)).toEqual([
-      `${SIX}${MAJORITY} for an unknown part of it`,
+      `${SIX}${MAJORITY} for an unknown part of that time`,
       expect.stringMatching(/^the limit of 8s was not tested for 7.0 s of the run's 60.0 s/),
     ])
   })

@@ -143,9 +143,9 @@ describe('a node that stays down', () => {
   it.each([false, true])('has a row of its own on the terminal, with verbose %s', (verbose) => {
     const text = textReport(unknown, history, { colour: false, verbose }).replaceAll(/\s+/g, ' ')
     expect(text).toMatch(
-      /down n2 did not serve after the last heal \(dead, exit code 2\)\. Its last disk fault was power at/,
+      /down n2 did not recover after the faults ended \(dead, exit code 2\)\. Its last disk fault was power loss at/,
     )
-    expect(text).toContain('The log of n2 has: panic: <bad> page')
+    expect(text).toContain('The log of n2 says: panic: <bad> page')
   })
 
   it('is on the page with its last lines, above the dropped files', () => {
@@ -156,7 +156,9 @@ describe('a node that stays down', () => {
   })
 
   it('may still have what seems lost', () => {
-    expect(whyOf([POWER], SAME, { down })).toContain('n2 stayed down, and may still have the data.')
+    expect(whyOf([POWER], SAME, { down })).toContain(
+      'n2 stayed down, so clients could not ask it. What seems lost may still be on its disk.',
+    )
   })
 })
 

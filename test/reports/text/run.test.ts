@@ -99,6 +99,7 @@ describe('the words of the terminal', () => {
     expect(withPlainNotation('n1 lost the entry (1, 3) at 0.25 s before the run began')).toBe(
       'n1 lost the entry at log index 3 (term 1) at cluster start-up, 0.25 s before the run began',
     )
+    expect(withPlainFaults('power once, power-cut twice')).toBe('power loss once, power-cut twice')
     expect(withPlainFaults('wall-jump n1, clock-jump n2')).toBe('wall-clock jump n1, clock-jump n2')
   })
 })
