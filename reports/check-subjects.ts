@@ -17,7 +17,8 @@ const SUBJECTS = new Map(
     log: 'the records that consumers read',
     watch: 'the events that watchers got',
     isolation: 'transaction isolation',
-    stats: 'the amount of testing',
+    stats: 'the number of successful operations',
+    recovery: 'the cluster’s recovery',
     'raft-log': 'the servers’ Raft logs',
     'state-hash': 'the servers’ final state',
     'broker-logs': 'the brokers’ data files',
@@ -31,4 +32,12 @@ export function subjectsOf(checkers: readonly string[]): readonly string[] {
   return checkers
     .filter((name) => name !== 'settled-linearizability' || !checkers.includes('linearizability'))
     .map((name) => SUBJECTS.get(name) ?? name)
+}
+
+/** A stored reason begins with the name of its checker. The reasons of the checks of the test itself are clear without it. */
+export function withSubject(reason: string): string {
+  return reason
+    .replace(/^recovery: not live after the final heal/, 'the cluster did not recover after the faults ended')
+    .replace(/^(stats|nemesis): /, '')
+    .replace(/^[\w-]+(?=: )/, (name) => SUBJECTS.get(name) ?? name)
 }

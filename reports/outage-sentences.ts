@@ -78,7 +78,8 @@ export function outageLine(
   ].filter(Boolean)
   const beside = others.length === 0 ? '' : ` (${others.join(', ')})`
   const share = majorityShare(record, outage)
-  const majority = share === undefined ? '' : `; ${majorityText(record.conditions, outage)} ${share}`
+  const hasDeadServers = (record.disks?.down.length ?? 0) > 0
+  const majority = share === undefined ? '' : `; ${majorityText(record.conditions, outage, hasDeadServers)} ${share}`
   return { text: `${outageText(record, outage)}${beside}${majority}`, isWarning: long !== undefined, outage }
 }
 
@@ -159,9 +160,9 @@ function isLong({ scenario: { maxOutageMs } }: RunRecord, { majorityNs = 0 }: Ou
   return majorityNs > (maxOutageMs === undefined ? LONG_NS : maxOutageMs * 1e6)
 }
 
-/** Says whether a name such as k0 is that of a topic or of a queue. */
+/** Names the requests that failed, and says whether a name such as k0 is that of a topic or of a queue. */
 function requestsOf({ counts }: RunRecord, outage: Outage): string {
-  if (outage.key === undefined) return requestText(outage)
+  if (outage.key === undefined) return outage.node === undefined ? outage.of : `${outage.of} sent to ${outage.node}`
   const kind = ['send', 'poll', 'txn'].some((f) => f in counts.byFunction) ? 'topic' : 'queue'
   return requestText({ ...outage, key: `${kind} ${outage.key}` })
 }

@@ -21,13 +21,12 @@ export function riskReport({ risks, riskTrials }: Risky, remedy = ''): RiskRepor
   if (risks === undefined || risks.inForce.every(({ instead }) => remedy.includes(instead)))
     return { sentences: [], rows: [] }
   const sentences = risks.inForce.map(
-    (risk) =>
-      `${riskSentence(risk)} This run's faults and workload ${risk.couldShow ? 'could' : 'are unlikely to'} expose it.`,
+    (risk) => `${riskSentence(risk)} A run like this one ${risk.couldShow ? 'can' : 'is unlikely to'} expose the risk.`,
   )
   return {
     sentences,
     rows: [],
-    next: { label: 'try risks', purpose: 'try each risky setting', command: risks.command },
+    next: { label: 'try risks', purpose: 'aim faults at each setting that has such a warning', command: risks.command },
   }
 }
 

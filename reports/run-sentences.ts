@@ -85,11 +85,14 @@ export function checkedText(record: Pick<RunRecord, 'results'>, isByName = false
 }
 
 /** Names the checks that should have judged the run but could not, in one text for each reason. */
-export function skippedChecks({ results }: Pick<RunRecord, 'results'>): readonly string[] {
+export function skippedChecks({ results }: Pick<RunRecord, 'results'>, isByName = true): readonly string[] {
   const skipped = results.filter(({ isSkipped }) => isSkipped)
   return [...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, same]) => {
     const areMonitors = same.every(({ isMonitor }) => isMonitor)
-    const names = areMonitors ? counted(same.length, 'Raft monitor') : listed(same.map(({ checker }) => checker))
+    const checkers = same.map(({ checker }) => checker)
+    const names = areMonitors
+      ? counted(same.length, 'Raft monitor')
+      : listed(isByName ? checkers : subjectsOf(checkers))
     return reason === undefined ? names : `${names} (${reason})`
   })
 }
@@ -99,7 +102,7 @@ export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly Check
   return checksOf(record).filter(({ checker }) => checker !== 'stats')
 }
 
-/** Returns a text such as 'message delivery: check failed (anomaly: lost); 2 others passed'. */
+/** Returns a text such as 'message delivery: check failed (anomaly: lost); 2 other checks passed'. */
 export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string, isByName = false): string {
   const invalid = record.results.filter(({ verdict }) => verdict === 'invalid')
   const broken = leadingResults(invalid).map(({ checker }) => checker)
@@ -107,7 +110,7 @@ export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string
   const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
   const names = isByName ? broken : subjectsOf(broken)
   const failed = `${listed(names)}: ${names.length === 1 ? 'check' : 'checks'} failed`
-  return `${failed} (anomaly: ${anomalies})${inside}${held === 0 ? '' : `; ${counted(held, 'other')} passed`}`
+  return `${failed} (anomaly: ${anomalies})${inside}${held === 0 ? '' : `; ${counted(held, 'other check')} passed`}`
 }
 
 /** Returns a text such as '3 changes of leader during the run', or undefined if the run knew of no leader. */

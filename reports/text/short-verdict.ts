@@ -9,6 +9,7 @@ import { brokenIn } from '../../harness/core/results/expectation.ts'
 import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { isCovered } from '../../harness/core/results/suite-result.ts'
+import { withSubject } from '../check-subjects.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { type Diagnosis, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
@@ -46,7 +47,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
   const { twin: rechecks = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
-  const reasons = reasonsOf(record).join('; ')
+  const reasons = reasonsOf(record).map(withSubject).join('; ')
   const isUnknown = record.verdict === 'unknown'
   const rows: readonly Row[] = [
     ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
@@ -56,7 +57,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
     ...outageRows(record, diagnosis?.lead.anomaly.name).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
-    ...skippedChecks(record).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
+    ...skippedChecks(record, false).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),

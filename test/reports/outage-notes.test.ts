@@ -51,3 +51,9 @@ it('names a server that exited, and does not call it reachable', () => {
   expect(outageNotes(record)).toEqual([expect.stringContaining('n1 exited at 1.0 s')])
   expect(outageLine(record).text).not.toContain('reachable')
 })
+
+it('does not call servers reachable that stayed down after a power loss', () => {
+  const record = recordOf(steady(1000, 7000, 'fail'), conditionsOf())
+  expect(outageLine(record).text).toContain('reachable')
+  expect(outageLine({ ...record, disks: { down: [{ node: 'n1' }] } }).text).not.toContain('reachable')
+})

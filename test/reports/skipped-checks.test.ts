@@ -54,10 +54,9 @@ describe('a check that should have judged the run', () => {
 
   it('is shown on the terminal and at the top of the page', async () => {
     const skipped = await recordWith({}, { logs: fail })
-    for (const verbose of [false, true])
-      expect(textReport(skipped, history, { colour: false, verbose })).toContain(
-        'not judged broker-logs (the files of n1',
-      )
+    const textOf = (verbose) => textReport(skipped, history, { colour: false, verbose })
+    expect(textOf(false)).toContain('not judged the brokers’ data files (the files of n1')
+    expect(textOf(true)).toContain('not judged broker-logs (the files of n1')
     expect(htmlReport(skipped, history)).toContain('<b>Not judged:</b> broker-logs (the files of n1')
   })
 })

@@ -190,7 +190,8 @@ function progressDoubts(tried: Tried, successes: Generator<Success>, spans: read
   // The next random fault may have waited for recovery until the run ended. The history does not show that, so infer it from the time.
   const hasWaited = isDrawn && tried.scenario.timeMs * 1e6 - firstHealNs >= STALLED_NS
   const hasLaterFault = hasWaited || spans.some((span) => span.fromNs > firstHealNs)
-  const advice = 'Keep the clients working, and give the system time to recover with a longer --time or --quiet-time'
+  const advice =
+    'If the clients kept sending and the system is only slow to recover, give a longer --time or --quiet-time'
   if (lastSuccessNs < fromNs && (isDrawn || hasLaterFault))
     return [`no operation succeeded between the first fault and the final phase. ${advice}`]
   if (lastSuccessNs < firstHealNs && hasLaterFault)

@@ -88,6 +88,6 @@ describe('--nemesis risks', () => {
 it('a valid run warns of a risky setting that its faults missed', async () => {
   const finished = await tried({ nemesis: 'none', time: '2s', settings: { 'pre-vote': 'off' } })
   expect(textOf(finished)).toMatch(
-    /^✓ VALID.*pre-vote=off gives up.*unlikely to expose it.*--set pre-vote=off.*--nemesis risks/,
+    /^✓ VALID.*pre-vote=off gives up.*unlikely to expose the risk.*--set pre-vote=off.*--nemesis risks/,
   )
 })

@@ -95,6 +95,18 @@ describe('the words of the terminal', () => {
     expect(names.filter((name) => subjectsOf([name]).includes(name))).toEqual(['mine'])
   })
 
+  it('give the reasons for an unknown verdict without the names of checkers', () => {
+    const { record, history } = unknownRun()
+    const reasons = [
+      'stats: no read succeeded',
+      'recovery: not live after the final heal: n2 is dead',
+      'log: it is empty',
+    ]
+    expect(textReport({ ...record, reasons }, history, SHORT).replaceAll(/\s+/g, ' ')).toContain(
+      'why no read succeeded; the cluster did not recover after the faults ended: n2 is dead; the records that consumers read: it is empty',
+    )
+  })
+
   it('spell out log entries, times before the run and faults of wall clocks', () => {
     expect(withPlainNotation('n1 lost the entry (1, 3) at 0.25 s before the run began')).toBe(
       'n1 lost the entry at log index 3 (term 1) at cluster start-up, 0.25 s before the run began',
