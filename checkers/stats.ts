@@ -87,7 +87,8 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
     // not implement it.
     if (count === undefined && schema[f]?.optional === true) return []
     if (count === undefined) return [`'${f}' was never invoked`]
-    return count.ok > 0 ? [] : [`'${f}' never succeeded (${count.fail} failed, ${count.info} of unknown outcome)`]
+    const doubt = count.info > 0 ? `no '${f}' is known to have succeeded` : `'${f}' never succeeded`
+    return count.ok > 0 ? [] : [`${doubt} (${count.fail} failed, ${count.info} of unknown outcome)`]
   })
 }
 

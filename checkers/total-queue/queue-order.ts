@@ -32,7 +32,11 @@ export const queueOrder: Checker = {
     const common = { checker: NAME, anomalies, stats: { compared } }
     if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
     if (compared === 0)
-      return { ...common, verdict: 'unknown', reason: 'no consumer received two messages from the same publisher' }
+      return {
+        ...common,
+        verdict: 'unknown',
+        reason: 'it was not tested, because no consumer received two messages from the same publisher',
+      }
     return { ...common, verdict: 'valid' }
   },
 }

@@ -86,7 +86,7 @@ describe('the verdict of the checker stats is unknown', () => {
       'when a function never succeeded',
       RUN,
       [...ALL.slice(0, 2), ['cas', 'fail'], ['cas', 'info'], ['cas', 'open']],
-      "'cas' never succeeded (1 failed, 2 of unknown outcome)",
+      "no 'cas' is known to have succeeded (1 failed, 2 of unknown outcome)",
     ],
     [
       'when a requested fault was never planned',

@@ -116,5 +116,7 @@ export function boundsText({ leastNs, mostNs }: Pick<Outage, 'leastNs' | 'mostNs
 /** A server that has exited by itself excuses nothing, but a report must not call it reachable. */
 export function majorityText(conditions: Conditions | undefined, { toNs }: Period, hasDeadServers = false): string {
   const hasExits = hasDeadServers || conditions?.exits?.some(({ timeNs }) => timeNs <= toNs)
-  return hasExits ? 'a majority was spared by ordeal’s faults' : 'a connected majority of the servers was reachable'
+  return hasExits
+    ? 'a majority of the servers was free of injected faults'
+    : 'a connected majority of the servers was reachable'
 }

@@ -26,10 +26,11 @@ export function missedRate({ rate, concurrency, workload }: Scenario, history: H
   if (wanted < OPERATIONS_MIN || begun >= ENOUGH * wanted) return []
   const reached = Number((begun / seconds).toPrecision(3))
   const share = Math.floor(100 * (1 - begun / wanted))
-  const clients = concurrency === 1 ? 'the client' : `${concurrency} clients`
+  const clients = concurrency === 1 ? 'the client was' : `all ${concurrency} clients were`
   const awaited = workload === EVENTUALLY ? 'answers or effects' : 'answers'
   return [
-    `${share}% of the operations that --rate asks for, because ${clients} waited for ${awaited} (${reached} a second instead of ${rate})`,
+    `${share}% of the load: --rate asks for ${rate} operations a second, but only ${reached} were sent, ` +
+      `because ${clients} still waiting for ${awaited}`,
   ]
 }
 

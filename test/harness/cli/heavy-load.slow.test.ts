@@ -25,7 +25,9 @@ describe('a long run', () => {
   it('reports that it did not reach the requested rate', async () => {
     const args = ['run', '--time', '1s', '--nemesis', 'none', '--seed', '1', '--out', temporaryFolder()]
     const slow = await ordealHere([...args, '--rate', '50000', '--concurrency', '2'])
-    expect(slow.stdout).toMatch(/left out +\d+% of the operations that --rate asks for, because 2\s+clients\s+waited/)
+    expect(slow.stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /left out \d+% of the load: --rate asks for .*, because all 2 clients were still/,
+    )
     expect((await ordealHere([...args, '--rate', '200'])).stdout).not.toContain('left out')
   })
 })
