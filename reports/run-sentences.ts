@@ -102,14 +102,15 @@ export function guaranteesOf(record: Pick<RunRecord, 'results'>): readonly Check
   return checksOf(record).filter(({ checker }) => checker !== 'stats')
 }
 
-/** Returns a text such as 'message delivery: check failed (anomaly: lost); 2 other checks passed'. */
+/** Returns a text such as 'failed check: message delivery (anomaly: lost); 2 other checks passed'. */
 export function brokenText(record: Pick<RunRecord, 'results'>, anomalies: string, isByName = false): string {
   const invalid = record.results.filter(({ verdict }) => verdict === 'invalid')
   const broken = leadingResults(invalid).map(({ checker }) => checker)
   const inside = invalid.length === broken.length ? '' : `, and ${invalid.length - broken.length} of Raft's invariants`
   const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
   const names = isByName ? broken : subjectsOf(broken)
-  const failed = `${listed(names)}: ${names.length === 1 ? 'check' : 'checks'} failed`
+  const checks = names.length === 1 ? 'check' : 'checks'
+  const failed = isByName ? `${listed(names)}: ${checks} failed` : `failed ${checks}: ${listed(names)}`
   return `${failed} (anomaly: ${anomalies})${inside}${held === 0 ? '' : `; ${counted(held, 'other check')} passed`}`
 }
 

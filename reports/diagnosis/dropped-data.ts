@@ -105,6 +105,6 @@ function mayHaveSynced(record: RunRecord, { startNs = 0 }: FaultView, hit: reado
 export function downSentences({ disks }: RunRecord, anomaly: string): readonly string[] {
   const nodes = disks?.down.map(({ node }) => node) ?? []
   if (nodes.length === 0 || !isLoss(anomaly)) return []
-  const [them, their] = nodes.length === 1 ? ['it', 'its disk'] : ['them', 'their disks']
-  return [`${listed(nodes)} stayed down, so clients could not ask ${them}. What seems lost may still be on ${their}.`]
+  const [them, their] = nodes.length === 1 ? ['it', 'its disk still has'] : ['them', 'their disks still have']
+  return [`${listed(nodes)} stayed down, so clients cannot get the data from ${them}, even if ${their} it.`]
 }

@@ -180,7 +180,9 @@ function planLines(record: RunRecord, height: number, paint: Paint, isShort = fa
 /** Returns the row that mentions plan.yaml, without its path. The row is dropped if the explanation of a violation needs the space. */
 function planFileRows(record: RunRecord, { planPath }: TextOptions): readonly Row[] {
   if (planPath === undefined || !hasFaults(record)) return []
-  const use = isWorthShrinking(record) ? 'ordeal shrink finds those that matter' : 'pass it to --nemesis to replay them'
+  const use = isWorthShrinking(record)
+    ? '`ordeal shrink` finds those that matter'
+    : 'pass it to --nemesis to replay them'
   return [{ label: 'saved', text: `the faults in plan.yaml; ${use}`, isOptional: true }]
 }
 

@@ -157,7 +157,7 @@ describe('a node that stays down', () => {
 
   it('may still have what seems lost', () => {
     expect(whyOf([POWER], SAME, { down })).toContain(
-      'n2 stayed down, so clients could not ask it. What seems lost may still be on its disk.',
+      'n2 stayed down, so clients cannot get the data from it, even if its disk still has it.',
     )
   })
 })
