@@ -6,7 +6,7 @@ const SUBJECTS = new Map(
     'settled-linearizability': 'consistency with the servers’ logs',
     'acknowledged-writes': 'visibility of acknowledged writes',
     'durable-writes': 'durability of writes',
-    'set-full': 'the sets’ contents',
+    'set-full': 'the elements that clients added to sets',
     'total-queue': 'message delivery',
     'queue-order': 'message order',
     pubsub: 'delivery to subscribers',

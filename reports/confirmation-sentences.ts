@@ -53,10 +53,19 @@ function parted(opinions: readonly Recheck[]): readonly [others: Recheck[], orde
   return [opinions.filter((each) => !isOrder(each)), opinions.filter(isOrder)]
 }
 
+/** What the keys of a checker's history stand for, if they are not the keys of a store. */
+const KEY_NOUNS: { readonly [checker: string]: string } = {
+  log: 'topic',
+  'total-queue': 'queue',
+  'queue-order': 'queue',
+  'set-full': 'set',
+}
+
 function subjects(opinions: readonly Recheck[]): string {
   const keys = [...new Set(opinions.map(({ key }) => key))]
-  if (keys.length > 1) return `${count(keys.length)} keys`
-  return keys[0] === undefined ? 'the operations' : `key ${keys[0]}`
+  const noun = KEY_NOUNS[opinions[0]?.checker ?? ''] ?? 'key'
+  if (keys.length > 1) return `${count(keys.length)} ${noun}s`
+  return keys[0] === undefined ? 'the operations' : `${noun} ${keys[0]}`
 }
 
 function rerunText(record: Confirmed, reruns: readonly Rerun[]): string {

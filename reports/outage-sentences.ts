@@ -93,15 +93,18 @@ export function outageNotes(record: RunRecord): readonly string[] {
   const hasStart = long !== undefined && !isProven && mayBeClientStart(record, long)
   return [
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
-    ...(node === undefined
-      ? []
-      : [
-          `${outageText(record, node)}; ${node.node} was connected to a majority of the servers ${majorityShare(record, node)}`,
-        ]),
+    ...(node === undefined ? [] : [nodeNote(record, node)]),
     ...(isProven ? [] : exitNotes(record)),
     ...suspensionNotes(record),
     ...shortenedNotes(record),
   ]
+}
+
+/** The record of majorities knows only the injected faults, so it says nothing true of a server that stayed down. */
+function nodeNote(record: RunRecord, outage: Outage): string {
+  const text = outageText(record, outage)
+  if (record.disks?.down.some(({ node }) => node === outage.node)) return text
+  return `${text}, although ${outage.node} was connected to a majority of the servers ${majorityShare(record, outage)}`
 }
 
 function shortenedNotes(record: RunRecord): readonly string[] {

@@ -203,7 +203,7 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
  * not decide.
  */
 export function reasonsOf(record: RunRecord): readonly string[] {
-  return storedReasonsOf(record).map((reason) => inPlainWords(withoutLogTail(reason, record)))
+  return storedReasonsOf(record).map(withoutLogTail).map(inPlainWords)
 }
 
 /** Returns the reasons for the verdict exactly as stored in record.json, before they are reworded for reports. */

@@ -145,6 +145,7 @@ function anomalyOf(outage: Outage, limitMs: number, conditions: Conditions): Kno
   const sentence =
     `From ${(fromNs / 1e9).toFixed(1)} s, no ${requestText(outage)} succeeded for ${boundsText(outage)}, ` +
     `although clients sent ${requests} request${requests === 1 ? '' : 's'}. ` +
-    `A${majorityText(conditions, outage).slice(1)} for at least ${Math.floor(majorityNs / 1e6) / 1e3} s of that, and the limit is ${formatDurationMs(limitMs)}.`
+    `${majorityText(conditions, outage).replace(/^./, (first) => first.toUpperCase())} for at least ${Math.floor(majorityNs / 1e6) / 1e3} s of that, ` +
+    `and the limit is ${formatDurationMs(limitMs)}.`
   return { name: LONG_OUTAGE, sentence, ops, ...(key !== undefined && { key }) }
 }

@@ -17,7 +17,7 @@ export const stateHash: Checker = {
     // The list is absent only if the system has no state hashes. It is present even if too few nodes reported a hash.
     const { stateHashes, members = [] } = inside?.raft ?? {}
     const isDue = stateHashes !== undefined && Math.max(stateHashes.length, members.length) > 1
-    return isDue || 'the servers gave no hashes of their final state to compare'
+    return isDue || 'fewer than two servers gave a hash of their final state'
   },
   check(_history, { inside }) {
     const { status, sentence } = statesAgree(inside?.raft ?? { members: [], atRest: false })

@@ -141,14 +141,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun
   const repeat = record.replay
   if (diagnosis === undefined)
-    return {
-      kind: record.verdict,
-      cause: storedReasonsOf(record)
-        .map((reason) => withoutLogTail(reason, record))
-        .join('; '),
-      witness: '',
-      repeat,
-    }
+    return { kind: record.verdict, cause: storedReasonsOf(record).map(withoutLogTail).join('; '), witness: '', repeat }
   const { headline, what, lead } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
   const isReported = lead.anomaly === ofRun?.lead.anomaly && !lead.anomaly.wasHidden

@@ -36,10 +36,10 @@ describe('the confirmation rows of an invalid run', () => {
       [opinion({ opinion: 'disagrees' })],
       'an independent checker DOES find a valid order for key k1: one of the two is wrong, please report it',
     ],
-    [[opinion({ checker: 'total-queue' })], 'an independent checker confirms the violation in key k1'],
+    [[opinion({ checker: 'total-queue' })], 'an independent checker confirms the violation in queue k1'],
     [
       [opinion({ checker: 'log', opinion: 'disagrees' }), opinion({ checker: 'log', key: 'k2' })],
-      'an independent checker does NOT find all of it in key k1: one of the two is wrong, please report it; an independent checker confirms the violation in key k2',
+      'an independent checker does NOT find all of it in topic k1: one of the two is wrong, please report it; an independent checker confirms the violation in topic k2',
     ],
     [[], 'ordeal has no independent checker to confirm this violation'],
   ])('describe the rechecks %j', (twin, words) => {

@@ -57,3 +57,12 @@ it('does not call servers reachable that stayed down after a power loss', () => 
   expect(outageLine(record).text).toContain('reachable')
   expect(outageLine({ ...record, disks: { down: [{ node: 'n1' }] } }).text).not.toContain('reachable')
 })
+
+it('does not call a node connected that stayed down', () => {
+  const requests = [...steady(1000, 8000, 'fail', { node: 'n2' }), ...steady(0, 9000, 'ok')]
+  const record = recordOf(requests, conditionsOf())
+  expect(outageNotes(record).join()).toContain('although n2 was connected')
+  expect(outageNotes({ ...record, disks: { down: [{ node: 'n2' }] } }).join()).toMatch(
+    /sent to n2 succeeded for [^,]*$/,
+  )
+})

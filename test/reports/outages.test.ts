@@ -45,7 +45,7 @@ describe('the result’s line on outages', () => {
       'names a healthy node that served nothing',
       [...down({ node: 'n2' }), ...steady(0, 8000, 'ok'), ...steady(50, 8050, 'ok')],
       conditionsOf(),
-      'none was seen that affected the whole cluster|starting at 1.0 s, no write sent to n2 succeeded for an estimated 6.0 to 6.3 s; n2 was connected to a majority of the servers throughout',
+      'none was seen that affected the whole cluster|starting at 1.0 s, no write sent to n2 succeeded for an estimated 6.0 to 6.3 s, although n2 was connected to a majority of the servers throughout',
     ],
   ])('%s', (_, requests, conditions, expected) => {
     const rows = outageRows(judge(scenario, timedHistory(requests), [], { conditions }))

@@ -8,7 +8,8 @@ import { type Finding, proved, refuted, unknown } from './sentences.ts'
  */
 export function statesAgree({ stateHashes = [] }: RaftEvidence): Finding {
   const [first, ...others] = stateHashes
-  if (first === undefined || others.length === 0) return unknown('there are no digests of states to compare')
+  if (first === undefined || others.length === 0)
+    return unknown('fewer than two servers gave a hash of their final state')
   const shows = stateHashes
     .map(({ node, latestRevision, hash }) => `${node}: revision ${latestRevision}, ${hash}`)
     .join('; ')

@@ -117,6 +117,6 @@ export function boundsText({ leastNs, mostNs }: Pick<Outage, 'leastNs' | 'mostNs
 export function majorityText(conditions: Conditions | undefined, { toNs }: Period, hasDeadServers = false): string {
   const hasExits = hasDeadServers || conditions?.exits?.some(({ timeNs }) => timeNs <= toNs)
   return hasExits
-    ? 'a majority of the servers was free of injected faults'
+    ? 'the injected faults allowed a majority of the servers to work'
     : 'a connected majority of the servers was reachable'
 }

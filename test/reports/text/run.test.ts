@@ -58,13 +58,9 @@ describe('the short report on a terminal', () => {
     const { record, history } = unknownRun()
     const log = ['starting', 'panic: bad page', ...Array(17).fill('\truntime/proc.go:435')]
     const death = 'recovery: not live after the final heal: node n1 ended with exit code 2 while recovering'
-    const textWith = (disks) =>
-      textReport({ ...record, reasons: [[death, ...log].join('\n  ')], disks }, history, SHORT).replaceAll(/\s+/g, ' ')
-    const stayedDown = { powerLosses: [], exits: [], down: [{ node: 'n1', state: 'dead', lines: log }] }
-    for (const text of [textWith(undefined), textWith(stayedDown)]) {
-      expect(text.match(/panic: bad page/g)).toHaveLength(1)
-      expect(text).not.toContain('proc.go')
-    }
+    const text = textReport({ ...record, reasons: [[death, ...log].join('\n  ')] }, history, SHORT)
+    expect(text.replaceAll(/\s+/g, ' ')).toContain('while recovering, and its log says: panic: bad page')
+    expect(text).not.toContain('proc.go')
   })
 
   it('keeps the damage of a crash point whose services have long names', () => {

@@ -111,7 +111,7 @@ export function audit(run) {
 function disagreements({ record, history }, { headline, what, why = '', lead }) {
   const text = textReport(record, history, { colour: false })
   const [, names, held = '0'] =
-    /^ {2}broken .*?\(anomaly: (.*?)\)(?:, and \d+ of Raft's invariants)?(?:; (\d+) others? passed)?/ms.exec(
+    /^ {2}broken .*?\(anomaly: (.*?)\)(?:, and \d+ of Raft's invariants)?(?:; (\d+) other checks? passed)?/ms.exec(
       text.replaceAll(/\n {13}/g, ' '),
     ) ?? []
   const named = names?.split(', ') ?? []
