@@ -37,10 +37,11 @@ export function inPlainWords(reason: string): string {
     .replace(/(?<=\d )impugned\b/g, 'not confirmed')
 }
 
-/** Spells out how the Raft checkers write entries and early times, for a terminal, which has no picture to explain them. */
+/** Spells out how the checkers write log entries, calls and early times, for a terminal, which has no picture to explain them. */
 export function withPlainNotation(sentence: string): string {
   return sentence
     .replace(/(?<=\b[Tt]he entry )\((\d+), (\d+)\)/g, 'at log index $2 (term $1)')
+    .replace(/\b(process \d+) on (\S+) \(([\d.]+ s) to ([\d.]+ s)\)/g, '$1 (calling $2 from $3 to $4)')
     .replace(/\d+\.\d+ s(?= before the run began)/g, 'cluster start-up, $&')
 }
 

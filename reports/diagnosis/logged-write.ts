@@ -9,8 +9,8 @@ export function loggedWriteSentence(
   if (entry === undefined) {
     const isWhole = logs.every(({ problem }) => problem === undefined)
     return isWhole
-      ? `No server’s log has the write ${write}.`
-      : `The readable parts of the logs lack the write ${write}.`
+      ? `No server has the write (${write}) in its copy of the replicated log.`
+      : `Ordeal could read only parts of the servers’ replicated log, and did not find the write (${write}) there.`
   }
   const holders = listed(keptBy) || 'no node'
   const overwritten = overwrittenBy.length === 0 ? '' : `${listed(overwrittenBy)} overwrote it, and `

@@ -47,7 +47,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
   const { twin: rechecks = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
-  const reasons = reasonsOf(record).map(withSubject).join('; ')
+  const reasons = withoutConsequences(reasonsOf(record)).map(withSubject).join('; ')
   const isUnknown = record.verdict === 'unknown'
   const rows: readonly Row[] = [
     ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
@@ -64,6 +64,12 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
   ]
   return rows.filter(({ text }) => text !== '')
+}
+
+/** If the cluster did not recover, it is no news that operations stopped succeeding. */
+function withoutConsequences(reasons: readonly string[]): readonly string[] {
+  if (!reasons.some((reason) => reason.startsWith('recovery: '))) return reasons
+  return reasons.filter((reason) => !/^(stats|nemesis): no operation [^;]*$/.test(reason))
 }
 
 function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): readonly Row[] {

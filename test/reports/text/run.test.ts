@@ -103,6 +103,20 @@ describe('the words of the terminal', () => {
     )
   })
 
+  it('do not repeat that operations failed if the cluster did not recover', () => {
+    const { record, history } = unknownRun()
+    const stalled = 'stats: no operation of the final phase succeeded'
+    const textWith = (...reasons) => textReport({ ...record, reasons }, history, SHORT)
+    expect(textWith(stalled)).toContain('no operation')
+    expect(textWith(stalled, 'recovery: not live after the final heal: n2 is dead')).not.toContain('no operation')
+  })
+
+  it('say what the times after a process mean', () => {
+    expect(withPlainNotation('sent by process 15 on n1 (0.243 s to 0.390 s)')).toBe(
+      'sent by process 15 (calling n1 from 0.243 s to 0.390 s)',
+    )
+  })
+
   it('spell out log entries, times before the run and faults of wall clocks', () => {
     expect(withPlainNotation('n1 lost the entry (1, 3) at 0.25 s before the run began')).toBe(
       'n1 lost the entry at log index 3 (term 1) at cluster start-up, 0.25 s before the run began',
