@@ -4,7 +4,7 @@
  */
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { STATE_ANOMALIES } from './declared.ts'
-import { statesAgree } from './facts/state-facts.ts'
+import { statesAgree, TOO_FEW_HASHES } from './facts/state-facts.ts'
 import { whiteBox } from './oracle/member-promises.ts'
 
 const NAME = 'state-hash'
@@ -17,7 +17,7 @@ export const stateHash: Checker = {
     // The list is absent only if the system has no state hashes. It is present even if too few nodes reported a hash.
     const { stateHashes, members = [] } = inside?.raft ?? {}
     const isDue = stateHashes !== undefined && Math.max(stateHashes.length, members.length) > 1
-    return isDue || 'fewer than two servers gave a hash of their final state'
+    return isDue || TOO_FEW_HASHES
   },
   check(_history, { inside }) {
     const { status, sentence } = statesAgree(inside?.raft ?? { members: [], atRest: false })

@@ -2,14 +2,15 @@
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import { type Finding, proved, refuted, unknown } from './sentences.ts'
 
+export const TOO_FEW_HASHES = 'fewer than two servers gave a hash of their final state'
+
 /**
  * Checks that members at rest are at the same revision and have equal state digests. Digests are compared only at the
  * same revision and the same finished compaction (etcd: server/storage/mvcc/hash.go).
  */
 export function statesAgree({ stateHashes = [] }: RaftEvidence): Finding {
   const [first, ...others] = stateHashes
-  if (first === undefined || others.length === 0)
-    return unknown('fewer than two servers gave a hash of their final state')
+  if (first === undefined || others.length === 0) return unknown(TOO_FEW_HASHES)
   const shows = stateHashes
     .map(({ node, latestRevision, hash }) => `${node}: revision ${latestRevision}, ${hash}`)
     .join('; ')
