@@ -17,7 +17,7 @@ const SUBJECTS = new Map(
     log: 'the records that consumers read',
     watch: 'the events that watchers got',
     isolation: 'transaction isolation',
-    stats: 'the number of successful operations',
+    stats: 'the coverage of operations and faults',
     recovery: 'the cluster’s recovery',
     'raft-log': 'the servers’ Raft logs',
     'state-hash': 'the servers’ final state',
@@ -34,7 +34,7 @@ export function subjectsOf(checkers: readonly string[]): readonly string[] {
     .map((name) => SUBJECTS.get(name) ?? name)
 }
 
-/** A stored reason begins with the name of its checker. The reasons of the checks of the test itself are clear without it. */
+/** Replaces the checker's name at the start of a reason with plain words. The reasons of `stats` and `nemesis` need no such prefix. */
 export function withSubject(reason: string): string {
   return reason
     .replace(/^recovery: not live after the final heal/, 'the cluster did not recover after the faults ended')

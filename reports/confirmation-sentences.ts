@@ -53,7 +53,7 @@ function parted(opinions: readonly Recheck[]): readonly [others: Recheck[], orde
   return [opinions.filter((each) => !isOrder(each)), opinions.filter(isOrder)]
 }
 
-/** What the keys of a checker's history stand for, if they are not the keys of a store. */
+/** For these checkers, the key of an operation names a topic, a queue or a set, and the report uses that word. */
 const KEY_NOUNS: { readonly [checker: string]: string } = {
   log: 'topic',
   'total-queue': 'queue',

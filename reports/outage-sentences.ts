@@ -100,7 +100,7 @@ export function outageNotes(record: RunRecord): readonly string[] {
   ]
 }
 
-/** The record of majorities knows only the injected faults, so it says nothing true of a server that stayed down. */
+/** Describes the outage of one node. Ordeal derives connectivity from the injected faults alone, so it must not call a dead node connected. */
 function nodeNote(record: RunRecord, outage: Outage): string {
   const text = outageText(record, outage)
   if (record.disks?.down.some(({ node }) => node === outage.node)) return text

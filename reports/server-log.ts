@@ -17,7 +17,7 @@ export function tellingLine(lines: readonly string[]): string | undefined {
     ?.trim()
 }
 
-/** Leaves one line of the log that a reason quotes. */
+/** If the reason for a verdict quotes the log of a dead server, this keeps only the line that says why the server died. */
 export function withoutLogTail(reason: string): string {
   return reason.replace(DEATH, (_, death: string, tail: string) => {
     const line = tellingLine(tail.split('\n  '))

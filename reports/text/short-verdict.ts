@@ -66,7 +66,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   return rows.filter(({ text }) => text !== '')
 }
 
-/** If the cluster did not recover, it is no news that operations stopped succeeding. */
+/** If the cluster did not recover, this drops the reasons which only say that operations stopped succeeding. */
 function withoutConsequences(reasons: readonly string[]): readonly string[] {
   if (!reasons.some((reason) => reason.startsWith('recovery: '))) return reasons
   return reasons.filter((reason) => !/^(stats|nemesis): no operation [^;]*$/.test(reason))
