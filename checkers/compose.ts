@@ -54,6 +54,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   requestedFaults: 1,
   ownFamilies: 1,
   expectsFinalPhase: 1,
+  hasClosingPhase: 1,
   readsMayBeOld: 1,
   finalReadsMayBeOld: 1,
   flushesWrites: 1,

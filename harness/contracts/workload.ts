@@ -42,6 +42,8 @@ export type WorkloadContext = {
   readonly faultChanges?: () => number
   /** Returns the time at which a fault last began or ended, or -Infinity if none has. */
   readonly lastFaultNs?: () => number
+  /** How long the final reads may wait for a late replica. It is absent for the reads that a simulated seed's history has always had. */
+  readonly patienceNs?: number
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
 }

@@ -10,3 +10,6 @@ export const DEFAULTS = {
   deadline: '2s',
   clientRecovery: '30s',
 } as const
+
+/** The default of `--recovery-time`: how long a system gets, after the last fault, to work again as it did at first. */
+export const RECOVERY_MS = 60_000

@@ -1,4 +1,5 @@
 /** A verdict is a checker's conclusion about a run. An unknown verdict never counts as a pass. */
+import type { Doubt } from './doubts/doubt.ts'
 import type { Json } from './json.ts'
 import type { WatchWitness } from './watch.ts'
 
@@ -88,6 +89,8 @@ export type CheckResult = {
   /** This is true if a checker that is not applicable should have judged the run, but could not. Reports say so beside the verdict. */
   readonly isSkipped?: boolean
   readonly reason?: string
+  /** The parts of `reason`, each with its code. The results of earlier releases lack them. */
+  readonly doubts?: readonly Doubt[]
   readonly anomalies: readonly Anomaly[]
   /** Anomalies that the checked guarantee allows. They do not count towards the verdict. */
   readonly allowed?: readonly Anomaly[]
@@ -116,4 +119,10 @@ export function expectedToJudge(result: CheckResult): CheckResult {
 /** Builds the result of a checker that cannot reach a verdict. It has a reason, but no anomalies and no statistics. */
 export function unknown(checker: string, reason: string): CheckResult {
   return { checker, verdict: 'unknown', reason, anomalies: [], stats: {} }
+}
+
+/** Builds the result of a check that cannot reach a verdict. */
+export function undecided(checker: string, ...doubts: readonly Doubt[]): CheckResult {
+  const reason = doubts.map(({ sentence }) => sentence).join('; ')
+  return { checker, verdict: 'unknown', reason, doubts, anomalies: [], stats: {} }
 }

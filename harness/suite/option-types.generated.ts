@@ -59,6 +59,8 @@ type OfRunAndCell = {
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string
+  /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s) */
+  readonly recoveryTime?: string
   /** `--probes`: measure outages closely with extra requests (default: when --max-outage needs them) */
   readonly probes?: boolean
   /** `--stop-on-violation`: stop a run once linearizability or a Raft monitor fails */

@@ -117,6 +117,8 @@ export type RunRecord = {
   readonly ownFamilies?: OwnFamilies
   /** The system's recovery after the last heal. It is absent if the system cannot identify hung nodes. */
   readonly liveness?: Liveness
+  /** Sentences on what ordeal could not observe at the end of the run. They do not change the verdict. */
+  readonly notChecked?: readonly string[]
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
   readonly disks?: DiskRecord
   /**
@@ -184,6 +186,7 @@ export const CIRCUMSTANCES = [
   'conditions',
   'ownFamilies',
   'liveness',
+  'notChecked',
   'disks',
   'zeroAt',
   'timings',

@@ -1,0 +1,25 @@
+/** The ways in which a system can fail to work at the end of a run. None breaks a guarantee of safety, so the verdict is unknown. */
+import type { Reasons } from './reason.ts'
+
+export const FINDINGS = {
+  'not-recovered': {
+    meaning: 'After the last fault, the system did not again serve what it had served before the first one.',
+    remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
+    isFinding: true,
+  },
+  'replica-behind': {
+    meaning: 'A replica did not catch up after the last fault.',
+    remedy: "Look for the cause in that node's log. If the replica is only slow, give a longer --recovery-time.",
+    isFinding: true,
+  },
+  'unexpected-exit': {
+    meaning: 'A server exited, and no fault explains that.',
+    remedy: "Look for the cause in that server's log.",
+    isFinding: true,
+  },
+  'needed-restart': {
+    meaning: 'A server was stuck after the last fault, so ordeal restarted it to read its data.',
+    remedy: "Look for the cause in that server's log. If the server is only slow, give a longer --recovery-time.",
+    isFinding: true,
+  },
+} as const satisfies Reasons

@@ -1,0 +1,11 @@
+/** A row of the table of reasons for an unknown verdict. */
+export type Reason = {
+  /** A sentence that says what this code means in any run. */
+  readonly meaning: string
+  /** Sentences that say what the user can do about it. */
+  readonly remedy: string
+  /** If set, ordeal saw the system misbehave, rather than failing to test it. A suite's `known` can accept such a finding. */
+  readonly isFinding?: true
+}
+
+export type Reasons = { readonly [code: string]: Reason }
