@@ -5,17 +5,15 @@ import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
 import { unrecordedFamilies } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
 import { type Budget, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
-import { declaredBy } from '../contracts/declared-by.ts'
 import type { System } from '../contracts/system.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
-import type { RunRecord } from '../core/results/record.ts'
+import type { RunCircumstances, RunRecord } from '../core/results/record.ts'
 import { expectedToJudge } from '../core/verdict.ts'
-import { observedFacts } from '../observers/index.ts'
 import { insideFacts } from '../run/judge/inside.ts'
-import { circumstancesOf, judge, seenByTheRun, whyNotRecovered } from '../run/judge/judge.ts'
-import { runFacts } from '../run/judge/run-facts.ts'
+import { circumstancesOf, makeRecord } from '../run/judge/judge.ts'
 import { faultSummaries } from '../run/judge/summary.ts'
+import { judgeHistory } from '../run/judge-history.ts'
 import type { StoredRun } from '../run/store/reader.ts'
 import { workloadNamed } from '../workloads/index.ts'
 import { BROKER_CHECKER, budgetOf, checkersOf, raftLogOf } from './checkers-of-run.ts'
@@ -36,25 +34,24 @@ export function judgeAgain(
   const { raftLog } = system === undefined ? {} : raftLogOf(system)
   // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
-  // An interrupted run has no stored results, so it is unknown whether its nodes recovered after the faults.
-  const notRecovered = record === undefined ? 'unknown' : whyNotRecovered(record)
+  const circumstances = record === undefined ? ofInterrupted(run) : circumstancesOf(record)
   const ownFamilies = record === undefined ? unrecordedFamilies(faultSummaries(history)) : record.ownFamilies
-  const facts = {
-    ...runFacts(scenario, workload, notRecovered, record?.declared ?? declaredBy({ system, workload }, scenario)),
-    ...observedFacts(record),
-    ownFamilies,
-    ...insideFacts(run.directory, scenario, reader, history, ownFamilies),
-  }
-  const composed = compose(only ?? checkersOf(workload, facts), history, facts, budget)
-  const checked = only === undefined ? composed : composed.map(expectedToJudge)
-  const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
-  if (record !== undefined)
-    return withBlame(judge(scenario, history, results, circumstancesOf(record)), history, workload)
-  const interrupted = { versions: {}, startedAt: 'unknown', leftOut: ['the run was cut off before its end'] }
-  return judge(scenario, history, results, {
-    ...interrupted,
-    replay: repeatCommand(scenario, displayPath(run.directory)),
+  const inside = insideFacts(run.directory, scenario, reader, history, ownFamilies)
+  const seen = { ...inside, ownFamilies, circumstances, record, isSelection: only !== undefined }
+  const findings = judgeHistory({ scenario, workload, system }, history, seen, (facts) => {
+    const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
+    return only === undefined ? checked : checked.map(expectedToJudge)
   })
+  return makeRecord(withBlame(findings, history, workload), history)
+}
+
+function ofInterrupted({ scenario, directory }: StoredRun): RunCircumstances {
+  return {
+    versions: {},
+    startedAt: 'unknown',
+    leftOut: ['the run was cut off before its end'],
+    replay: repeatCommand(scenario, displayPath(directory)),
+  }
 }
 
 function mayUseEvidence(checker: string): boolean {

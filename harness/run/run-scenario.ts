@@ -3,12 +3,9 @@
  * harness/execute/execute-run.ts puts them in order for ordeal's own runs, and `runScenario` for a program's own parts.
  */
 
-import { isUsersFamily } from '../../nemesis/index.ts'
-import { ownFamiliesOf } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
-import { declaredBy } from '../contracts/declared-by.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import { messageOf } from '../core/errors.ts'
@@ -17,9 +14,8 @@ import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planText } from '../core/plan/write.ts'
-import { withDamage } from '../core/results/crash-points.ts'
-import { LEADERS_KEPT, type RunCircumstances, type RunRecord, type Schedule } from '../core/results/record.ts'
-import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
+import type { RunRecord, Schedule } from '../core/results/record.ts'
+import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { RunStage } from '../core/results/timings.ts'
 import { successorAt } from '../core/retirement.ts'
 import type { CheckResult } from '../core/verdict.ts'
@@ -30,15 +26,15 @@ import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
 import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
-import { drawnFaults, effortOf } from './judge/effort.ts'
-import { leaderFactsOf } from './judge/election-of.ts'
+import { drawnFaults } from './judge/effort.ts'
 import { insideFacts } from './judge/inside.ts'
-import { type Findings, makeRecord, reachVerdict } from './judge/judge.ts'
+import { type Findings, makeRecord } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
 import { missedRate } from './judge/missed-rate.ts'
-import { factsOfRun } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
+import { factsFor, judgeHistory, type SeenLive } from './judge-history.ts'
 import { type ScheduleParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
+import { seenByActors } from './seen-by-actors.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
 import { readHistoryFile } from './store/reader.ts'
@@ -161,85 +157,34 @@ function storeSchedule({ store }: StepParts, schedule: Schedule): Schedule {
 
 /** Runs the checkers. The history is read back from its file, so that exactly what is stored is judged. `unsaved` comes from `tearDown`. */
 export async function checkHistory(driven: DrivenRun, unsaved: readonly string[]): Promise<CheckedHistory> {
-  const { run, conductor, progress, leftOut } = driven
+  const { run, conductor, progress } = driven
   conductor.assertNoBreach()
   run.onStatus?.({ ...progress.status, phase: 'checking' })
   const { history } = readHistoryFile(run.store.path('history.jsonl'))
   const steps = storePlan(driven, history)
-  const facts = gatherFacts(driven, history)
+  const seen = seenInRun(driven, history, unsaved)
+  const facts = factsFor(run, seen)
   const checked = await run.check(history, facts)
-  const findings = gatherFindings({ ...driven, leftOut: [...leftOut, ...unsaved] }, history, facts, checked)
+  const findings = judgeHistory(run, history, seen, () => checked)
   return { history, facts, findings: { ...findings, ...(steps && { steps }) } }
 }
 
 export type CheckedHistory = { readonly history: History; readonly facts: RunFacts; readonly findings: Findings }
 
-function gatherFacts({ run, ...driven }: DrivenRun, history: History): RunFacts {
-  const { scenario, store, raftLog } = run
-  const ownFamilies = ownFamiliesOf([...driven.nemesis.injected, ...(driven.plans?.faults.injected ?? [])])
-  return Object.assign(
-    factsOfRun(run, driven.nemesis.notRecovered, driven.readBack),
-    ownFamilies && { ownFamilies },
-    { conditions: driven.conditions.conclude(driven.leaders, history.columns.time.at(-1) ?? 0) },
-    insideFacts(store.directory, scenario, raftLog, history, ownFamilies),
-    ...driven.observations.map(({ facts }) => facts),
-  )
-}
-
-/** Combines the checkers' results with what was seen during the run, such as leaders and restarts. */
-function gatherFindings(
-  driven: DrivenRun,
-  history: History,
-  { ownFamilies, requestedFaults, conditions }: RunFacts,
-  checked: readonly CheckResult[],
-): Findings {
-  const { run, failures = [], plans, zeroNs, isLeaderInferred, readBack } = driven
-  const { scenario, runtime, startedAt, beganNs } = run
-  const leaders = driven.leaders.with(plans?.leaders ?? [])
-  const { hasLeader, failsOver } = leaderFactsOf(run, run.runtime.hasLeader)
-  const seen = { leaders: hasLeader ? leaders.leaders : undefined, restarts: driven.restarts, isLeaderInferred }
-  const { effort, results: doubts } = effortOf({ ...run, history, failsOver, rules: conditions?.rules, ...seen })
-  const isStopped = driven.early.sighting !== undefined
-  const ended = { history, faults: faultSummaries(history), checked, isStopped }
-  const observed = driven.observations.map((each) => each.conclude(ended))
-  const impossibleFaults = requestedFaults.filter((name) => !run.families.some(({ type }) => type === name))
-  const results = [
-    ...failureRows(failures),
-    ...checked,
-    // A run that was stopped at a violation is not blamed for having tested too little.
-    ...(isStopped ? [] : driven.early.results(doubts)),
-    ...(plans === undefined ? [] : [plans.log.result()]),
-    ...(driven.lostDisk ?? []),
-    ...observed.flatMap(({ results = [] }) => results),
-  ]
-  const circumstances: RunCircumstances = {
-    ...seenWhileDriving(driven),
-    ...(effort && { effort }),
-    ...(conditions && { conditions }),
-    ...(ownFamilies && { ownFamilies }),
+function seenInRun(driven: DrivenRun, history: History, unsaved: readonly string[]): SeenLive {
+  const { run, zeroNs, isLeaderInferred, limitsReached = [], readBack, observations, failures } = driven
+  const { scenario, startedAt, beganNs } = run
+  const seen = seenByActors(run, driven, history, {
+    ...(limitsReached.length > 0 && { limitsReached }),
     versions: { ...run.versions, ...driven.versions },
     startedAt: startedAt.toISOString(),
-    leftOut: [...run.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
-    ...(impossibleFaults.length > 0 && { impossibleFaults }),
+    leftOut: [...run.leftOut, ...driven.leftOut, ...unsaved, ...missedRate(scenario, history)],
     replay: run.replay,
-    declared: declaredBy({ ...run, own: run.families.filter(isUsersFamily) }, { ...scenario, readBack }),
-    ...(runtime.hasLeader && { leaderChanges: leaders.changes, leaders: leaders.leaders.slice(0, LEADERS_KEPT) }),
     ...(isLeaderInferred && { isLeaderInferred }),
     ...(zeroNs !== undefined && { zeroAt: new Date(startedAt.getTime() + (zeroNs - beganNs) / 1e6).toISOString() }),
-  }
-  return reachVerdict(scenario, results, Object.assign(circumstances, ...observed.map(({ fields }) => fields)))
-}
-
-/** Collects what was observed during the run. Which requests each kill of `--nemesis crash-points` lost or duplicated is added later. */
-function seenWhileDriving({ plans, nemesis, limitsReached = [], early }: DrivenRun): Partial<RunCircumstances> {
-  const { liveness, notRecovered } = nemesis
-  return {
-    ...(plans?.search && { crashPoints: withDamage(plans.search.points, []) }),
-    ...(liveness && { liveness }),
-    ...(notRecovered !== undefined && { notRecovered }),
-    ...(limitsReached.length > 0 && { limitsReached }),
-    ...early.fields(),
-  }
+  })
+  const inside = insideFacts(run.store.directory, scenario, run.raftLog, history, seen.circumstances.ownFamilies)
+  return { ...seen, ...inside, readBack, observations, failures, results: driven.lostDisk }
 }
 
 /** Saves the injected faults as a replayable plan. If the run followed fault plans, it returns the log of their steps. */

@@ -10,10 +10,12 @@ import { workloadFor } from '../../contracts/workload.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import { Random } from '../../core/random.ts'
 import type { ElectionRow } from '../../core/results/election-table.ts'
-import { failureRows } from '../../core/results/system-failure.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import { factsOfRun } from '../../run/judge/run-facts.ts'
-import { repeatInSimulator } from '../../run/run-scenario.ts'
+import { createActors } from '../../run/drive/actors.ts'
+import { driveSim } from '../../run/drive/drive-sim.ts'
+import { judgeHistory } from '../../run/judge-history.ts'
+import { scheduleOf } from '../../run/schedule-of.ts'
+import { seenByActors } from '../../run/seen-by-actors.ts'
 import { tryToStart } from '../../runtime/sim/cluster.ts'
 import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
 import { leadership } from '../../workloads/leadership/leadership.ts'
@@ -22,6 +24,8 @@ import { rowOfRun, sumOfRows } from './rows.ts'
 export const MIXED = 'mixed'
 const FAMILIES = ['kill', 'pause', 'partition', 'one-way', 'clock']
 const FAMILIES_MAX = 3
+/** A seed gets no record, so nothing reads these fields. */
+const UNRECORDED = { versions: {}, startedAt: '', leftOut: [], replay: '' }
 
 export type SeedsTask = {
   readonly system: string
@@ -82,8 +86,10 @@ export function simulate(scenario: Scenario) {
     families,
     runtime: { kind: 'sim' as const, hasLeader: system.leader !== undefined },
   }
-  Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
+  const actors = createActors(parts, cluster.nodes, scheduleOf(parts), (op) => builder.add(op))
+  Array.from(driveSim({ ...actors, cluster, deadlineMs: scenario.deadlineMs }))
   const history = builder.finish()
-  const checked = compose(workload.checkers, history, factsOfRun(parts))
-  return { history, results: [...failureRows(cluster.failures()), ...checked] }
+  const seen = { ...seenByActors(parts, actors, history, UNRECORDED), failures: cluster.failures() }
+  const { results } = judgeHistory(parts, history, seen, (facts) => compose(workload.checkers, history, facts))
+  return { history, results }
 }
