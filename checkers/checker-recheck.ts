@@ -5,9 +5,10 @@
  */
 
 import type { Checker, RecheckFinding, RunFacts } from '../harness/contracts/checker.ts'
+import { because } from '../harness/core/doubts/doubt.ts'
 import type { History } from '../harness/core/history/history.ts'
 import type { Recheck } from '../harness/core/results/confirmation.ts'
-import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
+import { type Anomaly, type CheckResult, concluded } from '../harness/core/verdict.ts'
 
 /**
  * Turns an invalid result into unknown if the checker's recheck finds none of its anomalies. Other results pass
@@ -26,7 +27,7 @@ export function unknownIfRecheckDisagrees(
   const reason =
     `it found ${first?.name} (${first?.sentence}; ops ${first?.ops.join(', ')}), but the recheck does not: ` +
     'one of the two is wrong, please report it'
-  return { ...result, verdict: 'unknown', reason, anomalies: [] }
+  return { ...result, ...concluded([], because('checker-failed', reason)), anomalies: [] }
 }
 
 /**

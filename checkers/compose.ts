@@ -11,9 +11,10 @@ import {
   WATCH_BUDGET,
   type Watch,
 } from '../harness/contracts/checker.ts'
+import { because, doubting, doubtsOf } from '../harness/core/doubts/doubt.ts'
 import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
-import { type CheckResult, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
+import { type CheckResult, concluded, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 import { unknownIfRecheckDisagrees } from './checker-recheck.ts'
 import { CHECKERS, checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
@@ -105,7 +106,7 @@ export function withHiddenAnomalies<Judged extends { readonly results: readonly 
     for (const anomaly of hidden)
       if ([...reported, ...anomalies].every(({ name }) => name !== anomaly.name))
         anomalies.push({ ...anomaly, wasHidden: true })
-    return withMeanings(checker, { ...result, anomalies, ...(doubt && { reason: doubt }) })
+    return withMeanings(checker, { ...result, anomalies, ...(doubt && doubting(because('hidden-anomalies', doubt))) })
   })
   return { ...judged, results }
 }
@@ -121,10 +122,11 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
     const applies = checker.applies(run)
     if (applies !== true) return { ...nothing, verdict: 'not-applicable', reason: applies }
     const result = expectedToJudge(checker.check(history, run, budget))
-    return withMeanings(checker, unknownIfRecheckDisagrees(checker, result, history, run))
+    const coded = result.verdict === 'unknown' ? { ...result, doubts: doubtsOf({ results: [result] }) } : result
+    return withMeanings(checker, unknownIfRecheckDisagrees(checker, coded, history, run))
   } catch (error) {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-    return { ...nothing, verdict: 'unknown', reason: `the checker itself failed: ${message}` }
+    return { ...nothing, ...concluded([], because('checker-failed', `the checker itself failed: ${message}`)) }
   }
 }
 
@@ -136,6 +138,8 @@ function unknownIfOnlyStats(results: readonly CheckResult[]): readonly CheckResu
   const judged = results.some(({ checker, verdict }) => checker !== stats.name && verdict !== 'not-applicable')
   if (judged) return results
   return results.map((result) =>
-    result.verdict === 'valid' ? { ...result, verdict: 'unknown', reason: 'no guarantee was checked' } : result,
+    result.verdict === 'valid'
+      ? { ...result, ...concluded([], because('nothing-checked', 'no guarantee was checked')) }
+      : result,
   )
 }

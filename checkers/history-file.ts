@@ -31,7 +31,7 @@ import { checkHistoryInWorkers, readHistoryText } from 'porcupine-ts/workers'
 import { EnvironmentError, UsageError } from '../harness/core/errors.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 import { countsOf } from './files/workload.ts'
-import { noWriteReason, showsWrite } from './no-writes.ts'
+import { noWriteDoubt, showsWrite } from './no-writes.ts'
 
 export { showProgress } from 'porcupine-ts/workers'
 export { type CheckedHistory, type NemesisEvent, nemesisInText, shortened }
@@ -140,7 +140,7 @@ export async function checkAgainstModel(
       : await checkHistoryInWorkers(read, { ...options, workers })
   if (checked.verdict !== 'linearizable' || hasWrite(read, options)) return checked
   const { order: _, validated: __, ...figures } = checked
-  return { ...figures, verdict: 'undecided', budget: 'none', reason: noWriteReason(countsOf(read)) }
+  return { ...figures, verdict: 'undecided', budget: 'none', reason: noWriteDoubt(countsOf(read)).sentence }
 }
 
 /** Look for an acknowledged write among this many operations first, which nearly always avoids converting the whole history again. */

@@ -1,9 +1,13 @@
 /** A history in which no write took effect keeps every guarantee, so it tests none. Its verdict is unknown. */
 import { checkOperations, type Model, type Operation } from 'porcupine-ts'
+import { because, type Doubt } from '../harness/core/doubts/doubt.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
 
-export function noWriteReason({ ok, fail, info }: OpCounts): string {
-  return `no write is known to have taken effect, so nothing was tested (${ok} ok, ${fail} failed, ${info} of unknown outcome)`
+export function noWriteDoubt({ ok, fail, info }: OpCounts): Doubt {
+  return because(
+    'no-success',
+    `no write is known to have taken effect, so nothing was tested (${ok} ok, ${fail} failed, ${info} of unknown outcome)`,
+  )
 }
 
 /**

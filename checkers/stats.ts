@@ -6,12 +6,13 @@
  */
 
 import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
+import { because, type Doubt } from '../harness/core/doubts/doubt.ts'
 import type { FaultPhase } from '../harness/core/faults/fault.ts'
 import { type History, NEMESIS, NO_NAME } from '../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../harness/core/history/op.ts'
 import { isProbe } from '../harness/core/probes.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
-import type { CheckResult } from '../harness/core/verdict.ts'
+import { type CheckResult, concluded } from '../harness/core/verdict.ts'
 
 export const stats: Checker = {
   name: 'stats',
@@ -32,10 +33,7 @@ export const stats: Checker = {
       functions: sorted(functions),
       faults: sorted(faults),
     }
-    const common = { checker: 'stats', anomalies: [], stats: counted }
-    return doubts.length === 0
-      ? { ...common, verdict: 'valid' }
-      : { ...common, verdict: 'unknown', reason: doubts.join('; ') }
+    return { checker: 'stats', anomalies: [], stats: counted, ...concluded([], ...doubts) }
   },
 }
 
@@ -75,20 +73,24 @@ function countFaults(history: History): Map<string, PhaseCounts> {
   return counts
 }
 
-function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: RunFacts): readonly string[] {
-  if (functions.size === 0) return ['no client did anything']
+function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: RunFacts): readonly Doubt[] {
+  if (functions.size === 0) return [because('too-few-operations', 'no client did anything')]
   const expected = Object.keys(schema)
   if (expected.length === 0) {
-    return [...functions.values()].some(({ ok }) => ok > 0) ? [] : ['no operation ever succeeded']
+    return [...functions.values()].some(({ ok }) => ok > 0)
+      ? []
+      : [because('no-success', 'no operation ever succeeded')]
   }
   return expected.flatMap((f) => {
     const count = functions.get(f)
     // Accept that a type of operation was never invoked if the workload marks it as optional, because the client may
     // not implement it.
     if (count === undefined && schema[f]?.optional === true) return []
-    if (count === undefined) return [`'${f}' was never invoked`]
+    if (count === undefined) return [because('too-few-operations', `'${f}' was never invoked`)]
     const doubt = count.info > 0 ? `no '${f}' is known to have succeeded` : `'${f}' never succeeded`
-    return count.ok > 0 ? [] : [`${doubt} (${count.fail} failed, ${count.info} of unknown outcome)`]
+    return count.ok > 0
+      ? []
+      : [because('no-success', `${doubt} (${count.fail} failed, ${count.info} of unknown outcome)`)]
   })
 }
 
@@ -96,25 +98,31 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
  * Returns the reason for an unknown verdict if any answer broke the client contract, since a run with such a client
  * proves nothing.
  */
-function breachDoubts(history: History): readonly string[] {
+function breachDoubts(history: History): readonly Doubt[] {
   const breaches = [...history.columns.error.values()].filter(({ code }) => code === 'contract-breach')
   const [first] = breaches
-  return first === undefined ? [] : [`the client broke its contract ${breaches.length} times: ${first.message}`]
+  return first === undefined
+    ? []
+    : [because('client-broken', `the client broke its contract ${breaches.length} times: ${first.message}`)]
 }
 
-function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly string[] {
+/** If this many faults of a family were tried and none was confirmed, a longer run will not help. */
+const TRIES_ENOUGH = 3
+
+function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly Doubt[] {
   if ((phases?.verified ?? 0) > 0) return []
   const seen = Object.entries(phases ?? {}).map(([phase, count]) => `${count} ${phase}`)
-  return [`the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`]
+  const code = (phases?.planned ?? 0) >= TRIES_ENOUGH ? 'fault-unconfirmed' : 'fault-missing'
+  return [because(code, `the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`)]
 }
 
 /**
  * Returns the reasons why the final phase is incomplete. Every key that was used before it must get at least one ok
  * answer within it.
  */
-function finalPhaseDoubts(history: History): readonly string[] {
+function finalPhaseDoubts(history: History): readonly Doubt[] {
   const start = finalPhaseStart(history)
-  if (start === undefined) return ['the final phase was never reached']
+  if (start === undefined) return [because('no-final-read', 'the final phase was never reached')]
   const { key, keys } = history.columns
   const touched = new Set<number>()
   const answered = new Set<number>()
@@ -123,12 +131,15 @@ function finalPhaseDoubts(history: History): readonly string[] {
     if (invocation < start) touched.add(key[invocation] as number)
     else if (outcome === 'ok') answered.add(key[invocation] as number)
   }
-  if (answered.size === 0) return ['no operation of the final phase succeeded']
+  if (answered.size === 0) return [because('no-final-read', 'no operation of the final phase succeeded')]
   const missing = [...touched].filter((id) => id !== NO_NAME && !answered.has(id)).map((id) => `'${keys[id]}'`)
   if (missing.length === 0) return []
   const some = missing.slice(0, 3).join(', ')
   return [
-    `${missing.length} of ${touched.size} keys were not read in the final phase (${some}${missing.length > 3 ? ', ...' : ''})`,
+    because(
+      'no-final-read',
+      `${missing.length} of ${touched.size} keys were not read in the final phase (${some}${missing.length > 3 ? ', ...' : ''})`,
+    ),
   ]
 }
 

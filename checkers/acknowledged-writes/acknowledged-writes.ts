@@ -7,7 +7,8 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
-import type { CheckResult } from '../../harness/core/verdict.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
+import { type CheckResult, concluded } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
@@ -46,11 +47,13 @@ export const acknowledgedWrites: Checker = {
     }
     const mayHaveLoss =
       figures.lost === 0 && findings(history, sweep, finalPhaseStart(history) ?? Infinity).figures.lost > 0
-    const doubt = mayHaveLoss && { reason: LOSS_UNDECIDED }
-    if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...doubt }
-    if (doubt) return { ...common, verdict: 'unknown', ...doubt }
+    const doubt = mayHaveLoss ? because('loss-undecided', LOSS_UNDECIDED) : undefined
+    if (anomalies.length > 0 || doubt) return { ...common, ...concluded(anomalies, doubt) }
     if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }
     if (due > 0) return { ...common, verdict: 'valid' }
-    return { ...common, verdict: 'unknown', reason: 'nothing was read after a write had been acknowledged' }
+    return {
+      ...common,
+      ...concluded([], because('too-few-operations', 'nothing was read after a write had been acknowledged')),
+    }
   },
 }

@@ -1,5 +1,6 @@
 /** Checks `--max-outage`. A run is invalid if an outage's lower bound exceeds the limit, and valid only if no upper bound does. */
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { findOutages } from '../../harness/core/outages/find-outages.ts'
 import {
@@ -15,24 +16,30 @@ import {
 import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { unknown } from '../../harness/core/verdict.ts'
+import { concluded, undecided } from '../../harness/core/verdict.ts'
 import { hiddenByProbes, restsOnFailingProbes } from './misleading-probes.ts'
 import { recheckOutages } from './recheck.ts'
-import { type Doubt, longestDoubt } from './upper-bounds.ts'
+import { longestDoubt, type Doubt as PossibleOutage } from './upper-bounds.ts'
 
 const NAME = 'availability'
 const MOST_ANOMALIES = 10
 /** If ordeal's own process stalls for this many ns, sessions and connections may expire, so ordeal may have caused the next outage. */
 const HARMFUL_PAUSE_NS = 1e9
-const IN_DOUBT =
-  'an outage exceeded the limit while the servers lacked only a port or a service without clients, and ordeal cannot tell whether they need it. ' +
-  'Cut whole links, or give that service `x-ordeal: { needed: true }` or `false` in the compose file. If it is already running and needed, add it to --port'
-const SILENT_CLIENTS =
-  'clients went unserved for longer than the limit, but they may still have been starting. ' +
-  'Make the client start faster and answer by its deadline, or raise --max-outage'
-const FAILING_PROBES =
-  'only probes went unserved for longer than the limit, and none of their kind ever succeeded, so the client may be unable to send them. ' +
-  'Their errors are in the history, from process 1000000000 on. The client must accept any key and large values, and run in several instances'
+const IN_DOUBT = because(
+  'outage-undecided',
+  'an outage exceeded the limit while the servers lacked only a port or a service without clients, and ordeal cannot tell whether they need it',
+  'Cut whole links, or give that service `x-ordeal: { needed: true }` or `false` in the compose file. If it is already running and needed, add it to --port',
+)
+const SILENT_CLIENTS = because(
+  'outage-undecided',
+  'clients went unserved for longer than the limit, but they may still have been starting',
+  'Make the client start faster and answer by its deadline, or raise --max-outage',
+)
+const FAILING_PROBES = because(
+  'outage-undecided',
+  'only probes went unserved for longer than the limit, and none of their kind ever succeeded, so the client may be unable to send them',
+  'Their errors are in the history, from process 1000000000 on. The client must accept any key and large values, and run in several instances',
+)
 
 const [SERVED, REFUSED] = [{ f: 'write' }, { f: 'write', type: 'fail', afterMs: 600 }] as const
 
@@ -53,7 +60,11 @@ export const availability: Checker = {
   },
   applies: ({ maxOutageMs }) => maxOutageMs !== undefined || 'the run has no --max-outage',
   check(history, { maxOutageMs = Infinity, conditions }) {
-    if (conditions === undefined) return unknown(NAME, 'the run did not record when a connected majority was reachable')
+    if (conditions === undefined)
+      return undecided(
+        NAME,
+        because('missing-evidence', 'the run did not record when a connected majority was reachable'),
+      )
     const { startingUntilNs } = conditions
     const outages = findOutages(history, conditions, startingUntilNs).filter(isOfStore)
     const isLong = (outage: Outage) => isOfStore(outage) && (outage.majorityNs ?? 0) > maxOutageMs * 1e6
@@ -78,28 +89,30 @@ export const availability: Checker = {
     const result = { checker: NAME, anomalies, stats: { limitMs: maxOutageMs, longestMs } }
     if (anomalies.length > 0) return { ...result, verdict: 'invalid' }
     if (long.length > 0)
-      return unknown(
+      return undecided(
         NAME,
-        'an outage exceeded the limit, but a pause of ordeal’s own process may have caused it. Run it again on a less busy machine',
+        because('busy-machine', 'an outage exceeded the limit, but a pause of ordeal’s own process may have caused it'),
       )
-    if (outages.some(isLong)) return unknown(NAME, FAILING_PROBES)
+    if (outages.some(isLong)) return undecided(NAME, FAILING_PROBES)
     const hidden = hiddenByProbes(comparison)
-    if (hidden !== undefined) return unknown(NAME, hiddenText(hidden))
+    if (hidden !== undefined) return undecided(NAME, hiddenOutage(hidden))
     const majorities = conditions.majorities.map(({ timeNs, nodes, possibly }) => ({
       timeNs,
       nodes: possibly ?? nodes,
     }))
     if (findOutages(history, { ...conditions, majorities }, startingUntilNs).some(isLong))
-      return unknown(NAME, IN_DOUBT)
+      return undecided(NAME, IN_DOUBT)
     // A client that starts slowly looks the same as a store that hangs.
-    if (findOutages(history, { ...conditions, majorities }).some(isLong)) return unknown(NAME, SILENT_CLIENTS)
+    if (findOutages(history, { ...conditions, majorities }).some(isLong)) return undecided(NAME, SILENT_CLIENTS)
     const doubt = longestDoubt(history, { ...conditions, majorities })
     if (doubt !== undefined && doubt.countedNs > maxOutageMs * 1e6)
-      return { ...result, verdict: 'unknown', reason: undecidedText(doubt, maxOutageMs, conditions) }
+      return { ...result, ...concluded([], undecidedLimit(doubt, maxOutageMs, conditions)) }
     const hasServed = history.columns.type.some(
       (_, index) => isSuccess(history, index) && serviceAsked(history, index, conditions.rules),
     )
-    return hasServed ? { ...result, verdict: 'valid' } : unknown(NAME, 'no write and no read succeeded')
+    return hasServed
+      ? { ...result, verdict: 'valid' }
+      : undecided(NAME, because('no-success', 'no write and no read succeeded'))
   },
   twin: recheckOutages,
 }
@@ -108,23 +121,26 @@ function isOfStore({ node, isSetUp }: Outage): boolean {
   return node === undefined && !isSetUp
 }
 
-function hiddenText(outage: Outage): string {
-  return (
+function hiddenOutage(outage: Outage): Doubt {
+  return because(
+    'outage-undecided',
     `from ${(outage.fromNs / 1e9).toFixed(1)} s, the workload’s ${requestText(outage, 's')} went unserved for ${boundsText(outage)}, ` +
-    'although probes succeeded. ' +
-    'Its keys or its clients may have been stuck, so look at their errors in the report'
+      'although probes succeeded',
+    'Its keys or its clients may have been stuck, so look at their errors in the report',
   )
 }
 
-function undecidedText(doubt: Doubt, limitMs: number, conditions: Conditions): string {
+function undecidedLimit(doubt: PossibleOutage, limitMs: number, conditions: Conditions): Doubt {
   const length = boundsText({ leastNs: 0, ...(doubt.countedNs < Infinity && { mostNs: doubt.countedNs }) })
-  return (
+  return because(
+    'outage-undecided',
     `the limit of ${formatDurationMs(limitMs)} is undecided: from ${(doubt.fromNs / 1e9).toFixed(1)} s, ${requestText(doubt, 's')} may have been ` +
-    `unavailable for ${length}. ${adviceOn(doubt, conditions)}`
+      `unavailable for ${length}`,
+    adviceOn(doubt, conditions),
   )
 }
 
-function adviceOn(doubt: Doubt, conditions: Conditions): string {
+function adviceOn(doubt: PossibleOutage, conditions: Conditions): string {
   if (conditions.pauses.some((pause) => overlapNs(pause, doubt) > 0))
     return 'Ordeal’s own process stood still meanwhile, so run it again on a less busy machine'
   if (doubt.countedNs === Infinity) return 'The run ended before any of them succeeded again'

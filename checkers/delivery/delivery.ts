@@ -4,11 +4,12 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
 import type { DeliveryRules } from '../../harness/core/own-code.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
@@ -28,15 +29,14 @@ export const delivery: Checker = {
   check(history): CheckResult {
     const final = finalPhaseStart(history) ?? Infinity
     const judged = topicsOf(history).map((topic) => judge(history, topic, final))
-    if (judged.length === 0) return unknown(NAME, 'no message was recorded')
+    if (judged.length === 0) return undecided(NAME, because('test-incomplete', 'no message was recorded'))
     const anomalies = judged.flatMap((each) => each.anomalies)
-    const reason = judged.flatMap(({ doubt }) => doubt ?? []).join('; ')
     const stats: Record<string, number> = {}
     for (const [name, count] of judged.flatMap(({ counts }) => Object.entries(counts)))
       stats[name] = (stats[name] ?? 0) + count
-    const verdict = anomalies.length > 0 ? 'invalid' : reason === '' ? 'valid' : 'unknown'
+    const conclusion = concluded(anomalies, ...judged.map(({ doubt }) => doubt))
     const lost = judged.flatMap((each) => each.lost).map(({ invocation }) => invocation)
-    return { checker: NAME, verdict, anomalies, stats, ...lossTimes(history, lost), ...(reason !== '' && { reason }) }
+    return { checker: NAME, ...conclusion, anomalies, stats, ...lossTimes(history, lost) }
   },
 }
 
@@ -78,7 +78,7 @@ function topicsOf(history: History): readonly Topic[] {
 
 type Judged = {
   readonly anomalies: readonly KnownAnomaly[]
-  readonly doubt: string | undefined
+  readonly doubt: Doubt | undefined
   readonly lost: readonly Sent[]
   readonly counts: Record<string, number>
 }
@@ -113,10 +113,16 @@ function judge(history: History, topic: Topic, final: number): Judged {
   if (!rules.duplicates) report('duplicate-message', repeated, `${got} ${idsOf(repeated)} more than once`)
   report('reordered-message', swapped, `${got} '${swapped[0]?.id}' before '${swapped[1]?.id}', which was sent earlier`)
 
-  let doubt: string | undefined
+  let doubt: Doubt | undefined
   if (due.length === 0)
-    doubt = `no message of '${key}' was acknowledged, so nothing was tested${topic.sendError ? ` (${topic.sendError})` : ''}`
-  else if (late.length > 0) doubt = `${share(late)} not received: ${idsOf(late)}. ${whereabouts(topic, late, stored)}`
+    doubt = because(
+      'no-success',
+      `no message of '${key}' was acknowledged, so nothing was tested${topic.sendError ? ` (${topic.sendError})` : ''}`,
+    )
+  else if (late.length > 0) {
+    const code = late.every(({ id }) => stored.has(id)) ? 'delivery-pending' : 'loss-undecided'
+    doubt = because(code, `${share(late)} not received: ${idsOf(late)}`, whereabouts(topic, late, stored))
+  }
   const counts = { acknowledged: due.length, lost: lost.length, notReceived: late.length, duplicated: repeated.length }
   return { anomalies, doubt, lost, counts: { sent: sent.size, ...counts } }
 }

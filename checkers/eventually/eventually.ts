@@ -6,11 +6,12 @@
  * Apart from sorting, time and memory are linear in the elements of all reads plus inputs × consumers × nodes.
  */
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { type EffectFigures, EVENTUALLY, USUAL_EFFECT_RULES } from '../../harness/core/eventually.ts'
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { EVENTUALLY_ANOMALIES } from './declared.ts'
@@ -35,7 +36,8 @@ export const eventually: Checker = {
 
 function check(history: History, run: RunFacts): CheckResult {
   const effects = effectsHistory(history, run.effects ?? USUAL_EFFECT_RULES)
-  if (typeof effects === 'string') return unknown(EVENTUALLY, `the history cannot be read: ${effects}`)
+  if (typeof effects === 'string')
+    return undecided(EVENTUALLY, because('unreadable-history', `the history cannot be read: ${effects}`))
   const { views, rules } = effects
   const scans = views.map((view) => scan(effects, view))
   const doubt = whyUnsettled(effects, scans, run)
@@ -51,30 +53,33 @@ function check(history: History, run: RunFacts): CheckResult {
   ]
   const anomalies = firstFew(found).map((finding) => anomalyOf(effects, finding))
   const reason = reasonOf(effects, stats, doubt) ?? whyRevived(effects, scans, run.ownFamilies)
-  const verdict = anomalies.length > 0 ? 'invalid' : reason === undefined ? 'valid' : 'unknown'
   const lostInputs = [...lostNumbers].flatMap((number) => effects.inputs.get(number)?.invocation ?? [])
   return {
     checker: EVENTUALLY,
-    verdict,
+    ...concluded(anomalies, reason),
     anomalies,
     stats,
     ...lossTimes(history, lostInputs),
-    ...(reason && { reason }),
   }
 }
 
-function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string | undefined): string | undefined {
+function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string | undefined): Doubt | undefined {
   const { rules, inputs, final } = effects
   const { accepted, outstanding } = figures
   // Requests of the final phase are sent after all faults have healed, so a run in which only those succeeded tested nothing.
   if (![...inputs.values()].some(({ outcome, invocation }) => outcome === 'ok' && invocation < final))
-    return 'no input was accepted before the final phase'
+    return because('no-success', 'no input was accepted before the final phase')
   if (outstanding === 0 || rules.each === 'at-most-once')
-    return doubt && `more effects may still come, because ${doubt}`
+    return doubt === undefined
+      ? undefined
+      : because('delivery-pending', `more effects may still come, because ${doubt}`)
   const why = doubt ?? 'no read began after the time limit'
   const advice = rules.withinMs === undefined ? ' (--set within=TIME sets a limit)' : ''
   const missing = `${outstanding} of ${accepted} accepted inputs may be lost or only late`
-  return why.startsWith(STUCK) ? `${why}${advice}, so ${missing}` : `${missing}, because ${why}${advice}`
+  return because(
+    'delivery-pending',
+    why.startsWith(STUCK) ? `${why}${advice}, so ${missing}` : `${missing}, because ${why}${advice}`,
+  )
 }
 
 function figuresOf(

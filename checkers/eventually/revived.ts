@@ -2,6 +2,8 @@
  * Finds a consumer that stood still until a kill restarted something. All its effects arrive in the end, but without that kill
  * they might never have. It may also have been slow, so this is a reason for an unknown verdict, and no violation.
  */
+
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { type OwnFamilies, takesStep } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
@@ -18,7 +20,7 @@ export function whyRevived(
   effects: EffectsHistory,
   scans: readonly Scan[],
   own: OwnFamilies | undefined,
-): string | undefined {
+): Doubt | undefined {
   const { history, rules } = effects
   const faults = faultsOf(history)
   const kills = faults.filter(
@@ -39,10 +41,11 @@ export function whyRevived(
       const stuckNs = withoutFaultsNs(faults, fromNs, toNs)
       // A consumer that needs as long after the kill as it had before is only slow, such as one that waits for a rebalance.
       if (stuckNs < limitNs || withoutFaultsNs(faults, kill.fromNs, resumedNs) >= stuckNs) continue
-      return (
+      return because(
+        'delivery-pending',
         `a consumer seems to have been stuck until the ${kill.family} of ${listed(kill.nodes)} at ${seconds(kill.fromNs)}: inputs were ` +
-        `waiting from ${seconds(fromNs)} to ${seconds(toNs)}, for ${seconds(stuckNs)} without any fault, but reads` +
-        `${placeText(effects, view)} showed no new effect (if it may take that long, raise --set within=TIME)`
+          `waiting from ${seconds(fromNs)} to ${seconds(toNs)}, for ${seconds(stuckNs)} without any fault, but reads` +
+          `${placeText(effects, view)} showed no new effect (if it may take that long, raise --set within=TIME)`,
       )
     }
   }

@@ -1,5 +1,6 @@
 /** Gives the operations of a file to one of ordeal's checkers, as if a run had recorded them. */
 import type { Budget, Checker } from '../../harness/contracts/checker.ts'
+import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import { History } from '../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -24,7 +25,7 @@ export type Reworded = {
 export type Checked = {
   readonly anomalies: readonly FileAnomaly[]
   /** The reason why the checker has no verdict. */
-  readonly doubt: string | undefined
+  readonly doubt: Doubt | undefined
   /** Adds the checker's totals to the verdict that the file gets in the end. */
   withTotals(judged: FileVerdict): FileVerdict
 }
@@ -57,7 +58,7 @@ export function checkedBy(
       sentence: values.restore(sentence),
       ...witnessOf([...new Set(ops.map(operationAt))]),
     })),
-    doubt: result.reason,
+    doubt: result.doubts?.[0],
     withTotals: (judged) => {
       const results = [{ ...result, anomalies: judged.anomalies.map((each) => ({ ...each, ops: [] })) }]
       return { ...judged, totals: totalsOf({ results, verdict: judged.verdict, counts: { byFunction: {} } }) }

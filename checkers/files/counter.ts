@@ -2,6 +2,8 @@
  * Judges Maelstrom's g-counter and pn-counter, which are only eventually consistent. As in Maelstrom, each final read
  * must be the sum of the acknowledged adds and of any subset of those with unknown outcome.
  */
+
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import {
   type FileAnomaly,
   type FileOperation,
@@ -24,15 +26,15 @@ export const COUNTER_FILES: FileWorkload = {
   functions: ['add', 'read', 'final-read'],
   judge(operations, budget) {
     const anomalies: FileAnomaly[] = []
-    let doubt: string | undefined
+    let doubt: Doubt | undefined
     for (const counter of Map.groupBy(operations, ({ key }) => key).values()) {
       const adds = counter.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail')
       const reads = counter.filter(isFinalRead)
-      if (reads.length === 0) doubt = 'no final read was answered'
-      else if (!adds.some(({ outcome }) => outcome === 'ok')) doubt = 'no add was acknowledged'
+      if (reads.length === 0) doubt = because('no-final-read', 'no final read was answered')
+      else if (!adds.some(({ outcome }) => outcome === 'ok')) doubt = because('no-success', 'no add was acknowledged')
       for (const read of reads) {
         const found = wrongSum(adds, read, budget.steps / reads.length)
-        if (typeof found === 'string') doubt = found
+        if (typeof found === 'string') doubt = because('search-limit', found)
         else anomalies.push(...found)
       }
     }

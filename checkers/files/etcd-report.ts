@@ -4,7 +4,8 @@
  */
 import { checkOperations, JsonReader, MalformedHistory, type Operation, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
-import { noWriteReason } from '../no-writes.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
+import { noWriteDoubt } from '../no-writes.ts'
 import { ETCD, type EtcdRequest, type EtcdResponse, NOT_READ, type Step, type StepResult } from './etcd-model.ts'
 import { etcdAnswering, revisionGoingBack, withUnreadValuesAlike } from './etcd-revisions.ts'
 import { type CountedVerdict, RAN_OUT, verdictOf } from './workload.ts'
@@ -40,13 +41,16 @@ export function judgeEtcdReport(files: readonly ReportFile[], isWhole: boolean, 
   const notes = [
     `Not judged: watches, and ${all.length - operations.length} reads of old revisions, compactions and defragmentations.`,
   ]
-  const without = (reason: string | undefined) => ({ ...verdictOf([], reason, notes), counts })
-  if (answered === 0) return without('no operation was answered')
+  const without = (doubt: Doubt | undefined) => ({ ...verdictOf([], doubt, notes), counts })
+  if (answered === 0) return without(because('no-success', 'no operation was answered'))
   const writes = operations.filter(({ input, output }) => ETCD.isReadOnly?.(input, output) !== true).length
   if (operations.some(({ output }) => (output?.revision ?? 0) > writes + 1)) {
     if (!isWhole)
       return without(
-        "the revisions show writes that were not given; give the report's folder, with the files of all clients",
+        because(
+          'missing-evidence',
+          "the revisions show writes that were not given; give the report's folder, with the files of all clients",
+        ),
       )
     notes.push(
       "There are more revisions than writes. A client's file may be missing, or the store was not empty at first.",
@@ -68,10 +72,10 @@ export function judgeEtcdReport(files: readonly ReportFile[], isWhole: boolean, 
     )
   const outcome = checkOperations(etcdAnswering(operations), withUnreadValuesAlike(operations), budget)
   if (outcome.type === 'undecided')
-    return without(`the search reached its limit; ${RAN_OUT[outcome.budget]} gives it more`)
+    return without(because('search-limit', `the search reached its limit; ${RAN_OUT[outcome.budget]} gives it more`))
   if (outcome.type === 'linearizable') {
     const hasChanged = operations.some(({ output }) => (output?.revision ?? 0) > ETCD.init.revision)
-    return without(hasChanged ? undefined : noWriteReason(counts))
+    return without(hasChanged ? undefined : noWriteDoubt(counts))
   }
   const shown = [...outcome.deepest.slice(-SHOWN), outcome.failed].map((index) => operations[index] as Recorded)
   const sentence = `no order explains the answer in ${shown.at(-1)?.place}`

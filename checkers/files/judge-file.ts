@@ -1,6 +1,8 @@
 /** Checks a history file with a workload's own checker, such as that of queues or Kafka, and not for linearizability. */
 import { MalformedHistory, type PairedOperation, type PairedOperations, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
+import { concluded } from '../../harness/core/verdict.ts'
 import { KAFKA_FILES } from './kafka.ts'
 import type { FileOperation, FileVerdict, FileWorkload } from './workload.ts'
 
@@ -17,9 +19,11 @@ export function judgeFile(workload: FileWorkload, paired: PairedOperations, budg
   if (paired.lacksRealTime !== true || judged.verdict === 'invalid') return judged
   return {
     ...judged,
-    verdict: 'unknown',
     totals: undefined,
-    reason: 'the file does not say when each operation began, so a loss could not be seen',
+    ...concluded(
+      [],
+      because('missing-evidence', 'the file does not say when each operation began, so a loss could not be seen'),
+    ),
   }
 }
 

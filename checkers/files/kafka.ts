@@ -1,5 +1,6 @@
 /** Reads the histories of Jepsen's and Maelstrom's kafka workloads as operations of the checker log (log/steps.ts). */
 import type { Value } from 'porcupine-ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import { severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Totals } from '../../harness/core/results/totals.ts'
 import { totalDamage } from '../log/damage.ts'
@@ -60,12 +61,14 @@ function judge(given: readonly FileOperation[]): FileVerdict {
       ...witnessOf([...new Set(invocations)].sort((a, b) => a - b).map((nth) => asEnded(inFile[nth] as FileOperation))),
     }))
   const disputed = findings.find((finding) => !rechecked.has(placeOf(finding)))
-  const dispute = disputed && `the checker found ${disputed.name}, but the recheck does not; please report this`
+  const dispute =
+    disputed &&
+    because('checker-failed', `the checker found ${disputed.name}, but the recheck does not; please report this`)
   const unanswered = given.filter(({ recorded }) => lacksPollAnswer(recorded)).length
   const notes = [
     ...(unanswered === 0 ? [] : [`Polls that are ok, but whose answers the file lacks: ${unanswered}. ${GIVE_FOLDER}`]),
     ...notesOn(new Set(operations.map(({ f }) => f)), figures),
-    ...(dispute && anomalies.length > 0 ? [`Left out: ${dispute}.`] : []),
+    ...(dispute && anomalies.length > 0 ? [`Left out: ${dispute.sentence}.`] : []),
   ]
   return { ...verdictOf(anomalies, dispute ?? doubt, notes), totals: dispute ? undefined : totalsIn(judged) }
 }

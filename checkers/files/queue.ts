@@ -1,5 +1,6 @@
 /** Judges Jepsen's queue histories (`enqueue`, `dequeue`, `drain`) with the checker total-queue. */
 import type { Value } from 'porcupine-ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import { totalQueue } from '../total-queue/total-queue.ts'
 import { checkedBy, type Reworded } from './as-history.ts'
 import { type FileOperation, type FileWorkload, failureNote, Numbering, notUnderstood, verdictOf } from './workload.ts'
@@ -52,7 +53,10 @@ function reworded(queue: readonly FileOperation[], values: Numbering) {
     ],
     isCountable: !areTooFew && !isRepeated,
     doubt: isRepeated
-      ? 'a value was enqueued more than once, and this checker cannot count its copies; --model unordered-queue does'
+      ? because(
+          'unreadable-history',
+          'a value was enqueued more than once, and this checker cannot count its copies; --model unordered-queue does',
+        )
       : undefined,
     notes: [
       ...(areTooFew

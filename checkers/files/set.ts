@@ -3,6 +3,7 @@
  * may lag behind. A final read may not, since the nodes have had their time to agree.
  */
 import type { Value } from 'porcupine-ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import { setFull } from '../set-full/set-full.ts'
 import { ADD, READ } from '../set-full/set-history.ts'
 import { checkedBy, type Reworded } from './as-history.ts'
@@ -43,7 +44,9 @@ export const SET_FILES: FileWorkload = {
       [...anomalies, ...lagging.slice(0, REPORTED_MAX)],
       // After a stale read, the checker set-full no longer reports elements that were never read, so look for those here.
       checked.doubt ??
-        (sets.some(hasUnreadElements) ? 'some acknowledged elements were never read after they were added' : undefined),
+        (sets.some(hasUnreadElements)
+          ? because('no-final-read', 'some acknowledged elements were never read after they were added')
+          : undefined),
       [
         ...(has('duplicate-element') ? ['Some releases of Jepsen and Maelstrom overlook duplicates.'] : []),
         ...(has('aborted-read') ? [failureNote('add')] : []),

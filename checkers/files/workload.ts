@@ -4,9 +4,10 @@
  */
 import { MalformedHistory, type PairedOperation, type PairedOperations, type Value } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
+import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { OpCounts } from '../../harness/core/results/record.ts'
 import type { Totals } from '../../harness/core/results/totals.ts'
-import type { Verdict } from '../../harness/core/verdict.ts'
+import { concluded, type Verdict } from '../../harness/core/verdict.ts'
 
 /** An operation of a file, with its key taken out of its values. `call` and `end` order it among the others. */
 export type FileOperation = {
@@ -34,6 +35,7 @@ export type FileAnomaly = {
 export type FileVerdict = {
   readonly verdict: Verdict
   readonly reason?: string
+  readonly doubts?: readonly Doubt[]
   readonly anomalies: readonly FileAnomaly[]
   readonly notes: readonly string[]
   readonly totals?: Totals | undefined
@@ -61,13 +63,11 @@ export type FileWorkload = {
 
 export function verdictOf(
   anomalies: readonly FileAnomaly[],
-  doubt: string | undefined,
+  doubt: Doubt | undefined,
   notes: readonly string[] = [],
 ): FileVerdict {
   if (anomalies.length > 0) return { verdict: 'invalid', anomalies, notes }
-  return doubt === undefined
-    ? { verdict: 'valid', anomalies, notes }
-    : { verdict: 'unknown', reason: doubt, anomalies, notes }
+  return { ...concluded([], doubt), anomalies, notes }
 }
 
 /** Jepsen's set and queue checkers accept the values of failed operations, so their users may never have noticed a wrong `:fail`. */

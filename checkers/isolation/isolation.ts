@@ -5,10 +5,11 @@
 
 import { type Anomaly as Found, MalformedHistory, type Transaction } from 'isolation-ts'
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History, Operation } from '../../harness/core/history/history.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
 import { guaranteeNamed, isolationName } from '../../harness/core/isolation.ts'
-import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
+import { type Anomaly, type CheckResult, concluded } from '../../harness/core/verdict.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { ANOMALIES, anomalyName } from './anomalies.ts'
 import { hiddenInTransactions } from './hidden-anomalies.ts'
@@ -47,7 +48,8 @@ export const isolation: Checker = {
         ...(outcome.verdict === 'valid' ? { allowed: found } : { anomalies: found }),
       }
     } catch (error) {
-      if (error instanceof MalformedHistory) return { ...common, verdict: 'unknown', reason: error.message }
+      if (error instanceof MalformedHistory)
+        return { ...common, ...concluded([], because('unreadable-history', error.message)) }
       throw error
     }
   },

@@ -9,25 +9,27 @@ import {
   type Undecided,
 } from 'isolation-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
+import { because, type Doubt, doubting } from '../../harness/core/doubts/doubt.ts'
 import { guaranteeNamed, ISOLATION_NAMES, type IsolationName } from '../../harness/core/isolation.ts'
-import type { Verdict } from '../../harness/core/verdict.ts'
-import { noWriteReason } from '../no-writes.ts'
+import { concluded, type Verdict } from '../../harness/core/verdict.ts'
+import { noWriteDoubt } from '../no-writes.ts'
 import { outcomeCounts, showsChange } from './outcomes.ts'
 import { type Hooks, Stages } from './stages.ts'
 
 /** If a weaker level's anomaly has more transactions than this, a shorter anomaly of the requested level is reported instead. */
 const SHORT_PROOF_MAX = 12
 
-const UNDECIDED: { readonly [reason in Undecided['reason']]: string } = {
-  'no-reads': 'no committed transaction read anything',
-  steps: 'the search ran out of steps; --steps gives it more',
-  bytes: 'the search ran out of memory; --memory gives it more',
-  aborted: 'the search ran out of time; `ordeal check --time-limit` gives it more',
+const UNDECIDED: { readonly [reason in Undecided['reason']]: Doubt } = {
+  'no-reads': because('too-few-operations', 'no committed transaction read anything'),
+  steps: because('search-limit', 'the search ran out of steps; --steps gives it more'),
+  bytes: because('search-limit', 'the search ran out of memory; --memory gives it more'),
+  aborted: because('search-limit', 'the search ran out of time; `ordeal check --time-limit` gives it more'),
 }
 
 export type Judgement = {
   readonly verdict: Verdict
   readonly reason?: string
+  readonly doubts?: readonly Doubt[]
   /**
    * If invalid, an anomaly of the weakest violated isolation level, unless it has too many transactions. If valid, examples of
    * anomalies that the requested level allows: one for each of the weakest levels that the history violates.
@@ -50,14 +52,14 @@ export function judgeTransactions(
   const outcome = stages.decide(asked)
   if (outcome.verdict === 'kept' && !showsChange(history, initial)) {
     hooks?.onVerdict?.('unknown')
-    const reason = noWriteReason(outcomeCounts(history))
-    return { verdict: 'unknown', reason, anomalies: [], strongestKept: [], undecided: [] }
+    const doubt = noWriteDoubt(outcomeCounts(history))
+    return { ...concluded([], doubt), anomalies: [], strongestKept: [], undecided: [] }
   }
   const verdict = ({ kept: 'valid', violated: 'invalid', undecided: 'unknown' } as const)[outcome.verdict]
   hooks?.onVerdict?.(verdict)
   if (outcome.verdict === 'undecided') {
     const known = outcome.reason === 'no-reads' ? { strongestKept: [], undecided: [] } : stages.levelNames()
-    return { verdict, reason: UNDECIDED[outcome.reason], anomalies: [], ...known }
+    return { verdict, ...doubting(UNDECIDED[outcome.reason]), anomalies: [], ...known }
   }
   stages.decideOthers(outcome.steps)
   const { weakestViolated } = checker.levels()
@@ -78,7 +80,7 @@ export function surveyTransactions(history: History, budget: Budget, initial: In
   const stages = new Stages(new IsolationChecker(history, initial), budget, hooks)
   const { checker } = stages
   hooks.onVerdict?.('unknown')
-  const [reason] = stages.decideAll().flatMap((each) => (each.verdict === 'undecided' ? UNDECIDED[each.reason] : []))
+  const [doubt] = stages.decideAll().flatMap((each) => (each.verdict === 'undecided' ? UNDECIDED[each.reason] : []))
   const { strongestKept } = stages.levelNames()
   const withVerdict = (wanted: ReturnType<IsolationChecker['known']>) =>
     ISOLATION_NAMES.filter((name) => {
@@ -89,7 +91,7 @@ export function surveyTransactions(history: History, budget: Budget, initial: In
     })
   return {
     verdict: 'unknown',
-    ...(reason === undefined ? {} : { reason }),
+    ...doubting(doubt),
     anomalies: stages.examples(checker.levels().weakestViolated),
     strongestKept,
     kept: withVerdict('kept'),

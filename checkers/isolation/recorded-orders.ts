@@ -1,7 +1,9 @@
 /** Judges a file that does not record the real-time order or the sessions that the requested level needs. */
 import { type Guarantee, type History, type Initial, implies } from 'isolation-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import { guaranteeNamed, isolationName } from '../../harness/core/isolation.ts'
+import { concluded } from '../../harness/core/verdict.ts'
 import { type Judgement, judgeTransactions } from './judge.ts'
 import type { Hooks } from './stages.ts'
 
@@ -46,5 +48,5 @@ export function judgeRecorded(file: RecordedFile, asked: Guarantee, budget: Budg
     ? 'real-time order, but the file does not show when each transaction began'
     : 'sessions, but the file names no processes'
   const reason = `${isolationName(asked)} needs ${missing}. It keeps ${isolationName(recorded)}`
-  return { ...judgement, verdict: 'unknown', reason, anomalies: [] }
+  return { ...judgement, ...concluded([], because('missing-evidence', reason)), anomalies: [] }
 }

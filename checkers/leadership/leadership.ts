@@ -4,11 +4,12 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, doubting } from '../../harness/core/doubts/doubt.ts'
 import { type Claim, type Commit, type LeadershipFigures, USUAL_ELECTION } from '../../harness/core/election.ts'
 import { promisedName } from '../../harness/core/faults/conduct.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type Answer, answersOf, tenuresOf } from '../../harness/core/tenures.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { doubtAtEnd, missedBound } from './after-heal.ts'
 import { leaseEndedEarly, overlap, tokenWentBack, twoLeaders } from './claims.ts'
 import { deposedLeaderCommits, twoValuesChosen } from './commits.ts'
@@ -27,7 +28,9 @@ export const leadership: Checker = {
   anomalies: LEADERSHIP_ANOMALIES,
   applies: ({ schema }) => 'leads' in schema || 'the workload does not ask who leads',
   check: (history, run, { steps }) =>
-    history.length > steps ? unknown(NAME, `${history.length} ops are more than ${steps} steps`) : check(history, run),
+    history.length > steps
+      ? undecided(NAME, because('search-limit', `${history.length} ops are more than ${steps} steps`))
+      : check(history, run),
   twin: recheck,
 }
 
@@ -72,14 +75,15 @@ function check(history: History, run: RunFacts): CheckResult {
   const result = { checker: NAME, anomalies, ...(allowed.length > 0 && { allowed }), stats }
   const doubt = late?.sentence ?? (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined)
   const isOpen = doubt !== undefined && !(isBoundExact && late)
-  if (anomalies.length > 0) return { ...result, verdict: 'invalid', ...(isOpen && { reason: doubt }) }
-  if (tenures.length === 0) return { ...result, verdict: 'unknown', reason: 'no node ever answered that it leads' }
+  if (anomalies.length > 0)
+    return { ...result, verdict: 'invalid', ...(isOpen && doubting(because('no-working-leader', doubt))) }
   const reason =
+    (tenures.length === 0 ? 'no node ever answered that it leads' : undefined) ??
     doubt ??
     (hasUniqueTokens ? lowTokenRemains(claims, tokenName) : undefined) ??
     allRefused(history, 'act', writes) ??
     allRefused(history, 'commit', commits)
-  return reason === undefined ? { ...result, verdict: 'valid' } : { ...result, verdict: 'unknown', reason }
+  return { ...result, ...concluded([], reason === undefined ? undefined : because('no-working-leader', reason)) }
 }
 
 function accepted<Value>(history: History, f: string): readonly Answer<Value>[] {

@@ -4,10 +4,11 @@
  * can cause a false alarm. The check is O(ops).
  */
 import type { Checker, RecheckFinding, SampleOperation } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
 import { type Answer, answersOf } from '../../harness/core/tenures.ts'
-import { type Anomaly, type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type Anomaly, type CheckResult, undecided } from '../../harness/core/verdict.ts'
 import { at, finding, firstClockFault } from '../leadership/finding.ts'
 
 const NAME = 'lease-expiry'
@@ -32,9 +33,10 @@ export const leaseExpiry: Checker = {
   },
   applies: ({ schema }) => 'keep-alive' in schema || 'the workload has no leases',
   check(history, run, { steps }): CheckResult {
-    if (history.length > steps) return unknown(NAME, `${history.length} ops are more than ${steps} steps`)
+    if (history.length > steps)
+      return undecided(NAME, because('search-limit', `${history.length} ops are more than ${steps} steps`))
     const expiries = expiriesOf(history)
-    if (expiries.length === 0) return unknown(NAME, 'no key was seen to expire')
+    if (expiries.length === 0) return undecided(NAME, because('too-few-operations', 'no key was seen to expire'))
     const early = expiries.filter(({ marginNs }) => marginNs < 0)
     const marginNs = expiries.reduce((least, each) => Math.min(least, each.marginNs), Number.POSITIVE_INFINITY)
     const stats = { expired: expiries.length, early: early.length, smallestMarginMs: Math.floor(marginNs / 1e6) }

@@ -4,10 +4,11 @@
  */
 
 import type { Checker, SampleOperation } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { isProbe } from '../../harness/core/probes.ts'
-import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
+import { type Anomaly, concluded, undecided } from '../../harness/core/verdict.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { lostElement } from './anomalies/lost-element.ts'
@@ -43,26 +44,31 @@ export const durableWrites: Checker = {
     const { model = '', isNotRecovered } = run
     const historyModel = { ...modelNamed(model), ...(model === 'list-append' && { translate: asPlainList }) }
     const split = splitHistory(history, historyModel, new Set())
-    if (split.type === 'problem') return unknown(NAME, `the model ${model} cannot read ${split.problem}`)
+    if (split.type === 'problem')
+      return undecided(NAME, because('unreadable-history', `the model ${model} cannot read ${split.problem}`))
     // Nobody reads the keys that only probes wrote.
     const isOfProbe = (call: number) => isProbe(history.columns.process[call] as number)
     const written = split.keys.filter(({ operations }) =>
       operations.some(({ input, call, return: end }) => input.f !== 'read' && end !== undefined && !isOfProbe(call)),
     )
-    if (written.length === 0) return unknown(NAME, 'no write was acknowledged')
+    if (written.length === 0) return undecided(NAME, because('no-success', 'no write was acknowledged'))
     const lost = written.flatMap((keyHistory) => lossOf(history, historyModel, keyHistory) ?? [])
     if (lost[0] !== undefined && isNotRecovered)
-      return unknown(
+      return undecided(
         NAME,
-        `a write is missing, but a node that did not recover may still have it (${lost[0].sentence})`,
+        because(
+          'loss-undecided',
+          `a write is missing, but a node that did not recover may still have it (${lost[0].sentence})`,
+        ),
       )
-    if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity) return unknown(NAME, LOSS_UNDECIDED)
+    if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity)
+      return undecided(NAME, because('loss-undecided', LOSS_UNDECIDED))
     const stats = { keys: written.length, keysWithLoss: lost.length }
     const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats }
     if (lost.length > 0) return { ...common, verdict: 'invalid' }
     const final = finalPhaseStart(history) ?? Infinity
     const reason = written.map((keyHistory) => doubtOf(historyModel, keyHistory, final)).find(Boolean)
-    return reason === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason }
+    return { ...common, ...concluded([], reason) }
   },
 }
 
@@ -78,12 +84,14 @@ function lossOf(history: History, historyModel: HistoryModel, keyHistory: KeyHis
   return found && anomalyOf(history, keyHistory, found)
 }
 
-function doubtOf(historyModel: HistoryModel, { key, operations }: KeyHistory, final: number): string | undefined {
+function doubtOf(historyModel: HistoryModel, { key, operations }: KeyHistory, final: number): Doubt | undefined {
   const name = key ?? 'the object'
   const reads = operations.filter(({ input, call, return: end }) => input.f === 'read' && call > final && end)
-  if (reads.length === 0) return `no final read of ${name} succeeded`
+  if (reads.length === 0) return because('no-final-read', `no final read of ${name} succeeded`)
   if (!isOfRegister(historyModel)) return undefined
   const values: unknown[] = operations.map(({ input, output }) => historyModel.effect(input, output).writes?.value)
   const odd = reads.find(({ output }) => output !== null && !values.includes(output))
-  return odd && `a final read of ${name} got ${odd.output}, which no write can have stored`
+  return (
+    odd && because('unreadable-history', `a final read of ${name} got ${odd.output}, which no write can have stored`)
+  )
 }

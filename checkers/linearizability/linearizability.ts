@@ -11,12 +11,13 @@ import {
   type HiddenAnomalies,
   type RunFacts,
 } from '../../harness/contracts/checker.ts'
+import { because, type Doubt, doubting } from '../../harness/core/doubts/doubt.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import { nearestName } from '../../harness/core/nearest.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, undecided } from '../../harness/core/verdict.ts'
 import { lossAcrossKeys } from '../acknowledged-writes/across-keys.ts'
 import { conclusiveReadsFrom, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { subject } from './anomalies/sentences.ts'
@@ -49,11 +50,12 @@ export const linearizability: Checker = {
   findHidden,
   check(history, run, budget) {
     const historyModel = findModel(run.model)
-    if (historyModel === undefined) return unknown(NAME, unknownModel(run))
+    if (historyModel === undefined) return undecided(NAME, because('unreadable-history', unknownModel(run)))
     let final: number | undefined
     const finalReads = () => (final ??= conclusiveReadsFrom(history, run))
     const searched = search(history, run, historyModel, budget, (all) => worthReporting(all, historyModel, finalReads))
-    if (typeof searched === 'string') return unknown(NAME, `the model ${historyModel.name} cannot read ${searched}`)
+    if (typeof searched === 'string')
+      return undecided(NAME, because('unreadable-history', `the model ${historyModel.name} cannot read ${searched}`))
     return conclude(history, historyModel, searched, budget, finalReads)
   },
 }
@@ -63,7 +65,7 @@ type Undecided = { readonly key: string | undefined; readonly operations: number
 
 type Searched = {
   readonly counts: Record<'keys' | 'operations' | 'steps' | 'violatedKeys' | 'operationsLeftOut', number>
-  readonly undecided: Undecided[]
+  readonly openKeys: Undecided[]
   violations: readonly Violated[]
   isAnswered: boolean
 }
@@ -77,7 +79,7 @@ function search(
   keep: (violations: readonly Violated[]) => readonly Violated[],
 ): Searched | string {
   const counts = { keys: 0, operations: 0, steps: 0, violatedKeys: 0, operationsLeftOut: 0 }
-  const found: Searched = { counts, undecided: [], violations: [], isAnswered: false }
+  const found: Searched = { counts, openKeys: [], violations: [], isAnswered: false }
   for (const part of partsOf(history)) {
     const split = splitHistory(part, historyModel, outsideModelOf(run))
     if (split.type === 'problem') return split.problem
@@ -95,7 +97,7 @@ function search(
     found.isAnswered ||= keys.some(({ operations }) => operations.some((each) => each.return !== undefined))
     for (const { keyHistory, outcome } of outcomes)
       if (outcome.type === 'undecided')
-        found.undecided.push({ key: keyHistory.key, operations: keyHistory.operations.length, limit: outcome.budget })
+        found.openKeys.push({ key: keyHistory.key, operations: keyHistory.operations.length, limit: outcome.budget })
   }
   return found
 }
@@ -147,12 +149,12 @@ function findHidden(history: History, run: RunFacts): HiddenAnomalies {
 function conclude(
   history: History,
   historyModel: HistoryModel,
-  { counts: { operationsLeftOut, ...counts }, violations, undecided, isAnswered }: Searched,
+  { counts: { operationsLeftOut, ...counts }, violations, openKeys, isAnswered }: Searched,
   budget: Budget,
   finalReads: () => number,
 ): CheckResult {
   const leftOut = operationsLeftOut > 0 && { operationsLeftOut }
-  const stats = { model: historyModel.name, ...counts, undecidedKeys: undecided.length, ...leftOut }
+  const stats = { model: historyModel.name, ...counts, undecidedKeys: openKeys.length, ...leftOut }
   if (violations.length > 0) {
     const witnessBudget = { steps: Math.min(budget.steps, WITNESS_STEPS), bytes: budget.bytes }
     const anomalyOf = ({ keyHistory, violation }: Violated) =>
@@ -160,13 +162,15 @@ function conclude(
     const anomalies = violations.slice(0, ANOMALIES_MAX).map(anomalyOf)
     const isLoss = ({ name }: KnownAnomaly) => name === 'lost-write'
     if (!anomalies.some(isLoss)) anomalies.push(...violations.slice(ANOMALIES_MAX).map(anomalyOf).filter(isLoss))
-    const doubt = undecided.length > 0 && { reason: undecidedReason(undecided, budget) }
+    const doubt = openKeys.length > 0 && doubting(limitReached(openKeys, budget))
     return { checker: NAME, verdict: 'invalid', anomalies, stats, ...doubt }
   }
-  if (undecided.length > 0) return { ...unknown(NAME, undecidedReason(undecided, budget)), stats }
-  if (counts.operations === 0) return { ...unknown(NAME, 'there is no operation to judge'), stats }
+  if (openKeys.length > 0) return { ...undecided(NAME, limitReached(openKeys, budget)), stats }
+  if (counts.operations === 0)
+    return { ...undecided(NAME, because('too-few-operations', 'there is no operation to judge')), stats }
   // The verdict is unknown if no operation was answered, because such a history is trivially linearizable.
-  if (!isAnswered) return { ...unknown(NAME, 'no operation was answered ok: nothing was observed'), stats }
+  if (!isAnswered)
+    return { ...undecided(NAME, because('no-success', 'no operation was answered ok: nothing was observed')), stats }
   return { checker: NAME, verdict: 'valid', anomalies: [], stats }
 }
 
@@ -210,16 +214,24 @@ function failedReturn({ keyHistory, violation }: Violated): number {
   return keyHistory.operations[violation.failed]?.return ?? Number.POSITIVE_INFINITY
 }
 
-function undecidedReason(undecided: readonly Undecided[], budget: Budget): string {
-  const late = undecided.find(({ limit }) => limit === 'aborted')
-  if (late !== undefined) return `${subject(late.key)} is undecided: the time limit was reached; --time-limit raises it`
-  const spent = undecided.slice(0, 3).map(({ key, operations, limit }) => {
+function limitReached(openKeys: readonly Undecided[], budget: Budget): Doubt {
+  const late = openKeys.find(({ limit }) => limit === 'aborted')
+  if (late !== undefined)
+    return because(
+      'search-limit',
+      `${subject(late.key)} is undecided: the time limit was reached; --time-limit raises it`,
+    )
+  const spent = openKeys.slice(0, 3).map(({ key, operations, limit }) => {
     const within = limit === 'bytes' ? `${budget.bytes} bytes` : 'its steps'
     return `${subject(key)} (${operations} operations) is undecided within ${within}`
   })
-  const options = new Set(undecided.map(({ limit }) => (limit === 'bytes' ? '--memory' : '--steps')))
-  const more = undecided.length > 3 ? `, and ${undecided.length - 3} more` : ''
-  return `${spent.join(', ')}${more}; ${budget.steps} steps were to be shared by all keys. Raise ${[...options].join(' and ')}`
+  const options = new Set(openKeys.map(({ limit }) => (limit === 'bytes' ? '--memory' : '--steps')))
+  const more = openKeys.length > 3 ? `, and ${openKeys.length - 3} more` : ''
+  return because(
+    'search-limit',
+    `${spent.join(', ')}${more}; ${budget.steps} steps were to be shared by all keys`,
+    `Raise ${[...options].join(' and ')}`,
+  )
 }
 
 function unknownModel({ model = '' }: RunFacts): string {

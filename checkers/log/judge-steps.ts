@@ -1,4 +1,6 @@
 /** Applies every rule to transactions and consumer-group operations, whether they come from ordeal's own history or from another tool's file. */
+
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { Clients } from './clients.ts'
 import { duplicates, inconsistentOffsets, missedRecords, reachedSince, unsentReads } from './contents.ts'
 import { damageOf } from './damage.ts'
@@ -18,7 +20,7 @@ export type JudgedSteps = {
   readonly logs: readonly JudgedLog[]
   readonly figures: Figures
   /** The reason why the operations cannot be called valid, even if they have no anomaly. */
-  readonly doubt: string | undefined
+  readonly doubt: Doubt | undefined
 }
 
 /** Checks the operations. An acknowledged record counts as unread unless a poll begun at or after `finalPhase` got past its offset. */
@@ -132,11 +134,18 @@ function unreadIn(table: LogTable, since: number): number {
 function doubtOf(
   ambiguous: StepLog | undefined,
   { acknowledged, unread, undecidedInputs }: Figures,
-): string | undefined {
+): Doubt | undefined {
   if (ambiguous !== undefined)
-    return `a value was sent to log '${ambiguous.name}' more than once, so its records cannot be told apart`
-  if (acknowledged === 0) return 'no record was acknowledged'
-  if (unread !== 0) return `${unread} acknowledged records were never reached by the final polls`
+    return because(
+      'unreadable-history',
+      `a value was sent to log '${ambiguous.name}' more than once, so its records cannot be told apart`,
+    )
+  if (acknowledged === 0) return because('no-success', 'no record was acknowledged')
+  if (unread !== 0)
+    return because('no-final-read', `${unread} acknowledged records were never reached by the final polls`)
   if (undecidedInputs === 0) return undefined
-  return `${undecidedInputs} input records have only outputs of unknown outcome, which no poll reached`
+  return because(
+    'no-final-read',
+    `${undecidedInputs} input records have only outputs of unknown outcome, which no poll reached`,
+  )
 }

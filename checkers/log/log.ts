@@ -6,10 +6,11 @@
  * The cost is O(n log n) for n sends and offsets polled.
  */
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { added, type Figures, lossTimes } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
@@ -63,7 +64,8 @@ function judged(history: History, run: RunFacts): CheckResult {
 function judgedSteps(history: History, finalPhase: number): CheckResult {
   const problems: string[] = []
   const found = judgeSteps(stepOperations(history, problems), finalPhase)
-  if (problems.length > 0) return unknown(NAME, `the history has no log's values: ${problems[0]}`)
+  if (problems.length > 0)
+    return undecided(NAME, because('unreadable-history', `the history has no log's values: ${problems[0]}`))
   return resultOf(history, found, ALL_ODDITY_NAMES)
 }
 
@@ -73,7 +75,8 @@ function judgedPlain(history: History, run: RunFacts, finalPhase: number): Check
   let isAnyPolled = false
   for (const part of partsOf(history)) {
     const split = logHistories(part)
-    if (split.type === 'problem') return unknown(NAME, `the history has no log's values: ${split.problem}`)
+    if (split.type === 'problem')
+      return undecided(NAME, because('unreadable-history', `the history has no log's values: ${split.problem}`))
     for (const log of split.logs) {
       const table = new LogTable(new LogValues(columnsOf(log, run.windows), () => true))
       const oddities = odditiesOf(log, table, run)
@@ -94,8 +97,7 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
   const { lost, ...damage } = totalDamage(logs)
   const stats = { ...figures, anomalies: Object.fromEntries(names.map((name) => [name, count(name)])), ...damage }
   const common = { checker: NAME, anomalies, stats, ...lossTimes(history, lost) }
-  if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
-  return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
+  return { ...common, ...concluded(anomalies, doubt) }
 }
 
 function odditiesOf(log: LogHistory, table: LogTable, { keepsClients, windows }: RunFacts): readonly Oddity[] {
@@ -111,9 +113,11 @@ function odditiesOf(log: LogHistory, table: LogTable, { keepsClients, windows }:
   ]
 }
 
-function doubtOf(isAnyPolled: boolean, { unread }: Figures): string | undefined {
-  if (!isAnyPolled) return 'no record is known to have been acknowledged and polled'
-  return unread === 0 ? undefined : `${unread} acknowledged records were never reached by the final polls`
+function doubtOf(isAnyPolled: boolean, { unread }: Figures): Doubt | undefined {
+  if (!isAnyPolled) return because('no-success', 'no record is known to have been acknowledged and polled')
+  return unread === 0
+    ? undefined
+    : because('no-final-read', `${unread} acknowledged records were never reached by the final polls`)
 }
 
 /**

@@ -4,12 +4,13 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, type Doubt, doubting } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
 import { CONTROL } from '../../harness/core/producers.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { PRODUCER_CHECKER, type ProducerFigures } from '../../harness/core/results/client-record.ts'
-import { mergeVerdicts, unknown } from '../../harness/core/verdict.ts'
+import { concluded, mergeVerdicts, undecided } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { failureText, opsOf } from '../operation-text.ts'
 import { PRODUCER_ANOMALIES } from './declared.ts'
@@ -28,13 +29,13 @@ export const producer: Checker = {
     const judged = producerHistories(history)
       .map((each) => judge(history, each, run, lastFault))
       .sort((a, b) => a.key.localeCompare(b.key, 'en', { numeric: true }))
-    if (judged.length === 0) return unknown(PRODUCER_CHECKER, 'nothing was sent')
-    const reason = judged.flatMap(({ key, doubt }) => (doubt === undefined ? [] : `${key}: ${doubt}`)).join('; ')
+    if (judged.length === 0) return undecided(PRODUCER_CHECKER, because('too-few-operations', 'nothing was sent'))
+    const doubts = judged.map(({ key, doubt }) => doubt && { ...doubt, sentence: `${key}: ${doubt.sentence}` })
     const lost = judged.flatMap((each) => each.lost)
     return {
       checker: PRODUCER_CHECKER,
       verdict: mergeVerdicts(judged.map(({ figures }) => figures.verdict)),
-      ...(reason !== '' && { reason }),
+      ...doubting(...doubts),
       anomalies: judged.flatMap(({ anomalies }) => anomalies),
       stats: Object.fromEntries(judged.map(({ key, figures }) => [key, figures])),
       ...lossTimes(history, lost),
@@ -72,9 +73,10 @@ function judge(history: History, sent: ProducerHistory, run: RunFacts, lastFault
   const anomalies = findings
     .filter((finding) => finding !== undefined)
     .map(({ invocations, ...finding }): KnownAnomaly => ({ ...finding, key, ops: opsOf(history, invocations) }))
-  const doubt = whyUntested(own.acknowledged, lastFault) ?? sent.doubt
+  const unread = sent.doubt === undefined ? undefined : because('no-final-read', sent.doubt)
+  const doubt = whyUntested(own.acknowledged, lastFault) ?? unread
   const figures: ProducerFigures = {
-    verdict: anomalies.length > 0 ? 'invalid' : doubt === undefined ? 'valid' : 'unknown',
+    verdict: concluded(anomalies, doubt).verdict,
     acknowledged: own.acknowledged.length,
     late: own.acknowledged.filter(({ outcome }) => outcome === 'late').length,
     lost: sent.doubt === undefined ? own.lost.length : null,
@@ -88,10 +90,13 @@ function isAcknowledged({ outcome }: Send): boolean {
   return outcome === 'ok' || outcome === 'late'
 }
 
-function whyUntested(acknowledged: readonly Send[], lastFault: number): string | undefined {
-  if (acknowledged.length === 0) return 'the producer acknowledged no message'
+function whyUntested(acknowledged: readonly Send[], lastFault: number): Doubt | undefined {
+  if (acknowledged.length === 0) return because('no-success', 'the producer acknowledged no message')
   if (acknowledged.some(({ outcome, invocation }) => outcome === 'ok' && invocation < lastFault)) return undefined
-  return 'the producer may have started after the faults, since it acknowledged no earlier message within --deadline'
+  return because(
+    'too-few-operations',
+    'the producer may have started after the faults, since it acknowledged no earlier message within --deadline',
+  )
 }
 
 function damageOf({ sends, copies, doubt }: ProducerHistory, ofControls: boolean): Damage {

@@ -9,9 +9,10 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { added, type Figures, lossTimes } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { doubtOf } from '../total-queue/settled.ts'
@@ -55,7 +56,8 @@ export const pubsub: Checker = {
 
 function checked(history: History, run: RunFacts): CheckResult {
   const read = pubsubHistory(history)
-  if (typeof read === 'string') return unknown(NAME, `the history has no subscribers' values: ${read}`)
+  if (typeof read === 'string')
+    return undecided(NAME, because('unreadable-history', `the history has no subscribers' values: ${read}`))
   const { emits, subscribers } = read
   const byEvent = new Map(emits.map((emit) => [emit.event, emit]))
   const judged = subscribers.map((subscriber) => judge(history, run, emits, byEvent, subscriber))
@@ -65,9 +67,9 @@ function checked(history: History, run: RunFacts): CheckResult {
   const lost = new Set(judged.flatMap((each) => each.lost))
   const common = { checker: NAME, anomalies, stats, ...lossTimes(history, [...lost]) }
   const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
-  if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
-  const reason = doubt ?? ((stats['due'] ?? 0) === 0 ? nothingDue(run) : undefined)
-  return reason === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason }
+  if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
+  const isIdle = anomalies.length === 0 && (stats['due'] ?? 0) === 0
+  return { ...common, ...concluded(anomalies, isIdle ? because('too-few-operations', nothingDue(run)) : undefined) }
 }
 
 function nothingDue({ bindingsMayLag }: RunFacts): string {

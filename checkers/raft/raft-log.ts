@@ -4,8 +4,9 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { RaftEvidence } from '../../harness/core/raft/evidence.ts'
-import { type CheckResult, unknown } from '../../harness/core/verdict.ts'
+import { type CheckResult, undecided } from '../../harness/core/verdict.ts'
 import { RAFT_LOG_ANOMALIES } from './declared.ts'
 import { whyUnreadable } from './log-view.ts'
 import { committedLog } from './oracle/committed-log.ts'
@@ -22,7 +23,7 @@ export const raftLog: Checker = {
   anomalies: RAFT_LOG_ANOMALIES,
   applies: ({ inside }) => (inside !== undefined && inside.logs === undefined) || NO_LOGS,
   check(history, { inside }) {
-    if (inside === undefined) return unknown(NAME, NO_LOGS)
+    if (inside === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const { members, atRest } = inside.raft
     const unreadable = members.flatMap((member) => whyUnreadable(member) ?? [])
     const isWhole = atRest && unreadable.length === 0

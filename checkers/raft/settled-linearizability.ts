@@ -5,7 +5,8 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
-import { unknown } from '../../harness/core/verdict.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
+import { undecided } from '../../harness/core/verdict.ts'
 import { linearizability } from '../linearizability/linearizability.ts'
 import { SETTLED_ANOMALIES } from './declared.ts'
 import { countFates } from './oracle/fate-counts.ts'
@@ -23,7 +24,7 @@ export const settledLinearizability: Checker = {
     return linearizability.applies(run)
   },
   check(history, run, budget) {
-    if (run.inside === undefined) return unknown(NAME, NO_LOGS)
+    if (run.inside === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const settled = settle(history, run.inside.raft, run.inside.logged)
     const result = linearizability.check(settled.history, run, budget)
     return {

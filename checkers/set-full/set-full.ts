@@ -6,9 +6,10 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
-import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
+import { type Anomaly, concluded, undecided } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
@@ -36,7 +37,8 @@ export const setFull: Checker = {
     let [mayHaveLoss, unreadSets] = [false, 0]
     for (const part of partsOf(history)) {
       const split = setHistories(part)
-      if (split.type === 'problem') return unknown(NAME, `the history has no set's values: ${split.problem}`)
+      if (split.type === 'problem')
+        return undecided(NAME, because('unreadable-history', `the history has no set's values: ${split.problem}`))
       for (const set of split.sets) {
         const table = elementTable(set)
         let fates = fatesOf(table, set.reads)
@@ -53,11 +55,10 @@ export const setFull: Checker = {
     }
     const anomalies = found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read')
     const common = { checker: NAME, anomalies, stats: figures.all(), ...lossTimes(history, lost.flat()) }
-    if (anomalies.length > 0)
-      return { ...common, verdict: 'invalid', ...(mayHaveLoss ? { reason: LOSS_UNDECIDED } : {}) }
-    if (run.readsMayBeOld && !mayHaveLoss) return { ...common, ...ONLY_LOSS_CHECKED }
-    const doubt = mayHaveLoss ? LOSS_UNDECIDED : doubtOf(history, figures, unreadSets, run)
-    return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
+    if (mayHaveLoss) return { ...common, ...concluded(anomalies, because('loss-undecided', LOSS_UNDECIDED)) }
+    if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
+    if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }
+    return { ...common, ...concluded([], doubtOf(history, figures, unreadSets, run)) }
   },
 }
 
@@ -77,13 +78,14 @@ function lostAdds(set: SetHistory, fates: readonly Fate[]): readonly number[] {
 }
 
 /** Returns the reason why the run observed too little to be called valid, or undefined if it observed enough. */
-function doubtOf(history: History, { counts }: SetFigures, unreadSets: number, run: RunFacts): string | undefined {
+function doubtOf(history: History, { counts }: SetFigures, unreadSets: number, run: RunFacts): Doubt | undefined {
   const { sets, reads, stable, neverRead } = counts
-  if (!reads) return 'no set was ever read'
-  if (!stable) return 'no element is known to have been added and read'
-  if (neverRead === 1) return '1 acknowledged element was never read after it was added'
-  if (neverRead) return `${neverRead} acknowledged elements were never read after they were added`
+  if (!reads) return because('no-success', 'no set was ever read')
+  if (!stable) return because('no-success', 'no element is known to have been added and read')
+  if (neverRead === 1) return because('no-final-read', '1 acknowledged element was never read after it was added')
+  if (neverRead)
+    return because('no-final-read', `${neverRead} acknowledged elements were never read after they were added`)
   if (!run.expectsFinalPhase) return undefined
-  if (finalPhaseStart(history) === undefined) return 'the final phase was never reached'
-  return unreadSets === 0 ? undefined : `${unreadSets} of ${sets} sets have no final read`
+  if (finalPhaseStart(history) === undefined) return because('no-final-read', 'the final phase was never reached')
+  return unreadSets === 0 ? undefined : because('no-final-read', `${unreadSets} of ${sets} sets have no final read`)
 }

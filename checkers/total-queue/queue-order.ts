@@ -6,10 +6,11 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { unknown } from '../../harness/core/verdict.ts'
+import { concluded, undecided } from '../../harness/core/verdict.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { ORDER_ANOMALIES } from './declared.ts'
 import { applies, judgeQueues, type Publish, type QueueHistory } from './queue-history.ts'
@@ -26,7 +27,7 @@ export const queueOrder: Checker = {
   twin: (history, { windows }, keys) => partsOf(history, keys).flatMap((part) => recheckOrder(part, windows)),
   check(history, { windows }) {
     const judged = judgeQueues(history, inversions, windows)
-    if (typeof judged === 'string') return unknown(NAME, judged)
+    if (typeof judged === 'string') return undecided(NAME, because('unreadable-history', judged))
     const compared = judged.reduce((sum, each) => sum + each.compared, 0)
     const anomalies = judged.flatMap((each) => each.anomalies)
     const common = { checker: NAME, anomalies, stats: { compared } }
@@ -34,8 +35,13 @@ export const queueOrder: Checker = {
     if (compared === 0)
       return {
         ...common,
-        verdict: 'unknown',
-        reason: 'it was not tested, because no consumer received two messages from the same publisher',
+        ...concluded(
+          [],
+          because(
+            'too-few-operations',
+            'it was not tested, because no consumer received two messages from the same publisher',
+          ),
+        ),
       }
     return { ...common, verdict: 'valid' }
   },

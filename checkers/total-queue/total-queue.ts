@@ -10,10 +10,11 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { unknown } from '../../harness/core/verdict.ts'
+import { concluded, undecided } from '../../harness/core/verdict.ts'
 import { added, type Figures, lossTimes } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { QUEUE_ANOMALIES } from './declared.ts'
@@ -54,19 +55,18 @@ export const totalQueue: Checker = {
   twin: (history, _run, keys) => partsOf(history, keys).flatMap(recheckQueue),
   check(history, { windows }) {
     const judged = judgeQueues(history, judge, windows)
-    if (typeof judged === 'string') return unknown(NAME, judged)
+    if (typeof judged === 'string') return undecided(NAME, because('unreadable-history', judged))
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
     const lost = judged.flatMap((each) => each.lost)
     const common = { checker: NAME, anomalies, stats, ...lossTimes(history, lost) }
     const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
-    if (anomalies.length > 0) return { ...common, verdict: 'invalid', ...(doubt && { reason: doubt }) }
-    const reason =
-      doubt ??
-      ((stats['confirmed'] ?? 0) + (stats['sent'] ?? 0) === 0
-        ? 'no message is known to have been published'
-        : undefined)
-    return reason === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason }
+    if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
+    const isIdle = anomalies.length === 0 && (stats['confirmed'] ?? 0) + (stats['sent'] ?? 0) === 0
+    return {
+      ...common,
+      ...concluded(anomalies, isIdle ? because('no-success', 'no message is known to have been published') : undefined),
+    }
   },
 }
 

@@ -3,10 +3,11 @@
  * Time and memory are linear in changes and received events, apart from sorting changes and watches, and one binary search for each watch.
  */
 import type { Checker } from '../../harness/contracts/checker.ts'
+import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../harness/core/history/op-schema.ts'
-import { type Anomaly, unknown } from '../../harness/core/verdict.ts'
+import { type Anomaly, concluded, undecided } from '../../harness/core/verdict.ts'
 import { deliveredThrough, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { revisionConflicts, wrongReplacements } from './acknowledgements.ts'
@@ -35,7 +36,7 @@ export const watchChecker: Checker = {
   twin: recheck,
   check(history, { schema }) {
     const problem = malformed(history, schema)
-    if (problem !== undefined) return unknown(NAME, problem)
+    if (problem !== undefined) return undecided(NAME, because('unreadable-history', problem))
     const read = watchHistory(history)
     const figures = figuresOf(read)
     const revisions = new Revisions(read)
@@ -48,7 +49,7 @@ export const watchChecker: Checker = {
     }
     if (found.length > 0) return { ...result, verdict: 'invalid' }
     const reason = figures.events === 0 ? 'no watch received an event' : doubtOf(history, read)
-    return reason === undefined ? { ...result, verdict: 'valid' } : { ...result, verdict: 'unknown', reason }
+    return { ...result, ...concluded([], reason === undefined ? undefined : because('delivery-pending', reason)) }
   },
   findHidden(history) {
     const read = watchHistory(history)

@@ -7,12 +7,13 @@ import { overallVerdict } from '../../checkers/compose.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { SimSystem } from '../contracts/sim-system.ts'
 import type { Case } from '../core/case.ts'
+import { because } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { type ClientOp, isFaultOp, TRANSACTION } from '../core/history/op.ts'
 import type { Statement } from '../core/isolation.ts'
 import type { StateHash } from '../core/raft/evidence.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
-import { type CheckResult, unknown } from '../core/verdict.ts'
+import { type CheckResult, undecided } from '../core/verdict.ts'
 import { summarize } from '../run/judge/summary.ts'
 import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { CaseParts } from './case-parts.ts'
@@ -62,7 +63,7 @@ export function checkCase(
 }
 
 /** Reads of an empty store fit every isolation level, so they show nothing. */
-const NOTHING_WRITTEN: CheckResult = unknown('writes', 'no transaction that writes succeeded')
+const NOTHING_WRITTEN: CheckResult = undecided('writes', because('no-success', 'no transaction that writes succeeded'))
 
 function hasCommittedWrite(history: History): boolean {
   for (const { type, f, value } of history.ops())
@@ -107,7 +108,7 @@ export function hasEnded({ results }: CaseResult): boolean {
 }
 
 export function notEnded(reason: string): CheckResult {
-  return unknown(END, reason)
+  return undecided(END, because('out-of-room', reason))
 }
 
 export function resultOf(results: readonly CheckResult[], history: History, cluster: ObservableSimCluster): CaseResult {

@@ -1,5 +1,5 @@
 /** A verdict is a checker's conclusion about a run. An unknown verdict never counts as a pass. */
-import type { Doubt } from './doubts/doubt.ts'
+import { type Doubt, type Doubting, doubting } from './doubts/doubt.ts'
 import type { Json } from './json.ts'
 import type { WatchWitness } from './watch.ts'
 
@@ -123,6 +123,15 @@ export function unknown(checker: string, reason: string): CheckResult {
 
 /** Builds the result of a check that cannot reach a verdict. */
 export function undecided(checker: string, ...doubts: readonly Doubt[]): CheckResult {
-  const reason = doubts.map(({ sentence }) => sentence).join('; ')
-  return { checker, verdict: 'unknown', reason, doubts, anomalies: [], stats: {} }
+  return { checker, verdict: 'unknown', ...doubting(...doubts), anomalies: [], stats: {} }
+}
+
+/** Returns the verdict of a check that found these anomalies and has these doubts. An invalid result keeps its doubts. */
+export function concluded(
+  anomalies: readonly unknown[],
+  ...doubts: readonly (Doubt | undefined)[]
+): Doubting & { readonly verdict: Verdict } {
+  const open = doubting(...doubts)
+  if (anomalies.length > 0) return { verdict: 'invalid', ...open }
+  return { verdict: open.doubts === undefined ? 'valid' : 'unknown', ...open }
 }

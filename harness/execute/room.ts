@@ -117,7 +117,7 @@ export class Room {
       ...(size.bytes < LOOK_EVERY_BYTES ? [] : [timeOption(Math.min(size.timeMs, this.#simulatedMs))]),
       shortage.remedy,
     ]
-    return { shortage: `${shortage.what}. Use ${remedies.join(', or ')}` }
+    return { shortage: shortage.what, advice: `Use ${remedies.join(', or ')}` }
   }
 
   /** A run that has filled its memory has little left for the searches of its checkers. */

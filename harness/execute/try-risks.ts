@@ -1,6 +1,7 @@
 /** Executes the runs of `--nemesis risks`, and gives them one verdict. */
 
 import { countingHeadline } from '../../reports/total-sentences.ts'
+import { because } from '../core/doubts/doubt.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn } from '../core/results/expectation.ts'
@@ -9,7 +10,7 @@ import { RISKS, type Risk, type RiskTrial, risksIn, SAFE_RISKS } from '../core/r
 import { totalsOf } from '../core/results/totals.ts'
 import { risksCommand } from '../core/risk-warnings.ts'
 import { hideInStoredError } from '../core/secrets.ts'
-import { unknown } from '../core/verdict.ts'
+import { undecided } from '../core/verdict.ts'
 import { circumstancesOf, judge } from '../run/judge/judge.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { displayPath } from './display-path.ts'
@@ -79,7 +80,7 @@ function doubtsAbout(rows: readonly RiskTrial[], whyUnread: string | undefined):
         `the risk of ${settings.join(' with ')} ${outcome === 'unknown' ? 'is undecided' : `was ${outcome}`}`,
     )
   if (whyUnread !== undefined) doubts.push(`the settings of the servers could not be read: ${whyUnread}`)
-  return doubts.length === 0 ? [] : [unknown(RISKS, doubts.join('; '))]
+  return doubts.length === 0 ? [] : [undecided(RISKS, because('risk-untested', doubts.join('; ')))]
 }
 
 function outcomeOf(risk: Risk, record: RunRecord, isSafe: boolean): Pick<RiskTrial, 'outcome' | 'detail'> {

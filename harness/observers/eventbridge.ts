@@ -1,10 +1,11 @@
 /** Stores the event log of the mock EventBridge, and extracts what the verdict and the reports need. */
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import { because, type Doubt } from '../core/doubts/doubt.ts'
 import type { EventBridgeRecord, Fate, Happenings, JournalLine, StandInReport } from '../core/eventbridge.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp } from '../core/history/op.ts'
-import { type Anomaly, type CheckResult, unknown } from '../core/verdict.ts'
+import { type Anomaly, type CheckResult, undecided } from '../core/verdict.ts'
 import type { ObservedRun, RunObserver } from './run-observer.ts'
 
 const JOURNAL_FILE = 'eventbridge.jsonl'
@@ -105,18 +106,26 @@ function countsOf(lines: readonly JournalLine[]): Happenings {
 /** Returns an unknown verdict if the mock EventBridge delivered no event or none of its enabled faults occurred, as that tests nothing. */
 export function eventBridgeDoubts(record: EventBridgeRecord | undefined): readonly CheckResult[] {
   const reason = record && whyUntested(record)
-  return reason === undefined ? [] : [unknown('eventbridge', reason)]
+  return reason === undefined ? [] : [undecided('eventbridge', reason)]
 }
 
-function whyUntested({ counts, published, hits }: EventBridgeRecord): string | undefined {
+function whyUntested({ counts, published, hits }: EventBridgeRecord): Doubt | undefined {
   if (counts.accepted === undefined)
-    return 'the stand-in accepted no event; check that the services use AWS_ENDPOINT_URL'
+    return because('fault-harmless', 'the stand-in accepted no event', 'Check that the services use AWS_ENDPOINT_URL')
   if (counts.delivered === undefined)
-    return 'the stand-in delivered no event; check that a rule matches them, and that its queue exists'
-  if (published === 0) return 'no event was published in the main phase, which is when the stand-in misbehaves'
+    return because(
+      'fault-harmless',
+      'the stand-in delivered no event',
+      'Check that a rule matches them, and that its queue exists',
+    )
+  if (published === 0)
+    return because(
+      'too-few-operations',
+      'no event was published in the main phase, which is when the stand-in misbehaves',
+    )
   const times = Object.values(hits)
   // If the user has switched off all faults of the mock EventBridge, `times` is empty, and it is fine that none occurred.
   return times.length > 0 && times.every((each) => each === 0)
-    ? "none of the stand-in's behaviours hit; raise --time or --rate"
+    ? because('fault-harmless', "none of the stand-in's behaviours hit", 'Raise --time or --rate')
     : undefined
 }

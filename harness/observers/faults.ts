@@ -1,6 +1,7 @@
 /** Watches the disk and clock faults of a run or an attempt, because these can be in force and yet test nothing. */
 import type { AsyncCluster } from '../contracts/cluster.ts'
-import { type CheckResult, unknown } from '../core/verdict.ts'
+import { because } from '../core/doubts/doubt.ts'
+import { type CheckResult, undecided } from '../core/verdict.ts'
 import { diskResults } from './disks/disk-doubts.ts'
 import { DiskSupervisor } from './disks/disk-supervisor.ts'
 import { withLastLines } from './disks/last-lines.ts'
@@ -22,7 +23,8 @@ export function observeFaults(cluster: AsyncCluster, run: Omit<ObservedRun, 'sce
       const disks = await supervisor.finish()
       const use = disks && (await cluster.diskUse?.())
       const reasons = (await cluster.clockDoubts?.()) ?? []
-      const clocks = reasons.length === 0 ? [] : [unknown('clock-faults', reasons.join('; '))]
+      const clocks =
+        reasons.length === 0 ? [] : [undecided('clock-faults', because('fault-harmless', reasons.join('; ')))]
       return {
         doubts: [...diskResults(use, []), ...clocks],
         conclude: ({ faults, isStopped }) => ({

@@ -6,11 +6,12 @@
  */
 
 import type { Budget, Checker, RunFacts } from '../../../harness/contracts/checker.ts'
+import { because } from '../../../harness/core/doubts/doubt.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
 import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
-import { unknown } from '../../../harness/core/verdict.ts'
+import { undecided } from '../../../harness/core/verdict.ts'
 import { lossTimes } from '../../figures.ts'
 import { logChecker } from '../../log/log.ts'
 import { logHistories } from '../../log/log-history.ts'
@@ -46,7 +47,7 @@ export const brokerLogs: Checker = {
   applies: ({ inside }) => inside?.logs !== undefined || NO_LOGS,
   twin: recheckBrokerLogs,
   check(history, run, budget) {
-    if (run.inside?.logs === undefined) return unknown(NAME, NO_LOGS)
+    if (run.inside?.logs === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const { logged, problem } = run.inside
     const logs = new Map([...run.inside.logs].map(([name, log]) => [name, withGapsAsProblems(log)]))
     const writers = [...writersOf(history, logged).values()].flatMap((same) => (same.length === 1 ? same : []))

@@ -4,8 +4,10 @@
  * caller heals the core and records what it observes. The result is separate from those of the safety monitors, because
  * a missing event says nothing about the events that did happen.
  */
+
+import { because } from '../../../harness/core/doubts/doubt.ts'
 import type { AnomalyName, KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
-import type { CheckResult } from '../../../harness/core/verdict.ts'
+import { type CheckResult, concluded } from '../../../harness/core/verdict.ts'
 import { timeText } from './findings.ts'
 import type { LivenessBounds } from './liveness-bounds.ts'
 
@@ -81,6 +83,11 @@ function resultOf(
   const checker = 'liveness'
   if (anomalies.length > 0) return { checker, verdict: 'invalid', anomalies, stats }
   if (isUndecided)
-    return { checker, verdict: 'unknown', reason: 'the healed core was not watched for long enough', anomalies, stats }
+    return {
+      checker,
+      ...concluded([], because('missing-evidence', 'the healed core was not watched for long enough')),
+      anomalies,
+      stats,
+    }
   return { checker, verdict: 'valid', anomalies, stats }
 }

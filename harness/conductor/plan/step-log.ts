@@ -1,9 +1,11 @@
 /** Collects what the steps of the plans did, and the reasons to doubt that the run tested what the plans ask for. */
+
+import { because } from '../../core/doubts/doubt.ts'
 import { TOLERANCE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { PLAN_CHECKER } from '../../core/results/record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import { type CheckResult, concluded } from '../../core/verdict.ts'
 import type { Origin } from './scope.ts'
 
 export type Doubt = {
@@ -98,21 +100,15 @@ export class StepLog {
     const moments = this.isAimed && { moments: Object.fromEntries(this.#hits) }
     const common = { checker: PLAN_CHECKER, anomalies: [], stats: { steps: this.#steps.size, ...moments } }
     const [first] = this.#doubts
-    if (first === undefined && this.isAimed && this.#hits.size === 0)
-      return {
-        ...common,
-        verdict: 'unknown',
-        reason:
-          `no aimed fault was in force after beginning within ${seconds(AIM_TOLERANCE_NS)} of its time. ` +
-          'Give a longer `--time`, or use a less busy machine.',
-      }
+    if (first === undefined && this.isAimed && this.#hits.size === 0) {
+      const sentence = `no aimed fault was in force after beginning within ${seconds(AIM_TOLERANCE_NS)} of its time`
+      const advice = 'Give a longer `--time`, or use a less busy machine'
+      return { ...common, ...concluded([], because('fault-missing', sentence, advice)) }
+    }
     if (first === undefined) return { ...common, verdict: 'valid' }
     const more = this.#doubts.length - DOUBTS_SHOWN
     const shown = [...this.#doubts.slice(0, DOUBTS_SHOWN).map(doubtText), ...(more > 0 ? [`and ${more} more`] : [])]
-    return {
-      ...common,
-      verdict: 'unknown',
-      reason: `${shown.join('; ')}${first.hint === undefined ? '' : `. ${first.hint}`}`,
-    }
+    const advice = first.hint?.replace(/\.$/, '')
+    return { ...common, ...concluded([], because('plan-not-followed', shown.join('; '), advice)) }
   }
 }

@@ -1,8 +1,10 @@
 /** Every unknown verdict has one or more doubts. Programs read a doubt's code, and never its sentence. */
 import { FINDINGS } from './findings.ts'
 import type { Reason } from './reason.ts'
+import { INTERFERENCE, OPEN_CHECKS } from './unjudged.ts'
+import { IDLE_CLIENTS, MISSED_FAULTS, UNSEEN_END } from './untested.ts'
 
-const ROWS = { ...FINDINGS }
+const ROWS = { ...FINDINGS, ...MISSED_FAULTS, ...IDLE_CLIENTS, ...UNSEEN_END, ...OPEN_CHECKS, ...INTERFERENCE }
 
 export type DoubtCode = keyof typeof ROWS
 
@@ -12,8 +14,46 @@ export type Doubt = {
   readonly code: DoubtCode
   /** What happened in this run, without advice and without a full stop: "n2 took no write in the 60 s after the last fault". */
   readonly sentence: string
+  /** What to do in this run, without a last full stop. It replaces the general remedy of the code. */
+  readonly advice?: string
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
   /** The last lines that a server logged, if they explain the doubt. */
   readonly log?: { readonly node: string; readonly lines: readonly string[] }
+}
+
+export function because(code: DoubtCode, sentence: string, advice?: string): Doubt {
+  return { code, sentence, ...(advice !== undefined && { advice }) }
+}
+
+/** The fields in which a result says what it left open. `reason` has the same doubts as one text. */
+export type Doubting = { readonly reason?: string; readonly doubts?: readonly Doubt[] }
+
+export function doubting(...given: readonly (Doubt | undefined)[]): Doubting {
+  const doubts = given.filter((doubt) => doubt !== undefined)
+  const texts = doubts.map(({ sentence, advice }) => (advice === undefined ? sentence : `${sentence}. ${advice}`))
+  return doubts.length === 0 ? {} : { reason: texts.join('; '), doubts }
+}
+
+/** Returns the doubts of these results. An unknown result of a plugin or an earlier release gets the general code. */
+export function doubtsOf(judged: {
+  readonly results: readonly (Doubting & { readonly verdict: string })[]
+}): readonly Doubt[] {
+  return judged.results.flatMap(({ verdict, reason = 'no reason was given', doubts = [] }) =>
+    doubts.length === 0 && verdict === 'unknown' ? because('unspecified', reason) : doubts,
+  )
+}
+
+/** The record of a later release may have a code that the table lacks. */
+function rowOf({ code }: Doubt): Reason | undefined {
+  return REASONS[code]
+}
+
+export function isFinding(doubt: Doubt): boolean {
+  return rowOf(doubt)?.isFinding === true
+}
+
+export function remedyOf(doubt: Doubt): string | undefined {
+  if (doubt.advice !== undefined) return `${doubt.advice}.`
+  return doubt.code === 'unspecified' ? undefined : rowOf(doubt)?.remedy
 }

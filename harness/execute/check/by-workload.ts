@@ -13,8 +13,9 @@ import {
 } from '../../../checkers/files/workload.ts'
 import { readFileText, shortenedFinding } from '../../../checkers/history-file.ts'
 import type { ReadBytes } from '../../../checkers/isolation/streamed-edn.ts'
-import { noWriteReason } from '../../../checkers/no-writes.ts'
+import { noWriteDoubt } from '../../../checkers/no-writes.ts'
 import { type CheckedFile, nameAt } from '../../../reports/checked-file.ts'
+import { because } from '../../core/doubts/doubt.ts'
 import { UsageError } from '../../core/errors.ts'
 import { type Check, type CheckOptions, namesOtherChecker, withinTime } from './check-options.ts'
 import { hasAllEtcdClients } from './other-folders.ts'
@@ -37,7 +38,9 @@ export function byWorkload({ source, options, budget }: Check, workload: FileWor
 export function withoutWrites({ source }: Check): CheckedFile {
   const read = source.operations()
   const counts = countsOf(read)
-  const reason = Object.values(counts).some(Boolean) ? noWriteReason(counts) : 'the file has no operations of clients'
+  const reason = Object.values(counts).some(Boolean)
+    ? noWriteDoubt(counts)
+    : because('too-few-operations', 'the file has no operations of clients')
   const judged = verdictOf([], reason, notesOnReading(read))
   const opening = 'The test may have ended early.'
   return resultOf(source.path, 'no guarantee', opening, { ...judged, counts })

@@ -8,13 +8,13 @@ import { compose } from '../../../checkers/compose.ts'
 import { CHECKERS, modelNamed } from '../../../checkers/index.ts'
 import { findModel } from '../../../checkers/linearizability/models/index.ts'
 import { splitHistory } from '../../../checkers/linearizability/split-history.ts'
-import { noWriteReason, showsWrite } from '../../../checkers/no-writes.ts'
+import { noWriteDoubt, showsWrite } from '../../../checkers/no-writes.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import { type CheckResult, concluded } from '../../core/verdict.ts'
 import { judge } from '../../run/judge/judge.ts'
 
 export function recordOfHistory(
@@ -46,7 +46,7 @@ function unknownWithoutWrite(result: CheckResult, history: History): CheckResult
   if (split.type !== 'keys' || split.keys.some(({ operations }) => showsWrite({ model, operations }))) return result
   const counts = { ok: 0, fail: 0, info: 0 }
   for (const { outcome } of history.operations()) counts[outcome]++
-  return { ...result, verdict: 'unknown', reason: noWriteReason(counts) }
+  return { ...result, ...concluded([], noWriteDoubt(counts)) }
 }
 
 /** Every record needs a scenario, so this function makes a placeholder for a history that belongs to no run. */

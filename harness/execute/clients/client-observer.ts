@@ -2,10 +2,11 @@
 import { ProcessLog } from '../../command-client/process-log.ts'
 import type { AsyncClient } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { because } from '../../core/doubts/doubt.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { CLIENT_CHECKER, CLIENT_LOGS, type ClientState } from '../../core/results/client-record.ts'
-import { type Anomaly, type CheckResult, mergeVerdicts } from '../../core/verdict.ts'
+import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
 import type { Observation, ObservedRun, ObserverOfClients } from '../../observers/run-observer.ts'
 import { KeptClient, type Trial } from './kept-client.ts'
 
@@ -126,13 +127,12 @@ export class ClientObserver implements ObserverOfClients {
       if (state === 'undecided')
         doubts.push(`${sentence}. It may be stuck, but it may also be slow, or its server may be at fault`)
     }
-    const [reason] = doubts
-    const verdict = mergeVerdicts([anomalies.length > 0 ? 'invalid' : 'valid', reason ? 'unknown' : 'valid'])
+    const [doubt] = doubts.map((sentence) => because('client-undecided', sentence))
     const stateOf = ({ name, state }: Finding) => (crashes.some((crash) => crash.name === name) ? 'crashed' : state)
     const stats = isProducer
       ? Object.fromEntries(findings.map((each) => [each.name, stateOf(each)]))
       : { clients: findings.length }
-    return { checker: CLIENT_CHECKER, verdict, ...(reason && { reason }), anomalies, stats }
+    return { checker: CLIENT_CHECKER, ...concluded(anomalies, doubt), anomalies, stats }
   }
 }
 

@@ -1,10 +1,12 @@
 /** Uses the closing reads to keep three results apart: a write was lost, a read was stale, or the cluster never served again. */
+
+import { because } from '../../core/doubts/doubt.ts'
 import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { listed } from '../../core/listed.ts'
 import { CLOSING_READS, type ScriptRecord, type Violation } from '../../core/results/script-record.ts'
-import type { Anomaly, CheckResult } from '../../core/verdict.ts'
+import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
 import type { Closing } from './closing-reads.ts'
 import { confirmedFamilies } from './default-facts.ts'
 import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
@@ -31,10 +33,10 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
   }
   if (isUnserved && beyondRaft(confirmedFamilies(history)) === undefined)
     anomalies.push({ name: 'no-write-served', sentence: `every fault had healed, but ${problem}`, ops: [] })
-  const verdict = anomalies.length > 0 ? 'invalid' : reads.length > 0 ? 'valid' : 'unknown'
-  const reason = verdict === 'unknown' && { reason: 'no read followed a committed write' }
+  const isUnread = anomalies.length === 0 && reads.length === 0
+  const doubt = isUnread ? because('no-final-read', 'no read followed a committed write') : undefined
   return {
-    result: { checker: CLOSING_READS, verdict, ...reason, anomalies, stats: { reads: reads.length } },
+    result: { checker: CLOSING_READS, ...concluded(anomalies, doubt), anomalies, stats: { reads: reads.length } },
     staleReads,
   }
 }

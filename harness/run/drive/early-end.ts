@@ -1,11 +1,12 @@
 /** Ends the main phase before its time. Healing, the final reads and the full check follow as usual, and only that check gives the verdict. */
 import type { Watch } from '../../contracts/checker.ts'
+import { because } from '../../core/doubts/doubt.ts'
 import { isPhaseOp, type Op } from '../../core/history/op.ts'
 import { LENGTH_CHECKER, type RunRecord, type Sighting } from '../../core/results/record.ts'
-import { type CheckResult, unknown } from '../../core/verdict.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
 
 /** An end of the main phase that no violation has caused. With a `shortage`, the run is unknown at best. Without one, the user asked for it. */
-export type Cut = { readonly shortage?: string }
+export type Cut = { readonly shortage?: string; readonly advice?: string }
 
 export type EarlyEndParts = {
   /** A checker that sees each op during the run, and ends the main phase at the first violation. */
@@ -42,7 +43,9 @@ export class EarlyEnd {
   results(doubts: readonly CheckResult[]): readonly CheckResult[] {
     if (this.cut?.shortage === undefined) return doubts
     const ended = `the main phase ended after ${(this.cut.timeNs / 1e9).toFixed(1)} s to leave room for a verdict`
-    return [unknown(LENGTH_CHECKER, `${ended}, because ${this.cut.shortage}`)]
+    return [
+      undecided(LENGTH_CHECKER, because('out-of-room', `${ended}, because ${this.cut.shortage}`, this.cut.advice)),
+    ]
   }
 
   fields(): Pick<RunRecord, 'stopped' | 'interruptedNs'> {

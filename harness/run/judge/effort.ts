@@ -9,6 +9,7 @@ import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { isRole } from '../../core/faults/fault.ts'
 import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
@@ -22,7 +23,7 @@ import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import { mayBeUnrelated, quorumGroups } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
-import { type CheckResult, unknown } from '../../core/verdict.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
 import { faultSummaries } from './summary.ts'
 
 /** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
@@ -104,23 +105,28 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
   }
   const doubts = [
     ...missing,
-    ...progressDoubts(tried, successesOf(history), spans),
+    ...progressDoubts(tried, successesOf(history), spans).map((sentence) => because('no-success', sentence)),
     ...failoverDoubts(tried, spans),
     ...missedServers(tried, spans),
   ]
   return { effort, results: unknownFor(doubts) }
 }
 
-function unknownFor(doubts: readonly string[]): readonly CheckResult[] {
-  const reason = doubts.join('; ')
-  return reason === '' ? [] : [unknown(NEMESIS_CHECKER, reason)]
+function unknownFor(doubts: readonly Doubt[]): readonly CheckResult[] {
+  return doubts.length === 0 ? [] : [undecided(NEMESIS_CHECKER, ...doubts)]
 }
 
 /** Reports the original run's random fault types that never took effect in a replay of its plan. The checker `stats` misses those. */
-function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly string[] {
+function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly Doubt[] {
   return (plans?.plans.flatMap(({ drawn = [] }) => drawn) ?? [])
     .filter((word) => !spans.some(({ type }) => word === type || word === `${type}:leader`))
-    .map((word) => `the fault '${word}' was never in force. If the plan need not test it, delete it from \`drawn\``)
+    .map((word) =>
+      because(
+        'fault-missing',
+        `the fault '${word}' was never in force`,
+        'If the plan need not test it, delete it from `drawn`',
+      ),
+    )
 }
 
 function spansOf({ history, families, restarts }: Tried): readonly Span[] {
@@ -217,7 +223,7 @@ function haveWritesStopped({ history, rules }: Tried, sinceNs: number): boolean 
 }
 
 /** In a user's cluster, a random kill or pause may hit a service such as a mail server, which says nothing about the store. */
-function missedServers({ scenario, families }: Tried, spans: readonly Span[]): string[] {
+function missedServers({ scenario, families }: Tried, spans: readonly Span[]): Doubt[] {
   return families.flatMap(({ type, needs }) => {
     const isAtRandom = scenario.nemeses.some(
       ({ family, target = 'one', role }) => family === type && !isRole(target) && role === undefined,
@@ -225,14 +231,17 @@ function missedServers({ scenario, families }: Tried, spans: readonly Span[]): s
     const hit = [...new Set(spans.flatMap((span) => (span.type === type ? span.nodes : [])))]
     if (!isAtRandom || !needs.includes('process') || hit.length === 0) return []
     return mayBeUnrelated(hit, nodesOfScenario(scenario), scenario)
-      ? `the fault '${type}' hit only ${hit.join(', ')}, which no client calls and no server is known to need. ` +
-          `Give a longer --time, or choose a service with ${type}:NAME`
+      ? because(
+          'fault-harmless',
+          `the fault '${type}' hit only ${hit.join(', ')}, which no client calls and no server is known to need`,
+          `Give a longer --time, or choose a service with ${type}:NAME`,
+        )
       : []
   })
 }
 
 /** The user who aims at the leader means to test a failover, so a run without one has missed its purpose. */
-function failoverDoubts(tried: Tried, spans: readonly Span[]): string[] {
+function failoverDoubts(tried: Tried, spans: readonly Span[]): Doubt[] {
   const { scenario, families, leaders = [], failsOver } = tried
   const drawn = drawnFaults(tried)
   const nodes = nodesOfScenario(scenario)
@@ -263,12 +272,20 @@ function failoverDoubts(tried: Tried, spans: readonly Span[]): string[] {
       : `for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s`
   if (tried.isLeaderInferred)
     return [
-      `no failover was seen: ${leader}, the inferred leader, was taken out for up to ${longest.toFixed(1)} s, and the traffic showed no successor. ` +
+      because(
+        'no-failover',
+        `no failover was seen: ${leader}, the inferred leader, was taken out for up to ${longest.toFixed(1)} s, and the traffic showed no successor`,
         `Define the system with leaderSeenBy, or let faults outlast the election, ${advice}`,
+      ),
     ]
   return [
-    `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over. ` +
+    because(
+      'no-failover',
+      `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over`,
       `Let faults outlast the election, ${advice}` +
-      (scenario.plugins === undefined ? '' : '. If no node ever takes over, put failsOver: false into the definition'),
+        (scenario.plugins === undefined
+          ? ''
+          : '. If no node ever takes over, put failsOver: false into the definition'),
+    ),
   ]
 }

@@ -3,6 +3,7 @@
  * It reads no files and no clock.
  */
 
+import { because } from '../../core/doubts/doubt.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { isExpected, kindsOf } from '../../core/results/expectation.ts'
@@ -16,7 +17,7 @@ import {
 } from '../../core/results/record.ts'
 import { riskWarnings } from '../../core/risk-warnings.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
-import { type CheckResult, mergeVerdicts, unknown, type Verdict } from '../../core/verdict.ts'
+import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { errorClasses, serviceFields } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
@@ -56,7 +57,7 @@ export function seenByTheRun(
   )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
-  return [...seen, unknown(HISTORY, reason)]
+  return [...seen, undecided(HISTORY, because('cut-off', reason))]
 }
 
 /**
@@ -144,7 +145,7 @@ export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
  * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
  */
 export function notLive(reason: string): CheckResult {
-  return unknown(RECOVERY, `not live after the final heal: ${reason}`)
+  return undecided(RECOVERY, because('not-recovered', `not live after the final heal: ${reason}`))
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {

@@ -1,7 +1,8 @@
 /** Gives a run whose disk has died the verdict unknown. */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { because } from '../../core/doubts/doubt.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import { type CheckResult, unknown } from '../../core/verdict.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
 
 export const LOST_DISK = 'disks'
 
@@ -11,7 +12,7 @@ export function unknownIfDiskLost(results: readonly CheckResult[]): readonly Che
   const reason = 'what it found may come from the file system that died'
   return results.map((result) =>
     result.verdict === 'invalid'
-      ? { checker: result.checker, verdict: 'unknown', reason, anomalies: [], stats: result.stats }
+      ? { ...undecided(result.checker, because('disk-died', reason)), stats: result.stats }
       : result,
   )
 }
@@ -26,5 +27,5 @@ export async function lostDiskResult(
   if (cluster.lost?.aborted === false) await cluster.syncDisks?.().catch(() => {})
   const lost: unknown = cluster.lost?.reason
   if (!(lost instanceof EnvironmentError) || lost.code !== 'DISK_LOST') throw error
-  return unknown(LOST_DISK, `the run ended early: ${lost.message}`)
+  return undecided(LOST_DISK, because('disk-died', `the run ended early: ${lost.message}`))
 }
