@@ -71,6 +71,12 @@ function examplesOfDocs(): Files {
   return Object.fromEntries(examples.filter(([, code]) => usesPackages(code)))
 }
 
+/** Returns the tests of `cluster()` that the release's guide shows. They are JavaScript, so they are run rather than compiled. */
+function clusterTests(): Files {
+  const tests = Object.entries(readFiles(join(root, 'docs/examples/own-code')))
+  return Object.fromEntries(tests.map(([name, text]) => [`cluster-tests/${name}.txt`, text]))
+}
+
 /** Returns the files that are worth keeping, without the folders that ordeal names after the time. */
 function kept(kind: string, files: Files): Files {
   const entries = Object.entries(files)
@@ -128,6 +134,7 @@ async function endings(lines: string[], allowedExitCodes: number[]): Promise<str
 
 const pins = {
   ...Object.fromEntries(Object.entries(programs).map(([path, text]) => [`programs/${path}.txt`, text])),
+  ...clusterTests(),
   'exports.json': json(exports),
   'commands.json': json(commands),
   'parts.json': json(parts),

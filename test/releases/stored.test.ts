@@ -156,7 +156,7 @@ describe('a stored baseline', () => {
 describe('the page on stored formats', () => {
   it('names every pinned release', () => {
     const page = readFileSync(join(ROOT, 'docs/reference/stored-formats.md'), 'utf8')
-    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b']))
+    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b', 'cf54378c']))
     for (const release of releases()) expect(page).toContain(release)
   })
 })
