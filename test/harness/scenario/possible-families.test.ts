@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { attachedSystem } from '../../../harness/plugins/attached-system.ts'
 import { allFamilies } from '../../../harness/scenario/all-families.ts'
 import { possibleFamilies } from '../../../harness/scenario/possible-families.ts'
+import { BUILT_IN_FAMILIES, FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 import { ECHO } from '../runtime/sim/echo-system.ts'
 
@@ -61,4 +62,25 @@ describe('fault families of a run', () => {
     expect(families.map(({ type }) => type)).toEqual(['kill'])
     expect(leftOut).toEqual(['wall-jump: no room'])
   })
+})
+
+describe('a further family', () => {
+  function addedToAll(system, ...registries) {
+    const all = () => allFamilies({ ...system, promises: [] }, { settings, nodes: 3 }).families.map(({ type }) => type)
+    const before = all()
+    const freeze = { ...faultFamily('pause'), type: 'freeze' }
+    for (const registry of registries) {
+      registry.push(freeze)
+      onTestFinished(() => void registry.pop())
+    }
+    return all().filter((type) => !before.includes(type))
+  }
+
+  it("stays out of the simulator's `all` if it is built in, so that seeds keep their histories", () =>
+    expect(addedToAll(ECHO, BUILT_IN_FAMILIES, FAULT_FAMILIES)).toEqual([]))
+
+  it('joins `all` on containers', () => expect(addedToAll(etcd, BUILT_IN_FAMILIES, FAULT_FAMILIES)).toEqual(['freeze']))
+
+  it("joins the simulator's `all` if a plugin has registered it", () =>
+    expect(addedToAll(ECHO, FAULT_FAMILIES)).toEqual(['freeze']))
 })
