@@ -9,6 +9,7 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { etcd as etcdSystem } from '../../../systems/etcd/system.ts'
+import { PINNED } from '../../releases/support/pins.ts'
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -26,6 +27,17 @@ function runModule(input, variables = {}) {
   return spawnSync(process.execPath, ['--conditions=ordeal-source', '--input-type=module'], options)
 }
 
+/** Returns a test from the guide of 0.5.0 with these replacements, ready to run under node:test. */
+function releasedExample(system, edits) {
+  let text = readFileSync(`${PINNED}/cf54378c/cluster-tests/${system}.test.js.txt`, 'utf8')
+  const all = { "'vitest'": "'node:test'", 'signal: t.signal': `$&, out: '${temporaryFolder()}'`, ...edits }
+  for (const [from, to] of Object.entries(all)) {
+    expect(text).toContain(from)
+    text = text.replace(from, to)
+  }
+  return text
+}
+
 async function networksNamed(name) {
   return (await connectEngine()).docker.listNetworks({ filters: { name: [name] } })
 }
@@ -33,14 +45,25 @@ async function networksNamed(name) {
 useOwnHostName('own-code')
 
 describeWithEngine('cluster()', () => {
-  it("finds the stale read of the guide's example, under node:test and through the tunnel", () => {
-    const example = readFileSync('docs/examples/own-code/etcd.test.js', 'utf8')
-      .replace("'vitest'", "'node:test'")
-      .replace("timeout: '2s'", "timeout: '30s'") // The read is stale only if the write was acknowledged before it.
-      .replace('signal: t.signal', `$&, out: '${temporaryFolder()}'`)
+  it("finds the stale read of the released guide's example, through the tunnel", () => {
+    // The read is stale only if the write was acknowledged before it.
+    const example = releasedExample('etcd', { "timeout: '2s'": "timeout: '30s'" })
     const { status, stdout, stderr } = runModule(example, { ORDEAL_TUNNEL: 'always' })
     expect(stdout, stderr).toMatch(/by a stale-read.*report\.html/s)
     expect(status).toBe(1)
+  })
+
+  it.each([
+    ['etcd', { 'serializable: true }': 'serializable: false }' }],
+    ['kafka', { 'acks: 1,': 'acks: -1,' }],
+    [
+      'rabbitmq',
+      { createChannel: 'createConfirmChannel', 'persistent: true })': '$&; await channel.waitForConfirms()' },
+    ],
+  ])("passes the released guide's example for %s, once it has the guide's fix", (system, fix) => {
+    const { status, stdout, stderr } = runModule(releasedExample(system, fix))
+    expect(status, stdout + stderr).toBe(0)
+    expect(stdout).toMatch(/pass 1\b/)
   })
 
   it(
