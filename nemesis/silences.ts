@@ -20,7 +20,7 @@ export function isLeftDead(steps: readonly FaultStep[], node: string): boolean {
   )
 }
 
-function isLeftDown(steps: readonly FaultStep[], node: string): boolean {
+export function isLeftDown(steps: readonly FaultStep[], node: string): boolean {
   const last = steps.findLast(
     (step) => 'port' in step && (step.port === 'process' || step.port === 'shutdown') && step.nodes.includes(node),
   )

@@ -3,7 +3,9 @@
  * rotate, the choice also considers the nodes that other faults have hit (nemesis/schedule/limits.ts). All randomness comes from
  * the scenario's stream `targets`.
  */
+
 import { harmOf } from '../../../nemesis/schedule/harm.ts'
+import { hinders } from '../../../nemesis/schedule/hindrances.ts'
 import { resolveAmongUsable, resolveWithinMinority } from '../../../nemesis/schedule/limits.ts'
 import { isLeftDead } from '../../../nemesis/silences.ts'
 import type { InForce, ResolveTarget } from '../../conductor/nemesis-script.ts'
@@ -51,19 +53,19 @@ export function resolveTargets(
     const spared = family === undefined ? [] : sparedBy(family, cluster, roles)
     const nodes = among.filter((node) => called.includes(node) && isMember(node) && !spared.includes(node))
     if (nodes.length === 0 && quorums.length > 1) return undefined
-    if (hitsFollowers(fault)) return leader === undefined ? undefined : nodes.filter((node) => node !== leader)
-    // Cutting off a dead node tests nothing. The simulator still does it, so that its seeds keep their histories.
-    const avoidsDead = isReal && family?.needs.includes('links') === true && target !== 'majority' && target !== 'all'
-    const dead = avoidsDead ? nodes.filter((node) => isDead(node, inForce, cluster)) : []
-    const living = nodes.filter((node) => !dead.includes(node))
-    const amongLiving = (): readonly string[] | undefined =>
-      resolveAmongUsable(target, nodes, leader, random, dead)?.filter((node) => !dead.includes(node))
-    if (intensity === undefined) return amongLiving()
+    // The simulator avoids no node, so that its seeds keep their histories.
+    const avoided = isReal && family ? nodesToAvoid(family, fault, inForce, cluster, attached !== undefined) : []
+    const isFree = (node: string) => !avoided.includes(node)
+    if (hitsFollowers(fault))
+      return leader === undefined ? undefined : nodes.filter((node) => node !== leader && isFree(node))
+    const amongFree = (out: readonly string[] = []) =>
+      resolveAmongUsable(target, nodes, leader, random, [...avoided, ...out])?.filter(isFree)
+    if (intensity === undefined) return amongFree()
     const others = inForce.filter((each) => takesOut(each.family))
-    if (family === undefined || !takesOut(family))
-      return resolveAmongUsable(target, nodes, leader, random, [...new Set(others.flatMap(({ hit }) => hit))])
-    if (beyondPromises === true) return amongLiving()
-    return resolveWithinMinority(target, living, leader, random, {
+    if (family === undefined || !takesOut(family)) return amongFree(others.flatMap(({ hit }) => hit))
+    if (beyondPromises === true || others.length === 0) return amongFree()
+    if (!nodes.some(isFree)) return undefined
+    return resolveWithinMinority(target, nodes.filter(isFree), leader, random, {
       groups: groups.map((group) => group.filter(isMember)),
       inForce: others.flatMap(({ family: other, planned, hit }) =>
         harmOf(other, { id: planned.id, fault: planned.fault, hit, nodes: cluster }),
@@ -82,6 +84,26 @@ export function resolveTargets(
     return isOnLinks && hit?.length !== 1 && quorums.flat().every((node) => hit?.includes(node)) ? cluster : hit
   }
   return serversFirst(resolve, families, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, { roles, attached }))
+}
+
+/** Returns the nodes on which the faults in force would keep this one from being confirmed, or from testing anything. */
+function nodesToAvoid(
+  family: FaultFamily,
+  { target }: Fault,
+  inForce: readonly InForce[],
+  nodes: readonly string[],
+  serversOwnNetworks: boolean,
+): readonly string[] {
+  // Cutting off a dead node tests nothing. If its network has ended with its server, no fault of its links can be measured.
+  const isOnLinks = family.needs.some((port) => (serversOwnNetworks ? LINK_PORTS.includes(port) : port === 'links'))
+  const avoidsDead = isOnLinks && target !== 'majority' && target !== 'all'
+  return nodes.filter(
+    (node) =>
+      (avoidsDead && isDead(node, inForce, nodes)) ||
+      inForce.some(({ family: earlier, planned: { id, fault }, hit }) =>
+        hinders(earlier, { id, fault, hit, nodes }, family, node),
+      ),
+  )
 }
 
 /** A short run may have only one kill or pause. So the first of each is drawn again until it hits a node that clients depend on. */

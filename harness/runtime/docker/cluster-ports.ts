@@ -91,8 +91,8 @@ export async function clusterPorts(
   const links: Links =
     proxy === undefined ? new LinksPort(nodes, channelOf) : new ProxiedLinksPort(nodes, proxy, channelOf)
   await links.install?.()
-  const clients = new ClientLinksPort(nodes, clientWay, links.grudges, channelOf)
   const badLinks = proxy === undefined ? new BadLinks(nodes, clientWay, channelOf) : undefined
+  const clients = new ClientLinksPort(nodes, clientWay, links.grudges, channelOf, badLinks)
   const traffic = new TrafficCounter(nodes, channelOf)
   const data = new DataPort(nodes)
   const inside = new InsidePort(nodes, { ...processes, perform: async (step) => handlers.process?.perform(step) })

@@ -1,8 +1,9 @@
 /**
  * Implements the ports `clients` and `connections` on containers, with packet rules (rules.ts) in each node's helper
  * that match traffic from the host, where the clients run. A fault is verified with a new and an existing connection
- * from the host. The node itself and every peer that is not partitioned from it must still get through.
+ * from the host. The node itself and every peer with a healthy link to it must still get through.
  */
+
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -13,6 +14,7 @@ import { nodeNamed } from '../node-named.ts'
 import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { CANNOT_DESTROY, canDestroySockets, destroySockets } from '../ports/sockets.ts'
+import type { BadLinks } from '../quality/bad-links.ts'
 import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
@@ -38,6 +40,7 @@ export class ClientLinksPort {
   readonly #way: ClientWay
   readonly #grudges: Grudges
   readonly #channelOf: ChannelOf
+  readonly #badLinks: BadLinks | undefined
   readonly #faults: { readonly fault: number; readonly rule: ClientRule; readonly nodes: readonly string[] }[] = []
   /**
    * The installed packet rules, keyed by rule and node. A stall or reset rule maps to the probe connection that was
@@ -47,8 +50,9 @@ export class ClientLinksPort {
   readonly #turns = new InTurn()
   #canDestroySockets = false
 
-  /** `grudges` knows which links between nodes are cut. */
-  constructor(nodes: readonly LinkNode[], way: ClientWay, grudges: Grudges, channelOf: ChannelOf) {
+  /** `grudges` knows which links between nodes are cut, and `badLinks` which are slow or lossy. */
+  constructor(nodes: readonly LinkNode[], way: ClientWay, grudges: Grudges, channelOf: ChannelOf, badLinks?: BadLinks) {
+    this.#badLinks = badLinks
     this.#nodes = nodes
     this.#way = way
     this.#grudges = grudges
@@ -142,12 +146,13 @@ export class ClientLinksPort {
     }
   }
 
-  /** Returns the peers, and the node itself, that cannot connect to the node although no partition explains it. */
+  /** Returns the peers, and the node itself, that cannot connect to the node although no other fault explains it. */
   async #unheardAmong(node: LinkNode): Promise<readonly string[]> {
     const cutMeanwhile = this.#grudges.watch()
     const isExcused = (other: LinkNode) => {
       const cut = cutMeanwhile()
-      return other.isOffline === true || cut[node.name]?.includes(other.name) || cut[other.name]?.includes(node.name)
+      const isFaulty = (from: string, to: string) => cut[to]?.includes(from) || this.#badLinks?.isDegraded({ from, to })
+      return other.isOffline === true || isFaulty(other.name, node.name) || isFaulty(node.name, other.name)
     }
     const command = ['bash', '-c', TRY, node.address, String(this.#wayTo(node).port)]
     const tried = await Promise.all(

@@ -7,7 +7,7 @@ export type Finding = {
   readonly oldConnection: 'none' | 'open' | 'reset'
   readonly packetsMet: number
   /**
-   * The nodes that cannot connect to this node although no partition explains it, possibly including itself. A fault
+   * The nodes that cannot connect to this node although no other fault explains it, possibly including itself. A fault
    * that should affect only clients must leave this empty.
    */
   readonly unheard: readonly string[]

@@ -11,6 +11,7 @@ import type { LinkNode } from '../ports/links-port.ts'
 import { ClientDelayPort } from './client-delay-port.ts'
 import { LinkDaemon } from './link-daemon.ts'
 import { LinkProber, type ProbeNode } from './link-probes.ts'
+import type { Pair } from './qualities.ts'
 import { QualityPort } from './quality-port.ts'
 import { RatePort } from './rate-port.ts'
 import { measureTcpPort } from './tcp-port-probes.ts'
@@ -44,6 +45,10 @@ export class BadLinks {
   measure(check: QualityCheck | RateCheck): Promise<Measurement> {
     if ('tcpPort' in check) return measureTcpPort(check, this.#prober, this.#channelOf)
     return check.port === 'quality' ? this.#quality.measure(check) : this.#rate.measure(check)
+  }
+
+  isDegraded(pair: Pair): boolean {
+    return this.#quality.affects(pair) || this.#rate.affects(pair)
   }
 
   async close(): Promise<void> {

@@ -70,6 +70,10 @@ export class QualityPort {
     })
   }
 
+  affects(pair: Pair): boolean {
+    return this.#inForce.values().some(({ links }) => isNamed(links, pair))
+  }
+
   async #measureOnce({ links, quality }: QualityCheck): Promise<Measurement> {
     const probed = this.#prober.online(this.#pairs).map((pair) => {
       const wanted = isNamed(links, pair) ? quality : undefined

@@ -63,6 +63,10 @@ export class RatePort {
     return this.#prober.turns.take(() => this.#turns.observe(() => this.#measureOnce(check)))
   }
 
+  affects(pair: Pair): boolean {
+    return this.#inForce.values().some(({ links }) => isNamed(links, pair))
+  }
+
   async #measureOnce({ links, bitsPerSecond }: RateCheck): Promise<Measurement> {
     const intervalUs = Math.max(1, Math.floor((FRAME_BITS / bitsPerSecond / EXCESS) * 1_000_000))
     const count = Math.min(4_000, Math.ceil((SENDING_SECONDS * 1_000_000) / intervalUs))
