@@ -263,7 +263,8 @@ export class Conductor {
       this.#process[worker] = isProbe(process) ? this.#nextProbeProcess++ : process + concurrency * inFlight
     if (isProbe(process)) this.#openProbes -= 1
     else this.#setFree(worker)
-    this.#notify(type, open.request, type === 'ok' ? judged.value : open.request.value)
+    const error = type === 'info' ? judged.error : undefined
+    this.#notify(type, open.request, type === 'ok' ? judged.value : open.request.value, false, error)
   }
 
   #recordCompletion({ process, request, node }: OpenInvocation, completion: Completion): void {
@@ -318,7 +319,13 @@ export class Conductor {
    * The generators of later phases receive every event too, so that final reads know which keys were used. Only the last one learns of
    * probes, and of the single messages of a window.
    */
-  #notify(type: GeneratorEvent['type'], request: Omit<OpRequest, 'value'>, value: Json, isOfWindow = false): void {
+  #notify(
+    type: GeneratorEvent['type'],
+    request: Omit<OpRequest, 'value'>,
+    value: Json,
+    isOfWindow = false,
+    error?: OpError,
+  ): void {
     const { worker, f, key } = request
     const isOfProbe = worker !== 'nemesis' && worker >= this.#program.concurrency
     const first = isOfProbe || isOfWindow ? this.#generators.length - 1 : 0
@@ -327,7 +334,7 @@ export class Conductor {
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }
     try {
       for (let i = first; i < this.#generators.length; i++)
-        this.#generators[i] = (this.#generators[i] as Generator).update(event)
+        this.#generators[i] = (this.#generators[i] as Generator).update(error ? { ...event, error } : event)
     } catch (error) {
       throw generatorError(error)
     }

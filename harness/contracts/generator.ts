@@ -8,7 +8,7 @@
  * discard an operation.
  */
 
-import type { CompletionType } from '../core/history/op.ts'
+import type { CompletionType, OpError } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 
 /**
@@ -49,6 +49,8 @@ export type GeneratorEvent = {
   readonly f: string
   readonly value: Json
   readonly key?: string
+  /** Why the outcome is unknown, if it is. A send that asks for no acknowledgement always ends so. */
+  readonly error?: OpError
 }
 
 /**

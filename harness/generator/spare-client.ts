@@ -4,13 +4,14 @@
  * and the kind that shows the bug would never be sent.
  */
 import type { Context, Generator, OpRequest, Worker } from '../contracts/generator.ts'
-import { onlyReads } from '../core/history/only-reads.ts'
+import { isPlainRead, type Steering } from '../core/outages/steering.ts'
 import { followedBy, isClient } from './steps.ts'
 
 /** The fewest clients that a cut-off node needs for one to be held in reserve. With fewer, the node would get too few requests. */
 const CLIENTS_MIN = 3
 
 export type SpareClient = {
+  readonly steering: Steering
   nodeOf(worker: number): string
   /** Returns true if a fault has disabled this node or cut it off. */
   isOut(node: string): boolean
@@ -35,15 +36,16 @@ function sparing(rules: SpareClient, readers: readonly Worker[], inner: Generato
     },
     update(event) {
       const { type, worker } = event
-      const changes = type === 'invoke' && isClient(worker) && readers.includes(worker) !== onlyReads(event)
-      const toggled = () => (onlyReads(event) ? [...readers, worker] : readers.filter((other) => other !== worker))
+      const reads = type === 'invoke' && isPlainRead(event, rules.steering)
+      const changes = type === 'invoke' && isClient(worker) && readers.includes(worker) !== reads
+      const toggled = () => (reads ? [...readers, worker] : readers.filter((other) => other !== worker))
       return sparing(rules, changes ? toggled() : readers, inner.update(event))
     },
   }
 }
 
 function holdsNode(
-  { nodeOf, isOut }: SpareClient,
+  { nodeOf, isOut, steering }: SpareClient,
   readers: readonly Worker[],
   op: OpRequest,
   { workers, free }: Context,
@@ -51,6 +53,7 @@ function holdsNode(
   const { worker } = op
   if (!isClient(worker) || !isOut(nodeOf(worker))) return false
   const others = workers.filter(isClient).filter((other) => other !== worker && nodeOf(other) === nodeOf(worker))
-  const isAlike = (other: number): boolean => !free.includes(other) && readers.includes(other) === onlyReads(op)
+  const isAlike = (other: number): boolean =>
+    !free.includes(other) && readers.includes(other) === isPlainRead(op, steering)
   return others.length + 1 >= CLIENTS_MIN && others.every(isAlike)
 }

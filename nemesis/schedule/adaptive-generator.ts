@@ -11,7 +11,8 @@
  */
 import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
-import { onlyReads } from '../../harness/core/history/only-reads.ts'
+import { serviceOf } from '../../harness/core/outages/requests.ts'
+import type { Steering } from '../../harness/core/outages/steering.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import { type Moment, momentsOf } from './nemesis-generator.ts'
 
@@ -33,6 +34,7 @@ export type AdaptiveRun = {
   readonly timeNs: number
   /** True if the user or the system fixed the durations of faults or quiet periods. The schedule is then never compressed. */
   readonly keepsTimes: boolean
+  readonly steering: Steering
   /** Returns the node that this worker calls. */
   nodeOf(worker: number): string
   /** Returns the leader if one was seen after this time. */
@@ -116,9 +118,10 @@ class Adaptive implements Generator {
       return this.#with({ sinceNs: timeNs, serving: [], writes: 'none', recoveredNs: undefined })
     const state = this.#state
     const node = this.#plan.nodeOf(worker)
+    const { steering } = this.#plan
     const serving = type !== 'ok' || state.serving.includes(node) ? state.serving : [...state.serving, node]
-    const writes =
-      state.writes === 'succeeded' || onlyReads(event) ? state.writes : type === 'ok' ? 'succeeded' : 'tried'
+    const isAwaited = state.writes !== 'succeeded' && serviceOf(event, steering) === 'write'
+    const writes = isAwaited ? (steering.hasSucceeded(event) ? 'succeeded' : 'tried') : state.writes
     if (serving === state.serving && writes === state.writes) return this
     const isRecovered = writes !== 'tried' && serving.length >= (state.usualNodes ?? 1)
     // A successful read counts as recovery only until a write is tried. Revoke such a recovery, so the next fault does not come too early.

@@ -1,6 +1,7 @@
 /** Runs the plans of one run beside its clients, and knows when they have ended. */
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { Op } from '../../core/history/op.ts'
+import type { Steering } from '../../core/outages/steering.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
 import type { Service } from '../../core/results/crash-points.ts'
@@ -25,6 +26,7 @@ export type PlanSetting = {
   readonly roles?: Roles | undefined
   readonly hasLeader: boolean
   readonly seed: number
+  readonly steering?: Steering
   readonly family: Stage['family']
   /** The time from which no plan step may begin. With `untilPlansEnd`, it is only the minimum length of the run. */
   readonly timeNs: number
@@ -83,7 +85,7 @@ export class PlanRunner implements PlansBeside {
       faults: this.faults,
       log: this.log,
       bell,
-      writes: new WriteWatch(),
+      writes: new WriteWatch(setting.steering),
       family,
       isOver,
       isRehearsal: rehearsed !== undefined,

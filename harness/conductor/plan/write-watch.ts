@@ -1,18 +1,26 @@
 /** Follows the writes of a run, to tell whether some nodes can commit. */
-import { onlyReads } from '../../core/history/only-reads.ts'
+
 import { isClientOp, type Op } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
+import { serviceOf } from '../../core/outages/requests.ts'
+import { isPlainRead, SEEDED, type Steering } from '../../core/outages/steering.ts'
 
 export class WriteWatch {
   /** The start of each process's open write. */
   readonly #open = new Map<number, number>()
   /** For each node, when its latest successful write was sent. The key is undefined for clients that find the leader themselves. */
   readonly #latest = new Map<string | undefined, number>()
+  readonly #steering: Steering
+
+  constructor(steering: Steering = SEEDED) {
+    this.#steering = steering
+  }
 
   note(op: Op): void {
     if (!isClientOp(op)) return
     if (op.type === 'invoke') {
-      if (!onlyReads(op)) this.#open.set(op.process, op.time)
+      // Taking a message needs a commit too.
+      if (serviceOf(op, this.#steering) && !isPlainRead(op, this.#steering)) this.#open.set(op.process, op.time)
       return
     }
     const sentNs = this.#open.get(op.process)

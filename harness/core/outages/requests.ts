@@ -1,7 +1,6 @@
-/** Classifies operations for the detection of outages. It uses only the history and the record, so that a stored run needs no plugin. */
+/** Classifies operations as reads and writes. It uses only the history and the record, so that a stored run needs no plugin. */
 
 import { type History, NEMESIS, NO_PAIR, OP_TYPES, valueAt } from '../history/history.ts'
-import { onlyReads } from '../history/only-reads.ts'
 import { type OpError, TRANSACTION } from '../history/op.ts'
 import type { Json } from '../json.ts'
 import { isProbeKey } from '../probes.ts'
@@ -12,7 +11,9 @@ import type { Conditions, Outage, ServiceRules } from './outage.ts'
 /** Setup and maintenance operations. Outage detection ignores them, since many succeed without a working cluster. */
 const NO_SERVICE = /^(declare|subscribe|assign|assign-from-beginning|crash|compact|defragment|watch-stream)$/
 /** Taking a message counts as a read, because it can succeed while the store accepts nothing new. */
-const READS = /^(consume|drain|dequeue|pop|peek|get|holder)$/
+export const TAKES: RegExp = /^(consume|drain|dequeue|pop)$/
+/** A function of a user's workload also counts as a read if its name begins with `read`. */
+const READS = /^(read|(poll|exists|leads|peek|get|holder)$)/
 /** These operations block until messages arrive, so a slow response does not indicate an outage. */
 export const RECEIVES: ReadonlySet<string> = new Set(['poll', 'consume', 'drain'])
 /** The op types (`f`) whose key names a topic or a queue. */
@@ -36,7 +37,7 @@ export function showsOutages(functions: readonly string[]): boolean {
   return !functions.includes('leads')
 }
 
-type Call = { readonly f: string; readonly value: Json }
+export type Call = { readonly f: string; readonly value: Json }
 type Declared = Pick<ServiceRules, 'functions'>
 
 /** Classifies a request as a read or a write. Returns undefined if it only prepares or maintains. */
@@ -44,13 +45,13 @@ export function serviceOf(call: Call, rules?: Declared): Outage['of'] | undefine
   const declared = rules?.functions[call.f]?.service
   if (declared !== undefined) return declared === 'none' ? undefined : declared
   if (NO_SERVICE.test(call.f)) return undefined
-  return READS.test(call.f) || onlyReads(call) || sendsNothing(call) ? 'read' : 'write'
+  return READS.test(call.f) || TAKES.test(call.f) || isReadOnlyTransaction(call) ? 'read' : 'write'
 }
 
-function sendsNothing({ f, value }: Call): boolean {
-  if (f !== 'txn' || !Array.isArray(value)) return false
+function isReadOnlyTransaction({ f, value }: Call): boolean {
+  if ((f !== TRANSACTION && f !== 'txn') || !Array.isArray(value)) return false
   const kinds = value.map((step) => Array.isArray(step) && step[0])
-  return kinds.includes('poll') && !kinds.includes('send')
+  return f === TRANSACTION ? kinds.every((kind) => kind === 'r') : kinds.includes('poll') && !kinds.includes('send')
 }
 
 /** Returns true for the answer of a write that changed nothing. A store with a full disk can still refuse a compare-and-set. */

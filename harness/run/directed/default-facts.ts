@@ -11,6 +11,8 @@ import { CHECKERS_FACT, type Fact, type FactKind } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { isClientOp, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
+import { hasSucceeded, serviceOf } from '../../core/outages/requests.ts'
 import type { CheckResult } from '../../core/verdict.ts'
 
 /** Adds default assertions to the scenario's own (`stated`), if any. An empty list never passes, as evidence may have been missing. */
@@ -19,6 +21,7 @@ export function withDefaultFacts(
   form: ScenarioForm | undefined,
   history: History,
   results: readonly CheckResult[],
+  schema: OpSchema,
 ): readonly Fact[] {
   if (stated?.length === 0)
     return [
@@ -35,7 +38,7 @@ export function withDefaultFacts(
   const situation = () => [
     // Require a confirmed fault, unless the scenario sets up what it tests with client operations alone.
     ...(form?.by === 'clients' ? [] : [fact('reached', 'fault-in-force', faultInForce(families))]),
-    fact('reached', 'clients-served', clientsServed(history, results)),
+    fact('reached', 'clients-served', clientsServed(history, results, schema)),
   ]
   return [
     ...(lacks('reached') ? situation() : []),
@@ -62,20 +65,20 @@ function faultInForce(families: ReadonlySet<string>): Finding {
 }
 
 /** Checks that clients changed data and read it afterwards. Without both, any system would pass. */
-function clientsServed(history: History, results: readonly CheckResult[]): Finding {
+function clientsServed(history: History, results: readonly CheckResult[], functions: OpSchema): Finding {
   const counted =
     results.find(({ checker }) => checker === stats.name) ??
     stats.check(history, { schema: {}, requestedFaults: [], expectsFinalPhase: true }, DEFAULT_BUDGET)
   let [served, changes] = [0, 0]
   for (const op of history.ops()) {
     if (isPhaseOp(op) && op.value.phase !== 'main') break
-    if (!isClientOp(op) || op.type !== 'ok') continue
+    if (!isClientOp(op) || !hasSucceeded(op)) continue
     served += 1
-    if (!op.f.startsWith('read')) changes += 1
+    if (serviceOf(op, { functions }) === 'write') changes += 1
   }
   if (changes === 0)
     return refuted(
-      `${served === 0 ? 'no operation' : 'only reads'} succeeded while the script ran, so nothing was tested`,
+      `${served === 0 ? 'no operation' : 'no write'} succeeded while the script ran, so nothing was tested`,
     )
   if (counted.verdict !== 'valid') return refuted(counted.reason ?? 'too little was tested')
   return proved(`${served === 1 ? '1 operation' : `${served} operations`} succeeded while the script ran`)

@@ -60,7 +60,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const isStopped = stopped !== undefined
   const stated =
     !isStopped || stoppedAfterScript === true
-      ? withDefaultFacts(statedFacts(judged), form, evidence.history, results)
+      ? withDefaultFacts(statedFacts(judged), form, evidence.history, results, checks.facts.schema)
       : []
   const facts = stated
     .map((each) => withoutStaleness(each, closing?.staleReads ?? [], spec.weakReads === true))

@@ -5,6 +5,7 @@ import { NotReached } from '../../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../../contracts/script-runtime.ts'
 import { isClientOp, type Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
+import { serviceOf } from '../../core/outages/requests.ts'
 
 const LOOK_EVERY_NS = 2e9
 /** A server has exited for good if it is dead at this many looks in a row. That leaves time for a restart policy. */
@@ -47,7 +48,7 @@ export class ServiceWatch {
   note(op: Op): void {
     if (!isClientOp(op)) return
     if (op.error?.code === CLIENT_DIED || op.error?.code === CLIENT_STARTING) this.isInDoubt = true
-    if (op.type !== 'ok' || op.f.startsWith('read')) return
+    if (op.type !== 'ok' || serviceOf(op) !== 'write') return
     this.#longestOutageNs = Math.max(this.#longestOutageNs, op.time - (this.#servedNs ?? 0))
     this.#servedNs = this.#lookedNs = op.time
     this.#events = this.#runtime.events ?? 0

@@ -10,6 +10,7 @@ import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isFaultChange, type Op } from '../../core/history/op.ts'
+import { steeringOf } from '../../core/outages/steering.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
@@ -128,6 +129,7 @@ function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: H
   const consumers = workload.checkers.includes(EVENTUALLY) ? effectRulesOf(scenario.settings).consumers : undefined
   return new PlanRunner(host, {
     application: { services: servicesOf(scenario), consumers },
+    steering: steeringOf(workload.schema, runtime.kind !== 'sim'),
     roles,
     hasLeader: runtime.hasLeader,
     seed,

@@ -8,7 +8,7 @@ import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Program } from '../../conductor/protocol.ts'
 import { DONE, type Generator } from '../../contracts/generator.ts'
-import { mayOnlyRead } from '../../core/history/only-reads.ts'
+import { isPlainRead, type Steering, steeringOf } from '../../core/outages/steering.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
 import type { Schedule } from '../../core/results/record.ts'
@@ -67,14 +67,19 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
   })
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
-  const hasSpare = scenario.pace === 'adaptive' && live !== undefined && Object.keys(workload.schema).some(mayOnlyRead)
+  const steering = steeringOf(workload.schema, system?.runtime === 'containers')
+  // A transaction can be a read too, as the empty one is.
+  const hasReads = Object.keys(workload.schema).some((f) => isPlainRead({ f, value: [] }, steering))
+  const hasSpare = scenario.pace === 'adaptive' && live !== undefined && hasReads
   const followsLeader = system?.followsLeader === true
   const load =
-    hasSpare && !followsLeader ? spareClient({ nodeOf, isOut: (node) => live.nemesis.isOut(node) }, paced) : paced
+    hasSpare && !followsLeader
+      ? spareClient({ steering, nodeOf, isOut: (node) => live.nemesis.isOut(node) }, paced)
+      : paced
   const kept =
     scenario.clientRecoveryMs === undefined ? undefined : live?.awaitsClients && resumable(load, live.awaitsClients)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
-  const both = any(...faultGenerators(scenario, schedule, nodeOf, live), clients(kept?.main ?? load))
+  const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(kept?.main ?? load))
   const plans = live?.plans
   const main = plans === undefined ? timeLimit(scenario.timeMs * 1e6, both) : whilePlansRun(plans, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
@@ -99,6 +104,7 @@ function faultGenerators(
   { pace, timeMs, faultTime, quietTime, election }: Scenario,
   schedule: Schedule,
   nodeOf: (worker: number) => string,
+  steering: Steering,
   live: LiveParts | undefined,
 ): readonly Generator[] {
   const clock = pace === 'adaptive' && schedule.length > 0 ? [ticks] : []
@@ -107,6 +113,7 @@ function faultGenerators(
     timeNs: timeMs * 1e6,
     keepsTimes: (faultTime ?? quietTime ?? election?.faultMs) !== undefined,
     nodeOf,
+    steering,
     leaderSince: (timeNs) => live.leaders.leaderSince(timeNs),
     nodesHit: (fault) => live.nemesis.nodesHit(fault),
     lacksEffectSince: (timeNs) => live.work !== undefined && live.work.newestShownNs < timeNs,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { SEEDED, steeringOf } from '../../../harness/core/outages/steering.ts'
 import { any } from '../../../harness/generator/any.ts'
 import { delay } from '../../../harness/generator/delay.ts'
 import { limit } from '../../../harness/generator/limit.ts'
@@ -28,6 +29,7 @@ function secondsOf(
   const faults = adaptiveGenerator(schedule, {
     timeNs: 60 * S,
     keepsTimes: false,
+    steering: SEEDED,
     nodeOf: (worker) => `n${worker}`,
     leaderSince: () => (nowNs < newLeaderAt * S ? 'n0' : 'n1'),
     nodesHit: () => ['n0'],
@@ -62,6 +64,19 @@ describe('adaptiveGenerator', () => {
       [],
     )
   })
+
+  it.each(['consume', 'declare', 'get', 'lookup'])(
+    "takes '%s' for a write only in the simulator, whose seeds depend on that",
+    (f) => {
+      const run = {
+        works: (_at, _worker, each) => each === f,
+        load: sequence(limit(5, counting(f)), counting('publish')),
+      }
+      const secondsOn = (isReal) =>
+        secondsOf([fault(0, 2)], { ...run, steering: steeringOf({ lookup: { service: 'read' } }, isReal) })
+      expect([secondsOn(true), secondsOn(false)]).toEqual([[], [2, 6]])
+    },
+  )
 
   it('holds a fault until two seconds after the failover, and postpones the later faults', () => {
     expect(secondsOf([fault(0, 2, HOLDS), fault(1, 9)], { newLeaderAt: 12 })).toEqual([2, 14, 17, 21])

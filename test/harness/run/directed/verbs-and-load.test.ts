@@ -211,7 +211,7 @@ describe('a scenario without facts', () => {
         yield* steps.succeed((yield* t.choose('leader')).node, { f: 'read', key: 'k', value: null }, 5_000)
         yield* t.kill('n1')
       },
-      'only reads succeeded',
+      'no write succeeded',
     ],
   ])('does not hold with %s', (_, script, reason) => {
     const { record, history } = attempt(script)
