@@ -8,6 +8,8 @@ export type ApplicationSupport = {
   leader?(topic: string | undefined): Promise<string | undefined>
   /** Returns the bodies of all messages in the topic, and leaves them there. Rejects unless it has seen them all. */
   readAll?(topic: string): Promise<readonly string[]>
+  /** Makes a write that changes none of the user's data. Rejects if the node does not take it, and returns false if ordeal may not write. */
+  tryWrite?(host: string, deadlineMs: number): Promise<boolean>
   /** Waits until what the user has declared so far would survive a fault. */
   awaitStored?(): Promise<void>
 }

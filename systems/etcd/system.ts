@@ -77,12 +77,7 @@ export const etcd: ContainerSystem = {
       (image === 'etcd' && !/etcdctl|grpc-proxy|gateway start/.test(commandLine)),
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
-  async applicationSupport() {
-    const { ACCESS } = await import('./connection.ts')
-    return {
-      connectionString: (address) => `${ACCESS.at(address)?.tls ? 'https' : 'http'}://${ACCESS.addressOf(address)}`,
-    }
-  },
+  applicationSupport: async () => (await import('./applications.ts')).applicationSupport,
   checkedClient: async () => (await import('./checked-client.ts')).etcdClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {

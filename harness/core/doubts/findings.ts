@@ -7,6 +7,13 @@ export const FINDINGS = {
     remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
     isFinding: true,
   },
+  'client-not-recovered': {
+    meaning:
+      'In a test with `cluster()`, calls kept failing after the nodes answered again, and never succeeded afterwards.',
+    remedy:
+      'Let your client reconnect after an error. If it is only slow, keep calling until it succeeds, or give during() a longer `recoveryTime`.',
+    isFinding: true,
+  },
   'replica-behind': {
     meaning: 'A replica did not catch up after the last fault.',
     remedy: "Look for the cause in that node's log. If the replica is only slow, give a longer --recovery-time.",

@@ -28,7 +28,7 @@ export async function executeLine(session: Session, line: string): Promise<void>
   const earlier = new Set(faults.runner.log.steps)
   try {
     if (PLAN_PATH.test(line) || shippedPlans().has(line))
-      await runFaults(servers, faults, await servers.prepareFaults({ nemesis: line }))
+      await runFaults(session, await servers.prepareFaults({ nemesis: line }))
     else {
       const json = await session.withLeaders(line === 'heal' ? HEAL_ALL : parseStep(line))
       const families = [...new Set([...FAMILY_VERBS, ...servers.run.families.map(({ type }) => type)])]
