@@ -61,5 +61,5 @@ function resultOf({ results }: RunRecord, key: string): string {
     `${count(duplicated)} duplicated`,
     `${count(reordered)} reordered`,
   ]
-  return `${verdict}${state === 'stuck' || state === 'crashed' ? `, ${state}` : ''}; ${counts.join(', ')}`
+  return `${verdict}${state === 'stuck' || state === 'crashed' || state === 'hanging' ? `, ${state}` : ''}; ${counts.join(', ')}`
 }

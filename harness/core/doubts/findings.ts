@@ -29,4 +29,10 @@ export const FINDINGS = {
     remedy: "Look for the cause in that server's log. If the server is only slow, give a longer --recovery-time.",
     isFinding: true,
   },
+  'unanswered-sends': {
+    meaning:
+      'A producer worked again after the faults, but some of its earlier sends got neither a result nor an error.',
+    remedy: 'Give each send a timeout. If your library has one, set --client-recovery to that time.',
+    isFinding: true,
+  },
 } as const satisfies Reasons

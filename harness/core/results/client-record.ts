@@ -14,7 +14,8 @@ export type ClientPrograms = {
   readonly replacements: number
 }
 
-export type ClientState = 'recovered' | 'undecided' | 'stuck' | 'crashed'
+/** A producer is `hanging` if it works again, but has left earlier sends without any answer. */
+export type ClientState = 'recovered' | 'hanging' | 'undecided' | 'stuck' | 'crashed'
 
 /** The checker `producer` has these figures in its stats, under the name of each producer's topic or queue. */
 export type ProducerFigures = {

@@ -25,7 +25,12 @@ const CRASHED = {
 }
 
 /** `name` is the node that the client calls, or the topic or queue of a producer. */
-type Finding = { readonly name: string; readonly state: ClientState; readonly trial: Trial | undefined }
+type Finding = {
+  readonly name: string
+  readonly state: ClientState
+  readonly trial: Trial | undefined
+  readonly unanswered: number
+}
 
 export class ClientObserver implements ObserverOfClients {
   readonly log: ProcessLog
@@ -75,9 +80,15 @@ export class ClientObserver implements ObserverOfClients {
   readonly awaitsClients = (): boolean => {
     if (this.#findings !== undefined) return false
     this.#recoveredNs ??= this.#run.monotonicNs()
-    const hasTime = (this.#sinceRecoveryMs() ?? 0) < 2 * this.#limitMs + EXTRA_WAIT_MS
-    if (hasTime && [...this.#kept.keys()].some(({ state }) => state === 'undecided')) return true
-    this.#findings = [...this.#kept].map(([{ state, failing }, name]) => ({ name, state, trial: failing }))
+    // Only a producer owes an answer after the deadline, since its late acknowledgements count.
+    const isProducer = this.#run.scenario.producers !== undefined
+    const findings = [...this.#kept].map(([{ state, failing: trial, unanswered }, name]): Finding => {
+      const isHanging = isProducer && state === 'recovered' && unanswered > 0
+      return { name, state: isHanging ? 'hanging' : state, trial, unanswered }
+    })
+    const hasTime = (this.#sinceRecoveryMs() ?? 0) < this.#longestWaitMs
+    if (hasTime && findings.some(({ state }) => state === 'undecided' || state === 'hanging')) return true
+    this.#findings = findings
     return false
   }
 
@@ -99,6 +110,10 @@ export class ClientObserver implements ObserverOfClients {
       },
       close: () => client.close(),
     }
+  }
+
+  get #longestWaitMs(): number {
+    return 2 * this.#limitMs + EXTRA_WAIT_MS
   }
 
   #sinceRecoveryMs(): number | undefined {
@@ -128,11 +143,20 @@ export class ClientObserver implements ObserverOfClients {
         doubts.push(`${sentence}. It may be stuck, but it may also be slow, or its server may be at fault`)
     }
     const [doubt] = doubts.map((sentence) => because('client-undecided', sentence))
+    // No wait can tell a send that hangs from one with a longer timeout, so this is no violation.
+    const hanging = findings
+      .filter(({ state }) => state === 'hanging')
+      .map(({ name, unanswered }) =>
+        because(
+          'unanswered-sends',
+          `${who(name)} worked again, but had not answered ${unanswered} of its earlier sends ${this.#longestWaitMs / 1000} s after the recovery`,
+        ),
+      )
     const stateOf = ({ name, state }: Finding) => (crashes.some((crash) => crash.name === name) ? 'crashed' : state)
     const stats = isProducer
       ? Object.fromEntries(findings.map((each) => [each.name, stateOf(each)]))
       : { clients: findings.length }
-    return { checker: CLIENT_CHECKER, ...concluded(anomalies, doubt), anomalies, stats }
+    return { checker: CLIENT_CHECKER, ...concluded(anomalies, doubt, ...hanging), anomalies, stats }
   }
 }
 

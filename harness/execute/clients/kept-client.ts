@@ -37,6 +37,8 @@ export type Trial = {
 }
 
 export class KeptClient implements AsyncClient {
+  /** This many requests still lack an answer, of those that the client got before it worked again. */
+  unanswered = 0
   readonly #client: AsyncClient
   readonly #keeping: Keeping
   readonly #trials = new Map<string, Trial>()
@@ -84,8 +86,11 @@ export class KeptClient implements AsyncClient {
       trial.controlDueMs ??= nowMs + CONTROL_INTERVAL_MS
       trial.requests += 1
     }
+    const isOwed = trial.state !== 'recovered'
+    if (isOwed) this.unanswered += 1
     // This waits beyond the deadline, so a late success counts.
     const completion = await this.#client.invoke(request, deadlineMs)
+    if (isOwed) this.unanswered -= 1
     this.#note(trial, completion, nowMs !== undefined)
     const isSuspect =
       trial.state === 'stuck' || (trial.state === 'waiting' && nowMs === undefined && trial.brokenMs > 0)

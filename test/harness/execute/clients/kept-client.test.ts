@@ -102,3 +102,44 @@ it.each([
   expect(observer.awaitsClients()).toBe(false)
   expect((await observer.finish()).conclude().results).toMatchObject([{ verdict }])
 })
+
+describe('a producer that works again, but owes the answer to an earlier send', () => {
+  /** The first send is answered `answerMs` after the recovery, and all others at once. */
+  async function judged(answerMs, scenario = { producers: ['mine'] }) {
+    let nowMs = 0
+    const first = Promise.withResolvers()
+    const observer = new ClientObserver({
+      scenario: { ...scenario, clientRecoveryMs: 5_000 },
+      store: { path: (name) => name },
+      monotonicNs: () => nowMs * 1e6,
+    })
+    const client = observer.keep('k0', { invoke: async ({ value }) => (value === 1 ? first.promise : { type: 'ok' }) })
+    void client.invoke({ f: 'send', value: 1 }, 100)
+    for (; observer.awaitsClients(); nowMs += 1_000) {
+      if (nowMs >= answerMs) first.resolve({ type: 'info' })
+      await client.invoke({ f: 'send', value: 2 }, 100)
+      await new Promise(setImmediate)
+      // A busy producer always has a new send under way.
+      void client.invoke({ f: 'send', value: 3 }, 100)
+    }
+    return { ...(await observer.finish()).conclude().results[0], nowMs }
+  }
+
+  it('is unknown if the answer never comes', async () => {
+    const doubts = [{ code: 'unanswered-sends', sentence: expect.stringMatching(/k0 .* 1 of .* 20 s/) }]
+    expect(await judged(Infinity)).toMatchObject({
+      verdict: 'unknown',
+      doubts,
+      stats: { k0: 'hanging' },
+      nowMs: 20_000,
+    })
+  })
+
+  it('is valid as soon as its own longer timeout has ended the send', async () => {
+    expect(await judged(15_000)).toMatchObject({ verdict: 'valid', nowMs: 16_000 })
+  })
+
+  it('differs from another kept client, which may drop a request after its deadline', async () => {
+    expect(await judged(Infinity, { keepsClients: true })).toMatchObject({ verdict: 'valid', nowMs: 1_000 })
+  })
+})
