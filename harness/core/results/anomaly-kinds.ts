@@ -40,6 +40,7 @@ const KINDS = [
   { headline: 'A deposed leader committed', names: ['deposed-leader-commits'] },
   { headline: 'A fencing token went back', names: ['token-went-back'] },
   { headline: 'A lease ended before its time', names: ['lease-ended-early'] },
+  { headline: 'An expired lease came back', names: ['expired-lease-returned'] },
   { headline: 'A deposed leader wrote to the resource', names: ['stale-effect'] },
   { headline: 'Two nodes led at the same time', names: ['overlap', 'leaders-remain'] },
   { headline: 'One of two concurrent updates was lost', names: ['lost-update'] },

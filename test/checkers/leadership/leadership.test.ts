@@ -279,6 +279,25 @@ describe('lease-expiry', () => {
     expect(skewedAt(101).broken).toEqual(['lease-ended-early'])
   })
 
+  describe('a key that is found after it was gone', () => {
+    const foundAt = (from: number, ...more) => [
+      ...kept,
+      call('exists', 'n3', 200, 210, false),
+      call('exists', 'n1', from, 300, true),
+      ...more,
+    ]
+
+    it('is a violation only if the read began after the other had ended', () => {
+      expect(judged(foundAt(211), {}, {}, leaseExpiry).broken).toEqual(['expired-lease-returned'])
+      expect(judged(foundAt(209), {}, {}, leaseExpiry).verdict).toBe('valid')
+    })
+
+    it('is allowed after a clock fault', () => {
+      const result = judged(foundAt(211, fault(205, 'clock', 'planned')), {}, {}, leaseExpiry)
+      expect(result).toMatchObject({ verdict: 'valid', allowed: ['expired-lease-returned'] })
+    })
+  })
+
   it('ignores a read that overlaps the grant, and gives unknown if no key was seen to expire', () => {
     expect(goneAt(5, 20).verdict).toBe('unknown')
   })
