@@ -77,6 +77,16 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   conditions: 1,
   inside: 1,
 }
+const TOTALS = {
+  noun: 1,
+  verb: 1,
+  acknowledged: 1,
+  unread: 1,
+  lost: 1,
+  duplicated: 1,
+  stale: 1,
+  isLowerBound: 1,
+} as const
 const BUDGET: { readonly [name in keyof Budget]-?: 1 } = { steps: 1, bytes: 1, signal: 1 }
 
 /** Returns one result for each checker, in the same order. Each checker gets the whole budget. */
@@ -122,6 +132,7 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
     const applies = checker.applies(run)
     if (applies !== true) return { ...nothing, verdict: 'not-applicable', reason: applies }
     const result = expectedToJudge(checker.check(history, run, budget))
+    refuseUnknown("a checker's totals", result.totals ?? {}, TOTALS)
     const coded = result.verdict === 'unknown' ? { ...result, doubts: doubtsOf({ results: [result] }) } : result
     return withMeanings(checker, unknownIfRecheckDisagrees(checker, coded, history, run))
   } catch (error) {

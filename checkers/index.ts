@@ -6,6 +6,7 @@ import { acknowledgedWrites } from './acknowledged-writes/acknowledged-writes.ts
 import { availability } from './availability/availability.ts'
 import { delivery } from './delivery/delivery.ts'
 import { eventually } from './eventually/eventually.ts'
+import { durableCommits } from './isolation/durable-commits.ts'
 import { isolation } from './isolation/isolation.ts'
 import { leadership } from './leadership/leadership.ts'
 import { leaseExpiry } from './lease/lease-expiry.ts'
@@ -42,6 +43,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   logChecker,
   watchChecker,
   isolation,
+  durableCommits,
   stats,
   settledLinearizability,
   raftLog,

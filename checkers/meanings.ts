@@ -17,8 +17,13 @@ export function withMeanings(checker: Checker, result: CheckResult): CheckResult
   const anomalies = result.anomalies.map((anomaly) => {
     const declared = declaredBy(checker, anomaly.name)
     if (declared === undefined) return anomaly
-    const { meaning, headline } = declared
-    return { ...anomaly, ...(!isBuiltIn && { meaning }), ...(headline !== undefined && { headline }) }
+    const { meaning, headline, damage } = declared
+    return {
+      ...anomaly,
+      ...(!isBuiltIn && { meaning }),
+      ...(headline !== undefined && { headline }),
+      ...(damage && { damage }),
+    }
   })
   return { ...result, anomalies }
 }

@@ -33,17 +33,14 @@ export const acknowledgedWrites: Checker = {
     const across = run.hasOneLog && found.length === 0 ? lossAcrossKeys(history) : []
     const anomalies = [...found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read'), ...across]
     const { acknowledged, observed, due } = sweep
+    const lost = figures.lost + Number(across[0]?.name === 'lost-write')
     const common = {
       checker: NAME,
       anomalies,
       ...lossTimes(history, lostWrites),
-      stats: {
-        acknowledged,
-        observed,
-        observedAfterwards: due,
-        ...figures,
-        lost: figures.lost + Number(across[0]?.name === 'lost-write'),
-      },
+      // A lost write that is overwritten in time looks like a stale read, or leaves no trace.
+      totals: { acknowledged, lost, stale: figures.stale, isLowerBound: lost + figures.stale > 0 },
+      stats: { acknowledged, observed, observedAfterwards: due, ...figures, lost },
     }
     const mayHaveLoss =
       figures.lost === 0 && findings(history, sweep, finalPhaseStart(history) ?? Infinity).figures.lost > 0

@@ -36,7 +36,9 @@ export const delivery: Checker = {
       stats[name] = (stats[name] ?? 0) + count
     const conclusion = concluded(anomalies, ...judged.map(({ doubt }) => doubt))
     const lost = judged.flatMap((each) => each.lost).map(({ invocation }) => invocation)
-    return { checker: NAME, ...conclusion, anomalies, stats, ...lossTimes(history, lost) }
+    const { acknowledged, notReceived: unread, duplicated } = stats
+    const totals = { noun: 'message', acknowledged, lost: lost.length, unread, duplicated }
+    return { checker: NAME, ...conclusion, anomalies, stats, totals, ...lossTimes(history, lost) }
   },
 }
 

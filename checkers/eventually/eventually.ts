@@ -54,11 +54,13 @@ function check(history: History, run: RunFacts): CheckResult {
   const anomalies = firstFew(found).map((finding) => anomalyOf(effects, finding))
   const reason = reasonOf(effects, stats, doubt) ?? whyRevived(effects, scans, run.ownFamilies)
   const lostInputs = [...lostNumbers].flatMap((number) => effects.inputs.get(number)?.invocation ?? [])
+  const { accepted: acknowledged, handledTwice: duplicated } = stats
   return {
     checker: EVENTUALLY,
     ...concluded(anomalies, reason),
     anomalies,
     stats,
+    totals: { noun: 'input', verb: 'accepted', acknowledged, lost: stats.lost, unread: outstanding, duplicated },
     ...lossTimes(history, lostInputs),
   }
 }

@@ -26,7 +26,9 @@ export const isolation: Checker = {
   check(history, run, budget): CheckResult {
     const level = run.isolation ?? 'serializable'
     const operations = operationsIn(history)
-    const common = { checker: 'isolation', anomalies: [], stats: { level, transactions: operations.length } }
+    const acknowledged = operations.filter(({ outcome }) => outcome === 'ok').length
+    const totals = { noun: 'transaction', verb: 'committed', acknowledged }
+    const common = { checker: 'isolation', anomalies: [], totals, stats: { level, transactions: operations.length } }
     try {
       const transactions = operations.map((operation) => transactionOf(history, operation))
       const { anomalies, strongestKept, undecided, ...outcome } = judgeTransactions(

@@ -64,7 +64,8 @@ export const durableWrites: Checker = {
     if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity)
       return undecided(NAME, because('loss-undecided', LOSS_UNDECIDED))
     const stats = { keys: written.length, keysWithLoss: lost.length }
-    const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats }
+    const totals = { lost: lost.length, isLowerBound: lost.length > 0 }
+    const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats, totals }
     if (lost.length > 0) return { ...common, verdict: 'invalid' }
     const final = finalPhaseStart(history) ?? Infinity
     const reason = written.map((keyHistory) => doubtOf(historyModel, keyHistory, final)).find(Boolean)

@@ -171,7 +171,8 @@ function conclude(
   // The verdict is unknown if no operation was answered, because such a history is trivially linearizable.
   if (!isAnswered)
     return { ...undecided(NAME, because('no-success', 'no operation was answered ok: nothing was observed')), stats }
-  return { checker: NAME, verdict: 'valid', anomalies: [], stats }
+  // The search ends at the first violation of each key, so it can only count none.
+  return { checker: NAME, verdict: 'valid', anomalies: [], stats, totals: { lost: 0, stale: 0 } }
 }
 
 /** Explains a violation. If the explanation throws, the violation is still reported, with a generic sentence. */

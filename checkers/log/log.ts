@@ -96,7 +96,9 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
     logs.reduce((sum, { oddities }) => sum + oddities.filter((oddity) => oddity.name === name).length, 0)
   const { lost, ...damage } = totalDamage(logs)
   const stats = { ...figures, anomalies: Object.fromEntries(names.map((name) => [name, count(name)])), ...damage }
-  const common = { checker: NAME, anomalies, stats, ...lossTimes(history, lost) }
+  const { undecided: unread, duplicated } = damage
+  const totals = { noun: 'record', acknowledged: figures['acknowledged'], lost: lost.length, unread, duplicated }
+  const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
   return { ...common, ...concluded(anomalies, doubt) }
 }
 

@@ -32,12 +32,20 @@ export const producer: Checker = {
     if (judged.length === 0) return undecided(PRODUCER_CHECKER, because('too-few-operations', 'nothing was sent'))
     const doubts = judged.map(({ key, doubt }) => doubt && { ...doubt, sentence: `${key}: ${doubt.sentence}` })
     const lost = judged.flatMap((each) => each.lost)
+    const total = (name: 'acknowledged' | 'lost' | 'duplicated') =>
+      judged.reduce((sum, { figures }) => sum + (figures[name] ?? 0), 0)
     return {
       checker: PRODUCER_CHECKER,
       verdict: mergeVerdicts(judged.map(({ figures }) => figures.verdict)),
       ...doubting(...doubts),
       anomalies: judged.flatMap(({ anomalies }) => anomalies),
       stats: Object.fromEntries(judged.map(({ key, figures }) => [key, figures])),
+      totals: {
+        noun: 'message',
+        acknowledged: total('acknowledged'),
+        lost: total('lost'),
+        duplicated: total('duplicated'),
+      },
       ...lossTimes(history, lost),
     }
   },

@@ -65,7 +65,8 @@ function checked(history: History, run: RunFacts): CheckResult {
   const stats: Figures = { confirmed, ...judged.map(({ figures }) => figures).reduce(added, {}) }
   const anomalies = judged.flatMap((each) => each.anomalies)
   const lost = new Set(judged.flatMap((each) => each.lost))
-  const common = { checker: NAME, anomalies, stats, ...lossTimes(history, [...lost]) }
+  const totals = { noun: 'event', verb: 'confirmed', acknowledged: confirmed, lost: lost.size }
+  const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, [...lost]) }
   const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
   if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
   const isIdle = anomalies.length === 0 && (stats['due'] ?? 0) === 0

@@ -29,6 +29,7 @@ export const settledLinearizability: Checker = {
     const result = linearizability.check(settled.history, run, budget)
     return {
       ...result,
+      totals: undefined,
       checker: NAME,
       anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, whiteBox: true })),
       stats: { ...countFates(settled.fates), ...result.stats },

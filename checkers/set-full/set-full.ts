@@ -54,7 +54,9 @@ export const setFull: Checker = {
       }
     }
     const anomalies = found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read')
-    const common = { checker: NAME, anomalies, stats: figures.all(), ...lossTimes(history, lost.flat()) }
+    const { acknowledged = 0, neverRead: unread, duplicated, stale } = figures.counts
+    const totals = { acknowledged, lost: lost.flat().length, unread, duplicated, stale }
+    const common = { checker: NAME, anomalies, stats: figures.all(), totals, ...lossTimes(history, lost.flat()) }
     if (mayHaveLoss) return { ...common, ...concluded(anomalies, because('loss-undecided', LOSS_UNDECIDED)) }
     if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
     if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }

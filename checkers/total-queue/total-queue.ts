@@ -59,10 +59,13 @@ export const totalQueue: Checker = {
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
     const lost = judged.flatMap((each) => each.lost)
-    const common = { checker: NAME, anomalies, stats, ...lossTimes(history, lost) }
+    const { confirmed = 0, sent = 0, 'not delivered': missing = 0, 'delivered more than once': duplicated } = stats
+    const counts = { acknowledged: confirmed + sent, lost: lost.length, unread: missing - lost.length, duplicated }
+    const totals = { noun: 'message', verb: sent > 0 ? 'sent' : 'confirmed', ...counts }
+    const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
     const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
     if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
-    const isIdle = anomalies.length === 0 && (stats['confirmed'] ?? 0) + (stats['sent'] ?? 0) === 0
+    const isIdle = anomalies.length === 0 && confirmed + sent === 0
     return {
       ...common,
       ...concluded(anomalies, isIdle ? because('no-success', 'no message is known to have been published') : undefined),

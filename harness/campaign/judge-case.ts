@@ -21,9 +21,9 @@ import type { CaseParts } from './case-parts.ts'
 /**
  * The checkers that are skipped for a single simulated case. `stats` would call many cases vacuous, because they have
  * only one type of operation or no effective fault. Anything that `acknowledged-writes` finds, `linearizability` finds
- * too.
+ * too. The final reads of a case do not wait for late replicas, which `durable-commits` needs.
  */
-const SKIPPED_CHECKERS: readonly string[] = ['stats', 'acknowledged-writes']
+const SKIPPED_CHECKERS: readonly string[] = ['stats', 'acknowledged-writes', 'durable-commits']
 
 export function judgeCase(
   { finalReads, settings }: Pick<Case, 'finalReads' | 'settings'>,

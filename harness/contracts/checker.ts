@@ -15,7 +15,7 @@ import type { Conditions } from '../core/outages/outage.ts'
 import type { RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { Sighting } from '../core/results/record.ts'
-import type { Anomaly, CheckResult } from '../core/verdict.ts'
+import type { Anomaly, CheckResult, Damage } from '../core/verdict.ts'
 import type { Windows } from '../core/windows.ts'
 import type { ClientRequest } from './client.ts'
 
@@ -172,6 +172,8 @@ export type DeclaredAnomaly = {
   readonly meaning: string
   /** The headline of the report. The default is the headline that anomaly-kinds.ts has for the anomaly's name. */
   readonly headline?: string
+  /** The count in the totals of which this anomaly proves one case. */
+  readonly damage?: Damage
   /** Example histories for the anomaly. At least one is required. */
   readonly samples: readonly AnomalySample[]
 }

@@ -44,6 +44,8 @@ export type WorkloadContext = {
   readonly lastFaultNs?: () => number
   /** How long the final reads may wait for a late replica. It is absent for the reads that a simulated seed's history has always had. */
   readonly patienceNs?: number
+  /** The isolation level at which transactions will be checked. The default is serializable. */
+  readonly isolation?: string | undefined
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
 }

@@ -21,8 +21,8 @@ export type ScenarioName = 'all' | 'leader-crash-after-commit' | 'power-loss-aft
   | 'uncommitted-write-rolled-back' | 'uncommitted-write-committed-later' | 'committed-write-not-overwritten' | 'uncommitted-write-on-majority'
   | (string & {})
 export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'set-full' | 'total-queue' | 'queue-order' | 'pubsub'
-  | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'stats' | 'settled-linearizability' | 'raft-log'
-  | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | (string & {})
+  | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'durable-commits' | 'stats'
+  | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | (string & {})
 export type ModelName = 'register' | 'cas-register' | 'versioned-register' | 'multi-register' | 'list-append' | 'mutex' | 'owner-mutex'
   | 'reentrant-mutex' | 'fenced-mutex' | 'kv' | 'counter' | 'set' | 'fifo-queue' | 'unordered-queue' | 'stack' | 'priority-queue' | 'append-log'
   | (string & {})

@@ -35,7 +35,23 @@ export type Anomaly = {
    */
   readonly meaning?: string
   readonly headline?: string
+  readonly damage?: Damage
 }
+
+export type Damage = 'lost' | 'duplicated' | 'stale'
+
+/** What a checker contributes to the totals with which a report opens. It leaves out what it did not check. */
+export type CheckerTotals = {
+  /** The thing that is counted, in the singular. The default is 'write'. */
+  readonly noun?: string
+  /** The system's word for an acknowledgement. The default is 'acknowledged'. */
+  readonly verb?: string
+  readonly acknowledged?: number | undefined
+  /** This many were not read at the end, so they may be lost or only late. */
+  readonly unread?: number | undefined
+  /** If true, there may be more damage than was counted. */
+  readonly isLowerBound?: boolean
+} & { readonly [damage in Damage]?: number | undefined }
 
 /** Returns every name under which `--expect` and `shrink --anomaly` accept the anomaly. */
 export function namesOf({ name, formerName }: Pick<Anomaly, 'name' | 'formerName'>): readonly string[] {
@@ -96,6 +112,7 @@ export type CheckResult = {
   readonly allowed?: readonly Anomaly[]
   /** How many of the lost writes were acknowledged at each rounded time. It is absent if the checker counted no loss. */
   readonly lostAtMs?: { readonly [timeMs: string]: number }
+  readonly totals?: CheckerTotals | undefined
   readonly stats: { readonly [name: string]: Json }
 }
 

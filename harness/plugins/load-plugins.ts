@@ -50,6 +50,7 @@ const sampleHistory = v.array(v.lazy((step) => (typeof step === 'string' ? v.lit
 const declaredAnomaly = v.strictObject({
   meaning: nonEmpty,
   headline: v.optional(nonEmpty),
+  damage: v.optional(v.picklist(['lost', 'duplicated', 'stale'])),
   samples: v.pipe(
     v.array(v.looseObject({ invalid: sampleHistory, valid: sampleHistory })),
     v.minLength(1, 'give at least one sample'),

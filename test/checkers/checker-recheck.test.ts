@@ -97,6 +97,7 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
     'lease-expiry',
     'log',
     'watch',
+    'durable-commits',
     'broker-logs',
     'availability',
     'producer',

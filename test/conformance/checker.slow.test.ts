@@ -112,7 +112,15 @@ for (const checker of CHECKERS) {
   else if (checker.name === 'watch') checkerLaws(checker, OF_WATCHES)
   else if (checker.name === 'leadership') checkerLaws(checker, OF_ELECTIONS)
   else if (
-    ['lease-expiry', 'eventually', 'delivery', 'durable-writes', 'availability', 'producer'].includes(checker.name)
+    [
+      'lease-expiry',
+      'eventually',
+      'delivery',
+      'durable-writes',
+      'durable-commits',
+      'availability',
+      'producer',
+    ].includes(checker.name)
   )
     checkerLaws(checker)
   else if (checker === isolation) checkerLaws(checker, OF_TRANSACTIONS)

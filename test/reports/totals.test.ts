@@ -123,7 +123,9 @@ describe('the totals', () => {
         ...result
       },
     ] = record.results
-    expect(textOf({ record: { ...record, results: [{ ...result, stats }] } })).toContain('at least 2 lost')
+    expect(textOf({ record: { ...record, results: [{ ...result, totals: undefined, stats }] } })).toContain(
+      'at least 2 lost',
+    )
   })
 
   it('have no zero if the checker gave up, and then make a sum a lower bound', () => {

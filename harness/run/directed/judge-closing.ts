@@ -35,8 +35,16 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
     anomalies.push({ name: 'no-write-served', sentence: `every fault had healed, but ${problem}`, ops: [] })
   const isUnread = anomalies.length === 0 && reads.length === 0
   const doubt = isUnread ? because('no-final-read', 'no read followed a committed write') : undefined
+  // These reads cover only a sample of the writes.
+  const totals = { lost: 0, isLowerBound: true }
   return {
-    result: { checker: CLOSING_READS, ...concluded(anomalies, doubt), anomalies, stats: { reads: reads.length } },
+    result: {
+      checker: CLOSING_READS,
+      ...concluded(anomalies, doubt),
+      anomalies,
+      totals,
+      stats: { reads: reads.length },
+    },
     staleReads,
   }
 }

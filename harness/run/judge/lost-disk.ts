@@ -12,7 +12,7 @@ export function unknownIfDiskLost(results: readonly CheckResult[]): readonly Che
   const reason = 'what it found may come from the file system that died'
   return results.map((result) =>
     result.verdict === 'invalid'
-      ? { ...undecided(result.checker, because('disk-died', reason)), stats: result.stats }
+      ? { ...undecided(result.checker, because('disk-died', reason)), stats: result.stats, totals: result.totals }
       : result,
   )
 }

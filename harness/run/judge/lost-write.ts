@@ -23,13 +23,15 @@ export function withLostWrite(
       : anomaly
   return results.map((result) => {
     if (!REGISTER_CHECKERS.includes(result.checker)) return result
-    const { stats } = result
-    // One stale read has turned out to be a lost write. If the stats show no lost write yet, move one count from `stale` to `lost`.
-    const isCountedStale = stats['lost'] === 0 && typeof stats['stale'] === 'number' && stats['stale'] > 0
+    const { stats, totals } = result
+    // One stale read has turned out to be a lost write. If the totals show no lost write yet, move one count from `stale` to `lost`.
+    const { lost: counted, stale } = totals ?? stats
+    const moved = counted === 0 && Number(stale) > 0 && { lost: 1, stale: Number(stale) - 1 }
     return {
       ...result,
       anomalies: result.anomalies.map(renamed),
-      stats: isCountedStale ? { ...stats, lost: 1, stale: Number(stats['stale']) - 1 } : stats,
+      stats: { ...stats, ...moved },
+      ...(totals && { totals: { ...totals, ...moved } }),
     }
   })
 }

@@ -35,10 +35,9 @@ function randomStatements(name: string, writes: 'append' | 'w', summary: string)
     cost: { finalShare: 0.002, checkFactor: 4.5 },
     options: OPTIONS,
     fixed: ({ pattern }, random) => patternNamed(pattern, writes, random),
-    first: ({ keys }) => ({
-      slots: Array.from({ length: Number(keys) }, (_, key) => ({ key, writes: 0 })),
-      nextKey: Number(keys),
-    }),
+    first: ({ keys }) => freshKeys(0, Number(keys)),
+    // A new value in a register would hide the loss of the old one, so the registers that met the faults stay as they are.
+    ...(writes === 'w' && { resumed: ({ slots, nextKey }) => freshKeys(nextKey, slots.length) }),
     draw(state, random, settings) {
       const slots = [...state.slots]
       let { nextKey } = state
@@ -53,6 +52,10 @@ function randomStatements(name: string, writes: 'append' | 'w', summary: string)
       return { statements, state: { slots, nextKey } }
     },
   })
+}
+
+function freshKeys(first: number, length: number): State {
+  return { slots: Array.from({ length }, (_, at) => ({ key: first + at, writes: 0 })), nextKey: first + length }
 }
 
 /**

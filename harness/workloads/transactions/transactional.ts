@@ -14,6 +14,7 @@ import { map } from '../../generator/map.ts'
 import { onWorkers } from '../../generator/route.ts'
 import { source } from '../../generator/source.ts'
 import { untilServed } from '../../generator/until-served.ts'
+import { readEverywhere } from './read-everywhere.ts'
 
 export type Transactions<State> = {
   readonly name: string
@@ -28,6 +29,8 @@ export type Transactions<State> = {
    */
   fixed?(settings: Settings, random: Random): Generator | undefined
   first(settings: Settings): State
+  /** Returns the state with which the workload resumes after the last heal. */
+  resumed?(state: State): State
   draw(
     state: State,
     random: Random,
@@ -69,21 +72,25 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
           const { statements: value, state } = transactions.draw(before, random, settings)
           return { request: { f: TRANSACTION, value }, state }
         },
+        observe: (state, { f }) => (f === 'heal-all' ? (transactions.resumed?.(state) ?? state) : state),
       })
       const all = transactions.fixed?.(settings, context.random) ?? drawn
       return map((op) => (context.onlyReads?.(op.worker as number) === true ? asReads(op) : op), all)
     },
-    // Final reads skip the workers at replicas, because a replica may lack the latest writes.
-    finalGenerator: (context) =>
-      onWorkers(
+    finalGenerator(context) {
+      const { patienceNs } = context
+      if (patienceNs !== undefined) return readEverywhere({ ...context, patienceNs, writes, batch: FINAL_READS_MAX })
+      // Reads that cannot wait skip the workers at replicas, because a replica may lack the latest writes.
+      return onWorkers(
         (worker) => context.onlyReads?.(worker as number) !== true,
         readAllKeys(context, Math.min(FINAL_READS_MAX, Number(settingsOf(context)['keys'])), 0),
-      ),
+      )
+    },
     probes: (key) => [
       { f: TRANSACTION, value: [[writes, key, key]] },
       { f: TRANSACTION, value: readsOf(key, 1) },
     ],
-    checkers: ['isolation', 'stats'],
+    checkers: ['isolation', 'durable-commits', 'stats'],
   }
 }
 

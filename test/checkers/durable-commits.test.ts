@@ -1,0 +1,158 @@
+import { describe, expect, it } from 'vitest'
+import { compose } from '../../checkers/compose.ts'
+import { recheckCommits } from '../../checkers/isolation/recheck-commits.ts'
+import { Conductor } from '../../harness/conductor/conductor.ts'
+import { Random } from '../../harness/core/random.ts'
+import { limit } from '../../harness/generator/limit.ts'
+import { clients } from '../../harness/generator/route.ts'
+import { nemesisOp } from '../../harness/run/drive/phases.ts'
+import { historyFrom } from '../../harness/vitest/given-ops.ts'
+import { workloadNamed } from '../../harness/workloads/index.ts'
+import { valueAfter } from '../../systems/statement-values.ts'
+
+const FACTS = {
+  schema: workloadNamed('append').schema,
+  requestedFaults: [],
+  expectsFinalPhase: true,
+  hasClosingPhase: true,
+}
+
+function judged(history, more = {}) {
+  const [result] = compose(['durable-commits'], history, { ...FACTS, ...more })
+  const names = [...result.anomalies.map(({ name }) => name), ...(result.doubts ?? []).map(({ code }) => code)]
+  return { ...result, found: [...new Set(names)].join() || result.verdict }
+}
+
+/** Steps are separated by `;`, and concurrent ones by `|`. A step is a phase, or `FUNCTION VALUE [NODE [OUTCOME [KEY]]]`. */
+function historyOf(text: string) {
+  let process = 0
+  const ops = text.split('; ').flatMap((step) => {
+    if (!step.includes(' ')) return { process: 'nemesis', type: 'info', f: 'phase', value: { phase: step } }
+    const calls = step.split(' | ').map((call) => {
+      const [f, value, node = 'n1', type = 'ok', key = 1] = call.split(' ')
+      return { process: process++, f: 'transaction', type, node, value: [[f, Number(key), JSON.parse(value)]] }
+    })
+    return [...calls.map((call) => ({ ...call, type: 'invoke' })), ...calls]
+  })
+  return historyFrom(ops)
+}
+
+describe('durable-commits', () => {
+  it.each([
+    ['append 1; append 2; append 3; final; r [2]', 2],
+    ['w 1; w 2; final; r 1', 1],
+    ['w 1 | w 2; final; r null', 2],
+    ['inc 3; inc -10; inc 50 n1 info; final; r 53', 1],
+    ['inc 3; inc 3; final; r 3', 0],
+    ['inc 3 | inc 5; final; r 0', undefined],
+    ['append 1; append 2; final; r [1]; r null n2; r [1]', 1],
+  ])('finds the loss in "%s" at a weak and a strong level', (text, lost) => {
+    for (const isolation of ['read-committed', 'serializable'])
+      expect(judged(historyOf(text), { isolation })).toMatchObject({
+        found: 'lost-write',
+        totals: lost === undefined ? {} : { lost },
+      })
+  })
+
+  it.each([
+    'append 1; append 2 n1 info; append 3 n1 fail; final; r [1]',
+    'w 1 | w 2; final; r 1',
+    'w 1 n1 info; w 2; final; r 1',
+    'inc 3; inc -3 n1 info; final; r 0',
+    'append 1; final; r null; r [1]',
+  ])('finds no loss in "%s", and neither does its recheck', (text) => {
+    expect(judged(historyOf(text)).found).toBe('valid')
+    expect(recheckCommits(historyOf(text), FACTS)).toEqual([])
+  })
+
+  it.each([
+    'append 1 | append 2; final; r [2]',
+    'inc 1 | inc 2; final; r 2',
+    'append 1; r null n2; append 2; append 3 n2; final; r [1,3] | r [1,3] n2',
+  ])('excuses the lost update in "%s" only where the level allows it', (text) => {
+    expect(judged(historyOf(text), { isolation: 'causal' }).found).toBe('valid')
+    expect(judged(historyOf(text), { isolation: 'snapshot-isolation' }).found).toBe('lost-write')
+  })
+
+  it.each([
+    ['append 1; final; r [1] | r null n2', 'replica-behind'],
+    ['append 1; r null n2; final; r null n2', 'loss-undecided'],
+    ['append 1; append 2; final; r [1] | r [2] n2', 'loss-undecided'],
+    ['inc 3; inc -1; inc -2; inc 9; final; r 12', 'loss-undecided'],
+    ['append 1; r [1]; final; r null n1 ok 2', 'no-final-read'],
+    ['append 1; final; r [1] | r null n2 ok 2', 'no-final-read'],
+    ['append 1; final; r [1]; recovery; append 2; final; r null n1 ok 2', 'no-final-read'],
+    ['append 1; recovery; r null', 'no-final-read'],
+  ])('gives "%s" the doubt %s', (text, code) => {
+    expect(judged(historyOf(text)).found).toBe(code)
+  })
+
+  it('does not judge a run without a closing phase', () => {
+    expect(judged(historyOf('w 1; final; r null'), { hasClosingPhase: undefined }).found).toBe('not-applicable')
+  })
+})
+
+/** Runs a workload on a store with three nodes. `lagOf` returns how many commits a final read misses, or undefined to refuse it. */
+function run(name: string, lagOf, rounds = 1) {
+  const workload = workloadNamed(name)
+  const context = { random: Random.stream(1, 'workload'), concurrency: 6, nodes: 3, patienceNs: 60e9 }
+  const final = { phase: 'final', generator: clients(workload.finalGenerator(context)) }
+  const main = { phase: 'main', generator: clients(limit(120, workload.generator(context))) }
+  const phases = [main, { phase: 'recovery', generator: nemesisOp('heal-all') }, ...Array(rounds).fill(final)]
+  const conductor = new Conductor({ phases, schema: workload.schema, concurrency: 6, nodes: ['n1', 'n2', 'n3'] })
+  const [ops, states, events] = [[], [{}], [{ type: 'wake', timeNs: 0 }]]
+  const lastPhase = () => ops.findLast(({ f }) => f === 'phase')
+  function answer({ node, request: { value } }, timeNs: number) {
+    const isRead = value.every(([f]) => f === 'r')
+    const lag = isRead && lastPhase().value.phase === 'final' ? lagOf(node, timeNs / 1e9) : 0
+    if (lag === undefined) return { type: 'fail', value }
+    const state = { ...states.at(-1 - lag) }
+    if (!isRead) states.push(state)
+    const answers = value.map(([f, key, operand]) => {
+      if (f !== 'r') state[key] = valueAfter(state[key] ?? null, [f, key, operand])
+      return [f, key, operand ?? state[key] ?? null]
+    })
+    return { type: 'ok', value: answers }
+  }
+  while (!conductor.finished) {
+    const event = events.sort((a, b) => a.timeNs - b.timeNs).shift()
+    const reaction = conductor.handle(event)
+    const timeNs = event.timeNs + 1e6
+    ops.push(...reaction.ops)
+    for (const command of reaction.commands)
+      if (command.type === 'invoke')
+        events.push({ ...command, type: 'completed', timeNs, completion: answer(command, timeNs) })
+      else events.push({ timeNs, ...command, type: command.type === 'nemesis' ? 'nemesis-done' : 'wake' })
+  }
+  const calls = (ops.length - lastPhase().index - 1) / 2
+  return { found: judged(historyFrom(ops)).found, seconds: Math.floor(ops.at(-1).time / 1e9), calls }
+}
+
+describe.each(['append', 'rw-register', 'bank', 'long-fork'])('the final reads of %s', (name) => {
+  it.each([
+    ['followers that refuse', (node) => (node === 'n2' ? 0 : undefined), 'valid', 0],
+    ['a snapshot that only commits move on', () => 4, 'valid', 0],
+    ['a late replica', (node, second) => (node === 'n2' && second < 9 ? Infinity : 0), 'valid', 11],
+    ['a frozen replica', (node) => (node === 'n2' ? Infinity : 0), 'replica-behind', 62],
+    ['an empty store', () => Infinity, 'lost-write', 62],
+    ['a dead store', () => undefined, 'no-final-read', 0],
+  ])('judge %s in limited simulated time, with few requests', (_, lagOf, expected, mostSeconds) => {
+    const { found, seconds, calls } = run(name, lagOf)
+    expect(found).toBe(expected)
+    expect(seconds).toBeLessThanOrEqual(mostSeconds)
+    expect(calls).toBeLessThan(500)
+  })
+
+  it('ask each node only once if an earlier round showed everything', () => {
+    expect(run(name, () => 0, 2)).toMatchObject({ found: 'valid', calls: 3 })
+  })
+})
+
+it('rw-register resumes with fresh keys, so that no write hides a loss', () => {
+  const generator = workloadNamed('rw-register').generator({ random: Random.stream(1, 'workload'), concurrency: 1 })
+  const healed = generator.update({ type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs: 0 })
+  const [before, after] = [generator, healed].map(
+    (each) => each.next({ timeNs: 0, free: [0], workers: [0] }).op.value[0][1],
+  )
+  expect(after).toBe(before + 10)
+})
