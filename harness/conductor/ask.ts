@@ -3,7 +3,9 @@
  * one request at a time and is resumed with the answer. The same task runs asynchronously on containers and synchronously in the
  * simulator.
  */
+
 import type { Measurement, PortCheck, PortStep } from '../contracts/ports.ts'
+import type { Replica } from '../contracts/replica.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
@@ -26,8 +28,10 @@ export type Ask =
   | { readonly ask: 'answers'; readonly node: string }
   /** Asks whether this node has caught up. The reply has `isInSync` or `failure` if the system can test that, or else raw `statuses`. */
   | { readonly ask: 'sync'; readonly node: string }
-  /** Waits until no node blocks the system's availability, for at most the system's own time limit. */
-  | { readonly ask: 'available' }
+  /** Asks for the replicas of all logs. The reply is empty if the system does not describe them. */
+  | { readonly ask: 'replicas' }
+  /** Waits until no node blocks the system's availability, for at most `withinMs`. The default is the system's own time limit. */
+  | { readonly ask: 'available'; readonly withinMs?: number }
   | { readonly ask: 'wait'; readonly ms: number }
   /** Waits until `delayNs` after the next election, for at most the driver's time limit. */
   | { readonly ask: 'election'; readonly delayNs: number }
@@ -47,6 +51,7 @@ export type Answer = {
   readonly leader?: string
   readonly measurement?: Measurement
   readonly isInSync?: true
+  readonly replicas?: readonly Replica[]
   readonly statuses?: readonly NodeStatus[]
   /** The reason why the system is not ready. It is absent if the system is ready. */
   readonly failure?: string

@@ -376,11 +376,11 @@ function generatorError(error: unknown): HarnessError {
 
 /**
  * Returns the nemesis action for a request, or undefined if the request is invalid. Valid requests are { f: 'apply' |
- * 'heal', value: fault id } and { f: 'heal-all' | 'recover', value: null }.
+ * 'heal', value: fault id } and { f: 'heal-all' | 'recover' | 'catch-up', value: null }.
  */
 function nemesisAction(request: OpRequest): NemesisAction | undefined {
   const { f, value } = request
   if ((f === 'apply' || f === 'heal') && typeof value === 'number') return { do: f, fault: value }
-  if (f === 'heal-all' || f === 'recover') return { do: f }
+  if (f === 'heal-all' || f === 'recover' || f === 'catch-up') return { do: f }
   return undefined
 }

@@ -1,11 +1,14 @@
 /** The nemesis executes a random schedule one action at a time, heals everything at the end, and waits for the recovery. */
+
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { nodesHit } from '../contracts/nodes-hit.ts'
 import { takesOut } from '../contracts/takes-out.ts'
+import { RECOVERY_MS } from '../core/defaults.ts'
 import { InternalError } from '../core/errors.ts'
 import { dependsOnLeader, type Fault, type PlannedFault } from '../core/faults/fault.ts'
 import type { Liveness } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
+import { type CaughtUp, catchUp } from './catch-up.ts'
 import {
   appliedDetail,
   type FaultLabel,
@@ -43,6 +46,10 @@ export type NemesisOptions = {
   readonly plans?: PlansBeside | undefined
   /** Set in fuzzing campaigns. Nemesis ops then record just the target nodes, so that stored histories still replay byte for byte. */
   readonly isCase?: true
+  /** The user's limit on each wait after the last fault. */
+  readonly recoveryMs?: number | undefined
+  /** Returns the nodes whose replicas must catch up. The default is all nodes. */
+  readonly members?: () => readonly string[]
 }
 
 type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched: readonly string[]; isHealing?: true }
@@ -50,6 +57,8 @@ type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched:
 export class Nemesis {
   /** Every fault of the schedule that has been applied, also if it is healed. */
   readonly injected: Holder[] = []
+  /** The result of the action `catch-up`. */
+  caughtUp: CaughtUp = {}
   readonly #schedule: ReadonlyMap<number, PlannedFault>
   readonly #families: ReadonlyMap<string, FaultFamily>
   readonly #nodes: readonly string[]
@@ -106,10 +115,13 @@ export class Nemesis {
   }
 
   *run(action: NemesisAction): Task {
+    const { recoveryMs, members } = this.#options
     if (action.do === 'apply') yield* this.#apply(action.fault)
     else if (action.do === 'heal') yield* this.#heal(action.fault)
     else if (action.do === 'heal-all') yield* this.#healAll()
-    else this.#recovered = yield* recoverySteps()
+    else if (action.do === 'recover') this.#recovered = yield* recoverySteps(recoveryMs)
+    else if (this.notRecovered === undefined)
+      this.caughtUp = yield* catchUp(members?.() ?? this.#nodes, recoveryMs ?? RECOVERY_MS)
   }
 
   #allInForce(): readonly InForce[] {

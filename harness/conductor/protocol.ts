@@ -87,13 +87,14 @@ export type Command =
 
 /**
  * An action of the nemesis. `recover` waits a limited time for the system to become available, and restarts stuck nodes
- * (recovery-script.ts).
+ * (recovery-script.ts). `catch-up` waits for the replicas (catch-up.ts).
  */
 export type NemesisAction =
   | { readonly do: 'apply'; readonly fault: number }
   | { readonly do: 'heal'; readonly fault: number }
   | { readonly do: 'heal-all' }
   | { readonly do: 'recover' }
+  | { readonly do: 'catch-up' }
 
 /** The driver must record the ops in this order before it executes any of the commands. */
 export type Reaction = { readonly ops: readonly Op[]; readonly commands: readonly Command[] }

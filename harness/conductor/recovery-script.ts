@@ -1,7 +1,7 @@
 /**
  * The nemesis script for recovery after the last fault is healed. It first waits for the system to recover by itself.
- * If that fails, it restarts the stuck nodes one at a time, each at most once, and waits again. Operators do the same
- * with a broker that hangs after a pause.
+ * If that fails, it restarts the stuck nodes one at a time, each at most once, and waits again. Their data can then be
+ * read, but the run does not pass.
  */
 import type { Liveness, RecoveryStep, StuckNode } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
@@ -11,12 +11,14 @@ import type { Task } from './ask.ts'
  */
 export type Recovered = { readonly failure?: string; readonly liveness?: Liveness }
 
-export function* recoverySteps(): Task<Recovered> {
+/** `givenMs` is the user's limit on each wait. */
+export function* recoverySteps(givenMs?: number): Task<Recovered> {
+  const limit = givenMs === undefined ? {} : { withinMs: givenMs }
   const steps: RecoveryStep[] = []
   let healedNs: number | undefined
   for (;;) {
-    const { standing } = yield { ask: 'available' }
-    if (standing === undefined) return yield* allAnswer()
+    const { standing } = yield { ask: 'available', ...limit }
+    if (standing === undefined) return yield* allAnswer(limit)
     const { stuck, withinMs, askedNs, nowNs } = standing
     healedNs ??= askedNs
     if (stuck.length === 0) return { liveness: { healedNs, withinMs, steps, backNs: nowNs } }
@@ -30,8 +32,8 @@ export function* recoverySteps(): Task<Recovered> {
   }
 }
 
-function* allAnswer(): Task<Recovered> {
-  const { failure } = yield { ask: 'ready' }
+function* allAnswer(limit: { readonly withinMs?: number }): Task<Recovered> {
+  const { failure } = yield { ask: 'ready', ...limit }
   return failure === undefined ? {} : { failure }
 }
 

@@ -86,6 +86,7 @@ export class SimHost implements Host {
       case 'sync':
         return cluster.status === undefined ? {} : { statuses: cluster.status() }
       case 'available':
+      case 'replicas':
       case 'traffic':
         return {}
       case 'ready': {

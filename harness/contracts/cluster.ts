@@ -16,6 +16,7 @@ import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { ServerProbe } from './configurable.ts'
 import type { NodeAddress } from './container-system.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
+import type { Replica } from './replica.ts'
 import type { WatchCluster } from './watch.ts'
 
 /** A real cluster that has started and answers clients. */
@@ -43,6 +44,8 @@ export interface AsyncCluster {
   answers?(node: string): Promise<void>
   /** Rejects with the reason unless the node has caught up. It is absent if the system has no such test of its own. */
   inSync?(node: string): Promise<void>
+  /** Describes the replicas of all logs or queues. It is absent if the system has only one log, or cannot tell. */
+  replicas?(): Promise<readonly Replica[]>
   /**
    * Describes how the cluster recovers after the last fault is healed. It is absent if stuck nodes cannot be
    * identified.

@@ -15,6 +15,7 @@ import type { Settings } from './options.ts'
 import type { PeerProxy, PeerProxyLayout } from './peer-proxy.ts'
 import type { PortName } from './ports.ts'
 import type { RaftLogReader } from './raft-log-reader.ts'
+import type { Replica } from './replica.ts'
 import type { SystemFacts } from './system-facts.ts'
 import type { UsersCluster } from './users-cluster.ts'
 import type { WatchCluster } from './watch.ts'
@@ -134,10 +135,10 @@ export type ImageRecipe = {
 
 /**
  * Describes how to recover a cluster that stays unavailable after its faults are healed. Stuck nodes are restarted one
- * at a time, and the record lists each restart.
+ * at a time, so that their data can be read. Such a run does not pass.
  */
 export type Recover = {
-  /** The time that the system gets to recover by itself. It gets the same time again after each restart. */
+  /** The time that the system gets to recover by itself, and again after each restart. It is raised to 60 s, and `--recovery-time` replaces it. */
   readonly withinMs: number
   /**
    * Returns the nodes that keep the system unavailable, or an empty list if it is available. The first node is
@@ -260,6 +261,8 @@ export type ContainerSystem = SystemFacts & {
   status?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]>
   /** Rejects with the reason unless the node has caught up with its peers. If this is absent, a plan's `await-sync` uses `status()`. */
   inSync?(node: NodeAddress, deadlineMs: number): Promise<void>
+  /** Describes the replicas of all logs or queues, which must catch up at the end of a run. The default is `inSync()`, or else `status()`. */
+  replicas?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly Replica[]>
   /**
    * Returns a hash of each node's state, in node order, leaving out nodes that do not answer. It is called while the
    * cluster is idle.

@@ -22,6 +22,21 @@ export type WatchedEvent = {
   readonly text?: string
   readonly agoNs?: number
   readonly trap?: number
+  /** A start or an exit has this if the engine starts the server again by itself. */
+  readonly hasRestartPolicy?: true
+  readonly ending?: Ending
+}
+
+/** What a runtime knows about an exit. */
+export type Ending = {
+  /** The exit status, such as 'exit code 2' or 'SIGABRT'. */
+  readonly how?: string
+  /** The last lines that the server printed, without secrets. */
+  readonly lines?: readonly string[]
+  /** In place of `lines`, the times between which the saved log has the lines of this life. They are on the engine's clock. */
+  readonly stamps?: { readonly fromMs: number; readonly toMs: number }
+  /** The code of a simulated node threw an exception. */
+  readonly hasThrown?: boolean
 }
 
 /**

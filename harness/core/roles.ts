@@ -14,6 +14,8 @@ export const nodeRoleSchema = v.strictObject({
   standIn: v.optional(v.literal(true)),
   /** Whether the nodes that serve clients depend on this node: 'no', 'unknown', or absent for yes. */
   needed: v.optional(v.picklist(['no', 'unknown'])),
+  /** Whether the node is an application rather than a server, if the user has said so. A restart policy excuses an application's exits. */
+  application: v.optional(v.boolean()),
   /** Controllers, such as Kafka's or its ZooKeepers, have a quorum of their own. A bystander, such as a dashboard, is not under test. */
   kind: v.optional(v.picklist(['controller', 'bystander'])),
 })

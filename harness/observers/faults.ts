@@ -16,7 +16,7 @@ export type FaultObserver = {
 }
 
 export function observeFaults(cluster: AsyncCluster, run: Omit<ObservedRun, 'scenario'>): FaultObserver {
-  const supervisor = new DiskSupervisor(cluster, run.monotonicNs)
+  const supervisor = new DiskSupervisor(cluster, run.monotonicNs, run.system?.exitsWhenCutOff)
   return {
     cluster: supervisor.cluster,
     async finish() {

@@ -8,6 +8,7 @@ import type { CheckResult } from '../core/verdict.ts'
 
 export type ObservedRun = {
   readonly scenario: Scenario
+  readonly system?: { readonly name: string; readonly exitsWhenCutOff?: true } | undefined
   readonly store: { path(name: string): string; writeText(name: string, text: string): void }
   readonly monotonicNs: () => number
 }

@@ -83,6 +83,7 @@ const fields = v.strictObject({
   leader: v.optional(func),
   leaderSeenBy: v.optional(func),
   failsOver: v.optional(v.boolean()),
+  exitsWhenCutOff: v.optional(v.boolean()),
   faultMs: v.optional(lengthMs),
   quietMs: v.optional(lengthMs),
   options: v.optional(
@@ -214,6 +215,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     plainValues: true,
     ...('isProgram' in client && { hasClientProgram: true }),
     ...(followsLeader === true && { followsLeader }),
+    ...(definition.exitsWhenCutOff === true && { exitsWhenCutOff: true }),
     options: definition.options ?? {},
     promises: definition.promises ?? [],
     outcomes: definition.outcomes ?? [],

@@ -2,6 +2,7 @@
  * The one judge of a history with faults. Runs, tests with `cluster()`, simulated elections and stored runs only say what they saw, so a
  * rule that is added here holds for all of them. It reads no files and no clock.
  */
+
 import { isUsersFamily } from '../../nemesis/index.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
@@ -14,6 +15,7 @@ import { observedFacts } from '../observers/index.ts'
 import type { Observation } from '../observers/run-observer.ts'
 import type { EarlyEnd } from './drive/early-end.ts'
 import type { LeaderLog } from './drive/leader-log.ts'
+import type { ServerFindings } from './exits/server-findings.ts'
 import { effortOf, type Tried } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
@@ -31,6 +33,7 @@ export type SeenLive = Known &
     readonly reportsLeader: boolean
     readonly planLog?: { result(): CheckResult } | undefined
     readonly early?: EarlyEnd
+    readonly servers?: ServerFindings | undefined
     readonly readBack?: ReadBack | undefined
     readonly observations?: readonly Observation[]
     /** The failures of a simulated system's own code, such as exceptions. */
@@ -86,6 +89,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const results = [
     ...failureRows(seen.failures ?? []),
     ...checked,
+    ...(seen.servers?.results ?? []),
     // A run that was stopped at a violation is not blamed for having tested too little.
     ...(isStopped ? [] : (early?.results(doubts) ?? doubts)),
     ...(seen.results ?? []),
@@ -94,7 +98,11 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   ]
   const requested = new Set(scenario.nemeses.map(({ family }) => family))
   const impossibleFaults = [...requested].filter((name) => !families.some(({ type }) => type === name))
+  const exits = seen.servers?.exits ?? []
+  const notChecked = [seen.circumstances.notChecked ?? [], seen.servers?.notChecked ?? []].flat()
   const fields: Partial<RunCircumstances> = {
+    ...(exits.length > 0 && { exits }),
+    ...(notChecked.length > 0 && { notChecked }),
     ...early?.fields(),
     ...(effort && { effort }),
     ...(impossibleFaults.length > 0 && { impossibleFaults }),

@@ -184,7 +184,9 @@ function seenInRun(driven: DrivenRun, history: History, unsaved: readonly string
     ...(zeroNs !== undefined && { zeroAt: new Date(startedAt.getTime() + (zeroNs - beganNs) / 1e6).toISOString() }),
   })
   const inside = insideFacts(run.store.directory, scenario, run.raftLog, history, seen.circumstances.ownFamilies)
-  return { ...seen, ...inside, readBack, observations, failures, results: driven.lostDisk }
+  // Servers may exit when ordeal's own file system dies, which is not their failure.
+  const servers = driven.lostDisk === undefined ? seen.servers : undefined
+  return { ...seen, ...inside, servers, readBack, observations, failures, results: driven.lostDisk }
 }
 
 /** Saves the injected faults as a replayable plan. If the run followed fault plans, it returns the log of their steps. */

@@ -3,14 +3,26 @@ import type { History } from '../core/history/history.ts'
 import { withDamage } from '../core/results/crash-points.ts'
 import type { RunCircumstances } from '../core/results/record.ts'
 import type { ActorParts, Actors } from './drive/actors.ts'
+import { serverFindings } from './exits/server-findings.ts'
 import type { SeenLive } from './judge-history.ts'
+import type { RunStore } from './store/store.ts'
 
 /** Collects for the judge what the actors of a finished run saw, and adds it to the circumstances that the caller knows. */
-export function seenByActors(parts: ActorParts, actors: Actors, history: History, known: RunCircumstances): SeenLive {
+export function seenByActors(
+  parts: ActorParts & { readonly store?: RunStore },
+  actors: Actors,
+  history: History,
+  known: RunCircumstances,
+): SeenLive {
   const { nemesis, plans, leaders, restarts, early } = actors
   const { liveness, notRecovered } = nemesis
   const ownFamilies = ownFamiliesOf([...nemesis.injected, ...(plans?.faults.injected ?? [])])
-  const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0)
+  const servers = serverFindings(actors.exits, nemesis, parts.store?.path('nodes'))
+  // Under a limit on outages, the report names the exits that were charged to the system.
+  const charged = servers.exits.filter(
+    ({ excuse }) => parts.scenario.maxOutageMs !== undefined && excuse !== 'disk' && excuse !== 'membership',
+  )
+  const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0, charged)
   return {
     families: parts.families,
     plans: parts.plans,
@@ -18,6 +30,7 @@ export function seenByActors(parts: ActorParts, actors: Actors, history: History
     leaders: leaders.with(plans?.leaders ?? []),
     restarts,
     early,
+    servers,
     planLog: plans?.log,
     circumstances: {
       // Which requests each crash point lost or duplicated is added after the check.

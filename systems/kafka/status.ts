@@ -13,7 +13,8 @@ import {
 } from '@platformatic/kafka'
 import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
-import { EnvironmentError } from '../../harness/core/errors.ts'
+import type { Replica } from '../../harness/contracts/replica.ts'
+import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { ACCESS, accessOptions, numberOf } from './access.ts'
 import { CLIENT_PORT } from './container.ts'
@@ -43,6 +44,29 @@ export async function ready(address: string, deadlineMs: number): Promise<void> 
 export async function inSync(address: string, deadlineMs: number): Promise<void> {
   const behind = (await topicsAt(address, deadlineMs)).find(({ partitions }) => partitions.some(isUnderReplicated))
   if (behind !== undefined) throw new EnvironmentError('NOT_READY', `not all replicas of ${behind.name} are in sync`)
+}
+
+/** Returns the replicas of the run's topics that any broker misses in the ISR. One that lags itself may still count itself in. */
+export async function replicas(
+  nodes: readonly NodeAddress[],
+  deadlineMs: number,
+  ask = topicsAt,
+): Promise<readonly Replica[]> {
+  const seenBy = async ({ name: asked, address }: NodeAddress): Promise<readonly Replica[]> => {
+    const nodeOf = (id: number) => nodes[numberOf(address, id) - 1]?.name ?? `broker ${id}`
+    const topics = await ask(address, deadlineMs).catch(messageOf)
+    if (typeof topics === 'string') return [{ node: asked, problem: `it does not describe its topics (${topics})` }]
+    const own = topics.filter(({ name }) => name?.startsWith(ACCESS.at(address)?.cluster.keyPrefix ?? ''))
+    return own.flatMap(({ name, partitions }) =>
+      partitions.flatMap(({ partitionIndex, replicaNodes, isrNodes }) => {
+        const log = `${name}-${partitionIndex}`
+        const problem = `it is not in the ISR of ${log}, which is [${isrNodes.map(nodeOf).join(', ')}]`
+        return replicaNodes.filter((id) => !isrNodes.includes(id)).map((id) => ({ node: nodeOf(id), log, problem }))
+      }),
+    )
+  }
+  const found = (await Promise.all(nodes.map(seenBy))).flat()
+  return [...new Map(found.map((each) => [`${each.node} ${each.log}`, each])).values()]
 }
 
 function isUnderReplicated({ isrNodes, replicaNodes }: metadataV12.MetadataResponsePartition): boolean {

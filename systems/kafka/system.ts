@@ -1,8 +1,10 @@
 /** Kafka stores replicated logs of records. Each log of a workload is one topic with one partition. */
+
 import type { ContainerSystem, ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { assignmentsOf } from '../../harness/core/configuration.ts'
+import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { JRE } from '../java/runtime.ts'
 import { isBefore } from '../version-order.ts'
@@ -41,12 +43,6 @@ const JAVA_CLIENT: ImageRecipe = {
   directory: 'systems/kafka/image/client',
   base: JRE,
 }
-
-/**
- * The time that Kafka gets to recover. A broker's session expires after 9 s (see container.ts), and it registers again
- * within seconds.
- */
-const RECOVERS_WITHIN_MS = 30_000
 
 const STARTS_BROKER = /kafka-server-start|docker\/(run|launch)|start-kafka|kafka\/run\.sh/
 /** Kafka's images also serve as toolboxes, and run Connect or ZooKeeper. */
@@ -93,8 +89,9 @@ export const kafka: ContainerSystem = {
   examinesAttached: true,
   examine: async (plan, deadlineMs) => (await import('./topics.ts')).examineTopics(plan, deadlineMs),
   inSync: async ({ address }, deadlineMs) => (await import('./status.ts')).inSync(address, deadlineMs),
+  replicas: async (nodes, deadlineMs) => (await import('./status.ts')).replicas(nodes, deadlineMs),
   recover: {
-    withinMs: RECOVERS_WITHIN_MS,
+    withinMs: RECOVERY_MS,
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),
   },
   leader: async (...question) => (await import('./status.ts')).leader(...question),

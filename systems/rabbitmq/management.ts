@@ -148,7 +148,7 @@ function send(address: string, deadlineMs: number, options: RequestOptions, body
       response.on('end', () => {
         const [status, text] = [response.statusCode ?? 0, Buffer.concat(chunks).toString()]
         if (status >= 200 && status < 300) resolve(text)
-        else reject(new Error(`HTTP ${status} ${text.slice(0, REASON_LENGTH)}`.trim()))
+        else reject(new Error(`HTTP ${status} ${text.slice(0, REASON_LENGTH)}`.trim(), { cause: status }))
       })
     })
     sent.on('error', reject).end(body)

@@ -2,8 +2,10 @@
  * RabbitMQ is a message broker whose quorum queues are replicated by Raft, and whose streams are replicated logs. Each
  * key of a workload is one durable queue or one stream.
  */
+
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
+import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
 import { image, versions } from './images.ts'
@@ -15,12 +17,6 @@ import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
-
-/**
- * The time that RabbitMQ gets to recover. It normally elects within seconds, and this is half of net_ticktime, after
- * which a silent node counts as gone.
- */
-const RECOVERS_WITHIN_MS = 30_000
 
 /**
  * Ra's names.dets is written within 3 s (dets, `delayed_write`), and Mnesia's log within 2 s (disk_log_1.erl). The rest is
@@ -57,11 +53,12 @@ export const rabbitmq: ContainerSystem = {
   examine: async ({ nodes }, deadlineMs) => (await import('./status.ts')).requireOneCluster(nodes, deadlineMs),
   storesQueuesWithinMs: STORES_QUEUES_WITHIN_MS,
   recover: {
-    withinMs: RECOVERS_WITHIN_MS,
+    withinMs: RECOVERY_MS,
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),
   },
   leader: async (...question) => (await import('./status.ts')).leader(...question),
   failsOver: ({ settings, nodes }) => nodes >= 3 && settings['queue-type'] !== 'classic',
+  replicas: async (nodes, deadlineMs) => (await import('./replicas.ts')).replicas(nodes, deadlineMs),
   status: async (nodes, deadlineMs) => (await import('./status.ts')).status(nodes, deadlineMs),
   membership: async ({ nodes }, exec) => (await import('./membership.ts')).membership(nodes, exec),
   hasMembership: (settings) => (settings['queue-type'] ?? options['queue-type'].default) === 'quorum',

@@ -1,6 +1,6 @@
 /**
- * Records whether the system recovered after the last heal, and what the harness did to help. It does not affect the
- * verdict, which is about safety only. Times are in ns since the run's start.
+ * Records whether the system recovered after the last heal, and what the harness did to help. A restart keeps the
+ * run from passing. Times are in ns since the run's start.
  */
 
 /** A node that keeps the system from becoming available, with the evidence for that. */

@@ -17,6 +17,7 @@ import type { Confirmation } from './confirmation.ts'
 import type { CrashPointsRecord, ServiceLink } from './crash-points.ts'
 import type { Declared } from './declared.ts'
 import type { DiskRecord } from './disk-record.ts'
+import type { ExitRecord } from './exits.ts'
 import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
@@ -117,6 +118,8 @@ export type RunRecord = {
   readonly ownFamilies?: OwnFamilies
   /** The system's recovery after the last heal. It is absent if the system cannot identify hung nodes. */
   readonly liveness?: Liveness
+  /** The exits of servers that ordeal did not end itself, oldest first. */
+  readonly exits?: readonly ExitRecord[]
   /** Sentences on what ordeal could not observe at the end of the run. They do not change the verdict. */
   readonly notChecked?: readonly string[]
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
@@ -186,6 +189,7 @@ export const CIRCUMSTANCES = [
   'conditions',
   'ownFamilies',
   'liveness',
+  'exits',
   'notChecked',
   'disks',
   'zeroAt',

@@ -1,15 +1,17 @@
 /**
  * Starts the servers again that a disk fault has made exit, as an operator would after repairing the disk. Exiting is the right answer to a
- * failed sync or a full disk, so it must not count against the system. The simulator has a supervisor of its own.
+ * failed sync or a full disk, so it must not count against the system. The same holds for a partition, if the system declares
+ * `exitsWhenCutOff`. The simulator has a supervisor of its own.
  */
+
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { nodesCutBy } from '../../contracts/nodes-cut.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { HarnessError } from '../../core/errors.ts'
 import type { DiskExit, DiskRecord, DownNode } from '../../core/results/disk-record.ts'
+import { AFTERMATH_NS } from '../../core/results/exits.ts'
 import type { StuckNode } from '../../core/results/liveness.ts'
 
-/** A server may still be shutting down when its disk works again. An exit within this time after the heal is put down to the fault. */
-const AFTERMATH_NS = 30e9
 /** The disk faults after which an exited server is restarted. Corruption is not one, because the server would only exit again. */
 const EXIT_CAUSES: readonly string[] = ['slow', 'fail-sync', 'fail-read', 'fail-write', 'fill']
 
@@ -18,7 +20,9 @@ export class DiskSupervisor {
   readonly cluster: AsyncCluster
   readonly #inner: AsyncCluster
   readonly #nowNs: () => number
+  readonly #exitsWhenCutOff: boolean
   readonly #exits: DiskExit[] = []
+  readonly #partitions = new Set<number>()
   /** The nodes that a fault has stopped on purpose, and that only its own heal may start. */
   readonly #stopped = new Set<string>()
   readonly #inForce = new Map<number, readonly string[]>()
@@ -29,9 +33,10 @@ export class DiskSupervisor {
   #isUsed = false
   #isWatching = false
 
-  constructor(inner: AsyncCluster, nowNs: () => number) {
+  constructor(inner: AsyncCluster, nowNs: () => number, exitsWhenCutOff = false) {
     const { ports, recovery } = inner
     this.#inner = inner
+    this.#exitsWhenCutOff = exitsWhenCutOff
     this.#nowNs = nowNs
     const stuck = async (deadlineMs: number) => {
       this.#notServing = (await recovery?.stuck(deadlineMs)) ?? []
@@ -61,13 +66,14 @@ export class DiskSupervisor {
         return state === undefined ? [] : [{ node, state, lines: [] }]
       }),
     )
-    return { powerLosses: this.#inner.powerLosses?.() ?? [], exits: this.#exits, down: down.flat() }
+    const exits = this.#exits.filter(({ fault }) => !this.#partitions.has(fault))
+    return { powerLosses: this.#inner.powerLosses?.() ?? [], exits, down: down.flat() }
   }
 
   async #perform(step: PortStep): Promise<void> {
     this.#note(step)
     await this.#inner.ports.perform(step)
-    if (step.port !== 'disk' || step.do !== 'reset') return
+    if (!('fault' in step) || (step.do !== 'reset' && step.do !== 'restore') || !this.#inForce.has(step.fault)) return
     const nodes = this.#inForce.get(step.fault) ?? []
     this.#inForce.delete(step.fault)
     for (const node of nodes) this.#owed.set(node, { fault: step.fault, untilNs: this.#nowNs() + AFTERMATH_NS })
@@ -81,8 +87,11 @@ export class DiskSupervisor {
         if (step.do === 'start') this.#stopped.delete(node)
         else if (step.do !== 'pause' && step.do !== 'resume') this.#stopped.add(node)
       }
-    if (step.port !== 'disk' || !('fault' in step && 'nodes' in step) || !EXIT_CAUSES.includes(step.do)) return
-    this.#inForce.set(step.fault, [...new Set([...(this.#inForce.get(step.fault) ?? []), ...step.nodes])])
+    const cut = this.#exitsWhenCutOff ? nodesCutBy(step) : []
+    const hit = step.port === 'disk' && 'nodes' in step && EXIT_CAUSES.includes(step.do) ? step.nodes : cut
+    if (hit.length === 0 || !('fault' in step) || step.fault === undefined) return
+    if (cut.length > 0) this.#partitions.add(step.fault)
+    this.#inForce.set(step.fault, [...new Set([...(this.#inForce.get(step.fault) ?? []), ...hit])])
     // A start that fails here leaves its node down, which the end of the run reports.
     this.#isWatching ||=
       this.#inner.watch?.({ on: 'exit' }, ({ node }) => void this.#revive([node]).catch(() => {})) === true

@@ -1,37 +1,57 @@
 /** Reads the ends of the nodes' logs from a run's folder. */
+
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
+import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
 import type { DiskRecord } from '../../core/results/disk-record.ts'
 
-/** The number of log lines to keep. It leaves room for a stack trace, because the reason for a crash often stands above one. */
-const LINES = 60
-const LINE_LENGTH = 400
-const TAIL_BYTES = 1 << 17
-const ENGINE_STAMP = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d) /
+const STEP_BYTES = 2 ** 16
+const ENGINE_STAMP = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d) /m
 
 /** Gives each node that is down the last lines of `folder`/NODE/server.log. A node whose log was not saved gets none. */
 export function withLastLines(disks: DiskRecord, folder: string): DiskRecord {
-  const down = disks.down.map((each) => ({ ...each, lines: lastLines(join(folder, each.node, 'server.log')) }))
+  const down = disks.down.map((each) => ({ ...each, lines: linesOfLife(folder, each.node) }))
   return { ...disks, down }
 }
 
-function lastLines(path: string): readonly string[] {
+/** Returns the last lines that the engine stamped in this period, which by default is the whole log. */
+export function linesOfLife(
+  folder: string,
+  node: string,
+  { fromMs, toMs } = { fromMs: 0, toMs: Infinity },
+): readonly string[] {
   let file: number
   try {
-    file = openSync(path, 'r')
+    file = openSync(join(folder, node, 'server.log'), 'r')
   } catch {
     return []
   }
   try {
-    const from = Math.max(0, fstatSync(file).size - TAIL_BYTES)
-    const tail = Buffer.alloc(TAIL_BYTES)
-    const lines = tail.toString('utf8', 0, readSync(file, tail, 0, TAIL_BYTES, from)).split('\n')
-    return lines
-      .slice(from === 0 ? 0 : 1)
-      .map((line) => line.replace(ENGINE_STAMP, '').slice(0, LINE_LENGTH))
-      .filter((line) => line.trim() !== '')
-      .slice(-LINES)
+    const read = (from: number, length: number) => {
+      const bytes = Buffer.alloc(length)
+      return bytes.toString('utf8', 0, readSync(file, bytes, 0, length, from))
+    }
+    // A log may have gigabytes, so the end of the period is found by bisection.
+    let [low, high] = [0, fstatSync(file).size]
+    const size = high
+    while (high - low > STEP_BYTES) {
+      const middle = Math.floor((low + high) / 2)
+      if (stampOf(read(middle, STEP_BYTES)) > toMs) high = middle
+      else low = middle
+    }
+    const end = Math.min(size, high + STEP_BYTES)
+    const from = Math.max(0, end - EXCERPT_BYTES)
+    const lines = read(from, end - from)
+      .split('\n')
+      .slice(from === 0 ? 0 : 1, end === size ? undefined : -1)
+    const within = lines.filter((line) => !(stampOf(line) < fromMs || stampOf(line) > toMs))
+    return logExcerpt(within.map((line) => line.replace(ENGINE_STAMP, '')))
   } finally {
     closeSync(file)
   }
+}
+
+/** Returns the time of the first stamped line, or NaN if there is none. */
+function stampOf(text: string): number {
+  return Date.parse(ENGINE_STAMP.exec(text)?.[0].trim() ?? '')
 }

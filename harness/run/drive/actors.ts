@@ -15,6 +15,7 @@ import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
+import { ExitLog } from '../exits/exit-log.ts'
 import { Restarts } from '../judge/effort.ts'
 import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
@@ -42,6 +43,7 @@ export type Actors = {
   readonly leaders: LeaderLog
   readonly restarts: Restarts
   readonly conditions: ConditionLog
+  readonly exits: ExitLog
   readonly progress: Progress
   readonly early: EarlyEnd
   record(ops: readonly Op[]): void
@@ -66,6 +68,8 @@ export function createActors(
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
     plans,
+    recoveryMs: scenario.recoveryMs,
+    members: () => conditions.members,
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(
@@ -84,12 +88,14 @@ export function createActors(
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
+  const exits = new ExitLog(parts, nodes, runtime.kind !== 'sim')
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {
       append(op)
       if (isFaultChange(op)) [changes, changedNs] = [changes + 1, op.time]
       progress.note(op)
       early.note(op)
+      exits.noteOp(op)
       plans?.note(op)
       work?.note(op)
     }
@@ -97,11 +103,10 @@ export function createActors(
   const begin = (ofDriver: Host): void => {
     // Only plans keep the host, so that a simulated cluster without them is garbage before the check.
     if (plans !== undefined) host.driver = ofDriver
-    if (scenario.maxOutageMs !== undefined)
-      ofDriver.watch?.({ on: 'exit' }, ({ node, agoNs = 0 }) => conditions.noteExit(node, ofDriver.nowNs() - agoNs))
     plans?.start(bodies, triggers)
   }
-  return { conductor, nemesis, plans, leaders, restarts: new Restarts(), conditions, progress, early, record, begin }
+  const restarts = new Restarts()
+  return { conductor, nemesis, plans, leaders, restarts, conditions, exits, progress, early, record, begin }
 }
 
 /** Simulated faults never wait for effects, so that seeds keep their histories. */

@@ -15,7 +15,17 @@ const TIMER_PART_MS = 3_600_000
 export type AsyncHosting = {
   readonly cluster: Pick<
     AsyncCluster,
-    'nodes' | 'ports' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic' | 'answers' | 'inSync' | 'status'
+    | 'nodes'
+    | 'ports'
+    | 'ready'
+    | 'recovery'
+    | 'leader'
+    | 'watch'
+    | 'traffic'
+    | 'answers'
+    | 'inSync'
+    | 'replicas'
+    | 'status'
   >
   nowNs(): number
   readonly record: RecordFault
@@ -86,11 +96,13 @@ export class AsyncHost implements Host {
         return cluster.traffic === undefined ? {} : { traffic: await cluster.traffic() }
       case 'answers':
       case 'sync':
-        return this.#askNode(ask.ask, ask.node).catch((error) => ({ failure: hideSecrets(messageOf(error)) }))
+        return this.#askNode(ask.ask, ask.node).catch(failed)
+      case 'replicas':
+        return cluster.replicas?.().then((replicas) => ({ replicas }), failed) ?? {}
       case 'available':
         return cluster.recovery === undefined
           ? {}
-          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, sleep) }
+          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, sleep, ask.withinMs) }
       case 'ready':
       case 'election':
         return this.#ready(ask.ask === 'ready' ? ask.withinMs : undefined)
@@ -130,6 +142,10 @@ export class AsyncHost implements Host {
       return { failure: messageOf(error) }
     }
   }
+}
+
+function failed(error: unknown): Answer {
+  return { failure: hideSecrets(messageOf(error)) }
 }
 
 function sleep(timeMs: number): Promise<void> {

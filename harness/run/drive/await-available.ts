@@ -14,16 +14,17 @@ const QUESTION_MS = 5_000
 
 /**
  * Polls the cluster at least once, and rejects if a poll rejects. `nowNs` is a monotonic clock that counts from the
- * start of the run.
+ * start of the run. `givenMs` is the user's limit, which is never extended.
  */
 export async function awaitAvailable(
   recovery: Recovery,
   nowNs: () => number,
   sleep: (timeMs: number) => Promise<unknown>,
+  givenMs?: number,
 ): Promise<Standing> {
-  const { withinMs } = recovery
+  const withinMs = givenMs ?? recovery.withinMs
   const askedNs = nowNs()
-  const patience = recovery.patience?.()
+  const patience = givenMs === undefined ? recovery.patience?.() : undefined
   for (;;) {
     const stuck = await recovery.stuck(QUESTION_MS)
     const standing = { withinMs, askedNs, nowNs: nowNs(), stuck }

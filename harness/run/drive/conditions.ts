@@ -23,16 +23,12 @@ type Change = { readonly id: string; readonly harm?: Harm | undefined }
 /** The run's timer fires ten times a second. A gap of this length means that ordeal's own process has stalled. */
 const PAUSE_NS = 250_000_000
 
-/** A server's exit may be reported this long after the fault that caused it was healed. */
-const LATE_EXIT_NS = 250_000_000
-
 export class ConditionLog {
   readonly #nodes: readonly string[]
   readonly #roles: Roles | undefined
   readonly #changes: (Change & { readonly timeNs: number })[] = []
   readonly #pauses: Period[] = []
   readonly #startingUntilNs: Record<number, number> = {}
-  readonly #exits: { readonly node: string; readonly timeNs: number }[] = []
   readonly #rules: ServiceRules | undefined
   /** The effects of the faults that are in force now. */
   readonly #harms = new Map<string, Harm>()
@@ -63,8 +59,10 @@ export class ConditionLog {
     return this.#reachable
   }
 
-  noteExit(node: string, timeNs: number): void {
-    this.#exits.push({ node, timeNs })
+  /** The nodes that clients call, and that no fault has stopped or removed from the cluster. */
+  get members(): readonly string[] {
+    const down = [...this.#harms.values()].flatMap(({ down = [] }) => down)
+    return nodesWithClients(this.#nodes, this.#roles).filter((node) => !down.includes(node))
   }
 
   noteAwake(nowNs: number): void {
@@ -76,7 +74,7 @@ export class ConditionLog {
     this.#startingUntilNs[process] = untilNs
   }
 
-  conclude(leaders: LeaderLog, endNs: number): Conditions {
+  conclude(leaders: LeaderLog, endNs: number, exits: Conditions['exits'] = []): Conditions {
     const changes = this.#changes.toSorted((a, b) => a.timeNs - b.timeNs)
     const harms = new Map<string, Harm>()
     const majorities: Majority[] = [{ timeNs: 0, nodes: this.#nodes }]
@@ -96,8 +94,6 @@ export class ConditionLog {
       if (nodes.join() !== last?.nodes.join() || possibly.join() !== (last.possibly ?? []).join())
         majorities.push({ timeNs, nodes, ...(possibly.length > 0 && { possibly }) })
     }
-    // After the run's end, ordeal kills the servers to copy their logs.
-    const exits = this.#exits.filter(({ node, timeNs }) => timeNs <= endNs && !wasBroughtDown(node, timeNs, changes))
     return {
       majorities,
       pauses: this.#pauses,
@@ -124,18 +120,6 @@ export class ConditionLog {
     const found = inMajority(nodes, groups, isStrict ? harms : harms.filter(({ isOnePort }) => !isOnePort))
     return nodesWithClients(nodes, roles).some((node) => found.includes(node)) ? found : []
   }
-}
-
-function wasBroughtDown(
-  node: string,
-  atNs: number,
-  changes: readonly (Change & { readonly timeNs: number })[],
-): boolean {
-  return changes.some(({ id, harm, timeNs }, i) => {
-    if (timeNs > atNs || id === `paused ${node}` || !(harm?.restartsOne || harm?.down?.includes(node))) return false
-    const healedNs = changes.find((later, k) => k > i && later.id === id && !later.harm)?.timeNs ?? Infinity
-    return atNs <= healedNs + LATE_EXIT_NS
-  })
 }
 
 function changesOf(step: PortStep, all: readonly string[]): readonly Change[] {

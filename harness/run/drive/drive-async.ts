@@ -10,6 +10,7 @@ import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { MessageWindow } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Op } from '../../core/history/op.ts'
+import type { ExitLog } from '../exits/exit-log.ts'
 import type { Restarts } from '../judge/effort.ts'
 import { AsyncHost } from './async-host.ts'
 import { ClientStarts } from './client-starts.ts'
@@ -34,6 +35,7 @@ export type AsyncDrive = {
   readonly leaders?: LeaderLog
   readonly restarts?: Restarts
   readonly conditions?: ConditionLog
+  readonly exits?: ExitLog
   readonly deadlineMs: number
   readonly keepsClients?: true | undefined
   readonly record: (ops: readonly Op[]) => void
@@ -93,6 +95,7 @@ class AsyncDriver {
       record: (family, value) => this.#dispatch({ type: 'fault', family, value }),
       performed: (step, beganNs) => {
         drive.restarts?.note(step, beganNs)
+        drive.exits?.note(step, beganNs, drive.nowNs())
         drive.conditions?.note(step, beganNs, drive.nowNs())
       },
       fail: (error) => this.#end(error),
@@ -102,6 +105,7 @@ class AsyncDriver {
     this.#settle = { resolve, reject }
     drive.signal?.addEventListener('abort', () => this.#end(drive.signal?.reason), { once: true })
     if (drive.signal?.aborted === true) this.#end(drive.signal.reason)
+    drive.exits?.begin(this.#host)
     if (drive.cluster.leader !== undefined) void this.#sampleLeader()
     this.#dispatch({ type: 'tick' })
     if (!this.#over) drive.begin?.(this.#host)
@@ -112,6 +116,7 @@ class AsyncDriver {
     clearTimeout(this.#wakeTimer)
     clearTimeout(this.#leaderTimer)
     await this.#clients.close()
+    this.#drive.exits?.end()
   }
 
   #end(error?: unknown): void {

@@ -12,6 +12,7 @@ import { SimHost } from '../../conductor/sim-host.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
 import type { Op } from '../../core/history/op.ts'
+import type { ExitLog } from '../exits/exit-log.ts'
 import type { Restarts } from '../judge/effort.ts'
 import type { ConditionLog } from './conditions.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
@@ -27,6 +28,7 @@ export type SimDrive = {
   readonly leaders?: LeaderLog
   readonly restarts?: Restarts
   readonly conditions?: ConditionLog
+  readonly exits?: ExitLog
   readonly deadlineMs: number
   readonly record: (ops: readonly Op[]) => void
   /** Starts the scripted faults. It is called once the workload's main phase has begun. */
@@ -66,9 +68,11 @@ class SimDriver {
       (family, value) => this.dispatch({ type: 'fault', timeNs: cluster.nowNs(), family, value }),
       (step) => {
         drive.restarts?.note(step, cluster.nowNs())
+        drive.exits?.note(step, cluster.nowNs(), cluster.nowNs())
         drive.conditions?.note(step, cluster.nowNs(), cluster.nowNs())
       },
     )
+    drive.exits?.begin(this.host)
     if (cluster.leader !== undefined) this.#sampleLeader()
   }
 

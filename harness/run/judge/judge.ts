@@ -6,6 +6,7 @@
 import { because } from '../../core/doubts/doubt.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
+import { SERVERS } from '../../core/results/exits.ts'
 import { isExpected, kindsOf } from '../../core/results/expectation.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import {
@@ -53,7 +54,7 @@ export function seenByTheRun(
   const why = whyCutOff(history, record)
   const asked = new Set([...checked.map(({ checker }) => checker), ...(why === undefined ? [] : [HISTORY])])
   const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
-    some ? [LOST_DISK, RECOVERY, LENGTH_CHECKER].includes(checker) : isMonitor || !asked.has(checker),
+    some ? [LOST_DISK, RECOVERY, SERVERS, LENGTH_CHECKER].includes(checker) : isMonitor || !asked.has(checker),
   )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
@@ -119,8 +120,7 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
     ...(errors.length === 0 ? {} : { errors }),
     verdict,
     reasons: [
-      // List the resource limits that nodes hit. They change no verdict, because a correct system survives a node that
-      // runs out of memory.
+      // List the resource limits that nodes hit. They change no verdict, but may be why a server exited.
       ...(circumstances.limitsReached ?? []),
       ...counting.flatMap(({ checker, verdict, reason }) =>
         verdict === 'unknown' ? [`${checker}: ${reason ?? 'unknown'}`] : [],

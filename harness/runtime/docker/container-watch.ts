@@ -22,6 +22,8 @@ export type WatchedContainers = {
   readonly nodes: readonly Server[]
   /** Returns the name or id that identifies a node's server for the whole run. A server that is replaced keeps its name. */
   readonly containerOf: (node: Server) => string
+  /** The restart policy of each node, if the user has configured the containers. */
+  readonly policies?: ReadonlyMap<string, string | undefined>
   readonly proxy?: Pick<PeerProxy, 'watch'> | undefined
   readonly stopped: AbortSignal
   readonly onProgress?: ((text: string) => void) | undefined
@@ -32,7 +34,7 @@ type Watcher = { readonly watched: Watched; readonly notify: (event: WatchedEven
 
 type EngineEvent = {
   readonly Action: string
-  readonly Actor: { readonly ID: string; readonly Attributes: { readonly name?: string } }
+  readonly Actor: { readonly ID: string; readonly Attributes: { readonly name?: string; readonly exitCode?: string } }
   readonly timeNano: number
 }
 
@@ -58,6 +60,7 @@ class ContainerWatch {
   readonly #tails = new Map<string, LogTail>()
   /** The time of the latest event, by container id and action. */
   readonly #latest = new Map<string, number>()
+  readonly #exitedMs = new Map<string, number>()
 
   constructor(containers: WatchedContainers) {
     this.#containers = containers
@@ -108,7 +111,18 @@ class ContainerWatch {
     this.#latest.set(key, atMs)
     if (Action === 'start') this.#follow(node.name, docker.getContainer(Actor.ID))
     else this.#tails.get(Actor.ID)?.noteExit(atMs)
-    this.#report({ node: node.name }, atMs, ({ on }) => on === (Action === 'start' ? 'start' : 'exit'))
+    const { exitCode } = Actor.Attributes
+    const policy = this.#containers.policies?.get(node.name) || 'no'
+    const restarts = policy !== 'no' && !(policy === 'on-failure' && exitCode === '0')
+    const stamps = { fromMs: this.#exitedMs.get(node.name) ?? 0, toMs: atMs }
+    const ending = Action !== 'start' && { ...(exitCode && { how: `exit code ${exitCode}` }), stamps }
+    if (ending) this.#exitedMs.set(node.name, atMs)
+    const event: WatchedEvent = {
+      node: node.name,
+      ...(restarts && { hasRestartPolicy: true }),
+      ...(ending && { ending }),
+    }
+    this.#report(event, atMs, ({ on }) => on === (Action === 'start' ? 'start' : 'exit'))
   }
 
   #follow(node: string, container: Docker.Container): void {

@@ -1,12 +1,15 @@
 /** Manages the server process of one local node across all its restarts. */
+
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
+import { chownSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { LocalNode, ProcessSpec } from '../../contracts/container-system.ts'
+import type { Ending } from '../../contracts/watch.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
+import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
 import { endTree, killTree, pauseTree, resumeTree, treeOf } from './process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }
@@ -19,7 +22,7 @@ export class LocalServer {
   /** The file to which the server's output is appended. */
   readonly log: string
   /** These listeners are called at each start and each exit of the server. */
-  readonly listeners: ((change: 'start' | 'exit') => void)[] = []
+  readonly listeners: ((change: 'start' | 'exit', ending?: Ending) => void)[] = []
   readonly #spec: ProcessSpec
   readonly #owner: Owner | undefined
   readonly #onProcess: OnProcess
@@ -45,6 +48,7 @@ export class LocalServer {
     const { command, environment, workingFolder } = this.#spec
     const [program = '', ...args] = command
     const output = openSync(this.log, 'a')
+    const logged = fstatSync(output).size
     const child = spawn(program, args, {
       detached: true, // Start the server in a new session (setsid), whose id identifies its descendants.
       cwd: workingFolder,
@@ -66,7 +70,8 @@ export class LocalServer {
       this.#lastEnd = signal ?? `exit code ${code}`
       this.#running = undefined
       this.#onProcess('ended', pid)
-      for (const listener of this.listeners) listener('exit')
+      const ending = { how: this.#lastEnd, lines: this.#linesAfter(logged) }
+      for (const listener of this.listeners) listener('exit', ending)
     })
     this.#running = { pid, ended }
     for (const listener of this.listeners) listener('start')
@@ -108,11 +113,20 @@ export class LocalServer {
   }
 
   lastLines(): readonly string[] {
-    return stripVTControlCharacters(readFileSync(this.log, 'utf8'))
-      .split('\n')
-      .filter((line) => line !== '')
-      .slice(-LAST_LINES)
-      .map(hideSecrets)
+    return this.#linesAfter(0).slice(-LAST_LINES)
+  }
+
+  /** Returns the last lines that follow this position in the log. */
+  #linesAfter(position: number): readonly string[] {
+    if (!existsSync(this.log)) return []
+    const file = openSync(this.log, 'r')
+    const { size } = fstatSync(file)
+    const tail = Buffer.alloc(Math.min(EXCERPT_BYTES, size < position ? size : size - position))
+    readSync(file, tail, 0, tail.length, size - tail.length)
+    closeSync(file)
+    const lines = hideSecrets(stripVTControlCharacters(tail.toString())).split('\n')
+    // A copy lets go of the large text, of which the lines are slices.
+    return structuredClone(logExcerpt(lines.slice(tail.length === EXCERPT_BYTES ? 1 : 0)))
   }
 }
 

@@ -23,8 +23,8 @@ export function localWatch(
         // If somebody removes the run's folder, the trigger does not fire, which the run reports.
         followFile(log, onLine, stopped).catch(() => {})
       } else
-        listeners.push((change) => {
-          if (change === watched.on && !stopped.aborted) notify({ node })
+        listeners.push((change, ending) => {
+          if (change === watched.on && !stopped.aborted) notify({ node, ...(ending && { ending }) })
         })
     }
     return true

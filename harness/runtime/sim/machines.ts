@@ -22,7 +22,7 @@ export type Consequences = {
   readonly ended: (process: Process, waiting: readonly NodeEvent[]) => void
   readonly handle: (process: Process, event: NodeEvent) => void
   /** Called once whenever a simulated process starts or exits, before any effect of that start or exit. */
-  readonly changed: (change: 'start' | 'exit', process: Process) => void
+  readonly changed: (change: 'start' | 'exit', process: Process, reason?: string) => void
 }
 
 export class Machines {
@@ -127,7 +127,7 @@ export class Machines {
     process.syncs.orphan()
     this.#timeline.happened(EVENT_KINDS.ended, process, how.length)
     this.#observer.ended?.(process.name, this.#timeline.nowUs, how, reason)
-    this.#consequences.changed('exit', process)
+    this.#consequences.changed('exit', process, reason)
     this.#consequences.ended(process, waiting)
   }
 }

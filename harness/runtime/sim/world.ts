@@ -64,7 +64,11 @@ export class World {
       started: (process, event) => this.#step(process, event),
       ended: (process, waiting) => this.#ended(process, waiting),
       handle: (process, event) => this.#handle(process, event),
-      changed: (change, process) => this.watches.report(change, process),
+      changed: (change, process, reason) => {
+        const crash = this.crashes.at(-1)
+        const hasThrown = crash?.node === process.name && crash.timeUs === this.timeline.nowUs
+        this.watches.report(change, process, reason === undefined ? undefined : { lines: [reason], hasThrown })
+      },
     })
     for (const process of this.#processes) this.machines.start(process)
   }

@@ -166,7 +166,17 @@ async function clusterOf(
   parts: AttachedParts,
 ): Promise<AsyncCluster> {
   const [{ stopped }, { run, owner, settings, onProgress }] = [parts, options]
-  const watch = containerWatch({ docker, traits, nodes, containerOf: ({ server }) => server.id, stopped, onProgress })
+  const inspected = await Promise.all(nodes.map(({ server }) => server.inspect()))
+  const policies = new Map(nodes.map(({ name }, i) => [name, inspected[i]?.HostConfig.RestartPolicy?.Name]))
+  const watch = containerWatch({
+    docker,
+    traits,
+    nodes,
+    policies,
+    containerOf: ({ server }) => server.id,
+    stopped,
+    onProgress,
+  })
   const called = () => nodes.filter(({ clients }) => clients !== false).map(({ name }) => services.addressOf(name))
   return {
     nodes: nodes.map(({ name }) => name),
@@ -175,7 +185,7 @@ async function clusterOf(
     lost,
     ...(clocks && { clockDoubts: () => clocks.doubts() }),
     versions: {
-      ...(await imagesOf(nodes.map(({ server }) => server))),
+      ...imagesOf(inspected),
       ...facts,
       ...way.facts,
       ...owner?.disks?.facts,
@@ -219,12 +229,7 @@ function withoutRestarts(
 }
 
 /** Lists the distinct images of all containers, since a cluster may be in the middle of an upgrade. */
-async function imagesOf(servers: readonly Docker.Container[]): Promise<{ readonly image: string }> {
-  const images = await Promise.all(
-    servers.map(async (server) => {
-      const { Config, Image } = await server.inspect()
-      return `${Config.Image} ${Image}`
-    }),
-  )
+function imagesOf(servers: readonly Docker.ContainerInspectInfo[]): { readonly image: string } {
+  const images = servers.map(({ Config, Image }) => `${Config.Image} ${Image}`)
   return { image: [...new Set(images)].join(', ') }
 }

@@ -80,6 +80,8 @@ const extension = v.strictObject({
   once: v.optional(v.boolean()),
   /** Whether the services with clients need this one, so that its loss excuses an outage. */
   needed: v.optional(v.boolean()),
+  /** Whether the service is an application, whose restart policy excuses its exits. */
+  application: v.optional(v.boolean()),
   /** The misbehaviours to switch off in ordeal's emulator of AWS EventBridge. */
   without: v.optional(v.array(v.string())),
 })
@@ -92,7 +94,7 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
   throw new UsageError('COMPOSE_FILE', `the service ${name} has an invalid ${key}`, {
     hint:
       'x-ordeal takes `ready`, which is a shell command or a port, `once: true` for a job that exits, ' +
-      '`needed: true` or `false`, and the list `without` for ordeal/eventbridge.',
+      '`needed` and `application`, which are true or false, and the list `without` for ordeal/eventbridge.',
   })
 }
 

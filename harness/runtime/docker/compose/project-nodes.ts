@@ -35,13 +35,13 @@ export function nodesOfProject(
   const needed = servicesNeeded(config, [called, servers, controllers, standIn ?? []].flat())
   // A vendor's server needs only the services that its settings name. The user's own code may call others by hard-coded names.
   const isVendors = system !== undefined && called.every((name) => config.services[name]?.build === undefined)
-  const declaredNeed = (name: string) => extensionOf(name, config.services[name] ?? {}).needed
+  const declared = (name: string) => extensionOf(name, config.services[name] ?? {})
   const kindOf = (name: string): Pick<NodeRole, 'kind'> => {
     if (system === undefined || [...called, ...servers, standIn].includes(name)) return {}
     if (controllers.includes(name)) return { kind: 'controller' }
     // A service that the servers name, and that resembles them, may be a member that was not recognised.
     const mayBeMember = needed.has(name) && called.some((server) => areAlike(config, name, server))
-    return mayBeMember || declaredNeed(name) === true ? {} : { kind: 'bystander' }
+    return mayBeMember || declared(name).needed === true ? {} : { kind: 'bystander' }
   }
   const isCalled = ({ service }: Member) => withClients.includes(service)
   const nodes = [...members.filter(isCalled), ...members.filter((member) => !isCalled(member))]
@@ -50,8 +50,9 @@ export function nodesOfProject(
       role: service,
       ...(!withClients.includes(service) && { clients: false }),
       ...(service === standIn && { standIn: true }),
-      ...(!needed.has(service) && { needed: isVendors || declaredNeed(service) === false ? 'no' : 'unknown' }),
+      ...(!needed.has(service) && { needed: isVendors || declared(service).needed === false ? 'no' : 'unknown' }),
       ...kindOf(service),
+      ...('application' in declared(service) && { application: declared(service).application }),
     }),
   )
   const keepsData = roles.every(({ role, kind }) => kind === 'bystander' || hasVolume(config.services[role]))

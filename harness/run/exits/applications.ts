@@ -1,0 +1,23 @@
+import { EVENTUALLY } from '../../core/eventually.ts'
+import { areNumberedAlike, type NodeRole } from '../../core/roles.ts'
+import type { Subject } from '../subject.ts'
+
+/**
+ * Tells a user's application from the servers behind it, such as a database. An application may exit when such a server is gone, and
+ * leave the rest to its restart policy. The members of a store have nothing behind them.
+ */
+export function isApplication({ scenario, workload, system }: Subject, own: NodeRole | undefined): boolean {
+  const { roles = [], attached } = scenario
+  if (own?.application !== undefined) return own.application
+  if (system?.runtime === 'containers' && system.usersCluster !== undefined) return false
+  const hasConsumers = workload.checkers.includes(EVENTUALLY)
+  const called = roles.filter(
+    ({ role, clients }) => clients !== false || attached?.services?.some(({ service }) => service === role),
+  )
+  // Without a compose file, nothing says which container needs which.
+  const allAreNeeded = attached?.compose === undefined && !hasConsumers
+  const isBehind = ({ role, needed }: NodeRole) =>
+    (allAreNeeded || needed === undefined) && !called.some((each) => areNumberedAlike(each.role, role))
+  if (own !== undefined && isBehind(own)) return false
+  return hasConsumers || roles.some(isBehind)
+}

@@ -1,0 +1,102 @@
+/** Remembers the actions of faults that may end a server, and matches exits with them. */
+
+import { nodesCutBy } from '../../contracts/nodes-cut.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
+
+/** One life of a server, from its start to its exit. */
+export type Life = {
+  readonly startNs: number
+  readonly exitNs: number
+  /** When ordeal learned of the exit. Unlike `exitNs`, it does not depend on the clock of a remote engine. */
+  readonly reportedNs: number
+  /** When the node last served a request, in this life or an earlier one. It is absent if that cannot be observed. */
+  readonly servedNs: number | undefined
+  nextStartNs?: number
+}
+
+type Action = { readonly beganNs: number; readonly doneNs: number }
+
+/** With `repeats`, the fault explains every exit while it is in force, and otherwise only one. */
+type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; readonly repeats: boolean; toNs: number }
+
+/** A node that still serves this long after a fault has survived it. */
+const SURVIVED_NS = 5e9
+
+/** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
+export class Causes {
+  readonly #node: string
+  readonly #rules: { readonly isReal: boolean; readonly exitsWhenCutOff: boolean }
+  readonly #kills: Action[] = []
+  readonly #upgrades: Action[] = []
+  readonly #strains = new Set<Strain>()
+  readonly #inForce = new Map<string, Strain>()
+  /** The first command that ran on the node since it was last killed or started. */
+  #command: Action | undefined
+  #isKilled = false
+
+  constructor(node: string, rules: { readonly isReal: boolean; readonly exitsWhenCutOff: boolean }) {
+    this.#node = node
+    this.#rules = rules
+  }
+
+  note(step: PortStep, action: Action): void {
+    const isHit = 'nodes' in step && step.nodes.includes(this.#node)
+    if (isHit) this.#noteKill(step, action)
+    const isOfProcess = step.do === 'kill-named' || step.do === 'start'
+    const id = isOfProcess ? 'process' : `${step.port} ${'fault' in step && step.fault}`
+    const excuse = this.#excuseOf(step, isHit)
+    const earlier = this.#inForce.get(id)
+    if (earlier !== undefined && (isHit || !('nodes' in step) || excuse !== undefined)) {
+      earlier.toNs = action.doneNs
+      this.#inForce.delete(id)
+    }
+    if (excuse === undefined) return
+    const repeats = excuse === 'partition' || (this.#rules.isReal && /^(fail|fill)/.test(step.do))
+    const strain = { excuse, fromNs: action.beganNs, repeats, toNs: Infinity }
+    this.#strains.add(strain)
+    // Damage outlasts its fault, because a server may read the damaged part at any later time.
+    if (excuse !== 'data') this.#inForce.set(id, strain)
+  }
+
+  #noteKill(step: PortStep, action: Action): void {
+    if (step.port === 'version') this.#upgrades.push(action)
+    if (step.do === 'run') this.#command ??= action
+    const kills = step.do === 'kill' || step.do === 'power' || step.port === 'shutdown'
+    if (kills) this.#kills.push(action)
+    this.#isKilled ||= kills || step.do === 'kill-named'
+    if (step.do !== 'start') return
+    // A user's fault that runs a command, and heals by starting the server, has used that command as its kill.
+    if (!this.#isKilled && this.#command !== undefined) this.#kills.push(this.#command)
+    ;[this.#isKilled, this.#command] = [false, undefined]
+  }
+
+  #excuseOf(step: PortStep, isHit: boolean): Strain['excuse'] | undefined {
+    if (step.do === 'members') return isHit ? undefined : 'membership'
+    if (this.#rules.exitsWhenCutOff && nodesCutBy(step).includes(this.#node)) return 'partition'
+    if (!isHit || ['reset', 'trap', 'release', 'backup'].includes(step.do)) return undefined
+    if (step.do === 'kill-named') return 'kill'
+    if (step.port === 'data' || ['flip', 'truncate', 'lie'].includes(step.do)) return 'data'
+    return step.port === 'disk' || step.port === 'clock' ? step.port : undefined
+  }
+
+  /** Returns what explains the end of this life, and uses that cause up. The lives must come in order. */
+  take(life: Life): Excuse | 'kill' | undefined {
+    const { startNs, exitNs, reportedNs, servedNs, nextStartNs = Infinity } = life
+    // A kill can end only the life that it met, however late that is reported. A kill of a dead server explains nothing.
+    while (this.#kills[0] !== undefined && this.#kills[0].doneNs <= startNs && this.#kills[0].doneNs < exitNs)
+      this.#kills.shift()
+    if (this.#kills[0] !== undefined && this.#kills[0].beganNs <= reportedNs && this.#kills.shift()) return 'kill'
+    // The step of an upgrade does not name the node that it chose, but has started that node again when it returns.
+    if (this.#upgrades.some(({ beganNs, doneNs }) => beganNs <= reportedNs && nextStartNs <= doneNs)) return 'kill'
+    for (const strain of this.#strains) {
+      const { excuse, fromNs, toNs, repeats } = strain
+      if (fromNs > reportedNs) continue
+      const isSlow = servedNs === undefined || (this.#rules.isReal && (excuse === 'disk' || excuse === 'partition'))
+      const isOver = (servedNs ?? exitNs) > toNs + (isSlow ? AFTERMATH_NS : SURVIVED_NS)
+      if (!repeats || exitNs > toNs) this.#strains.delete(strain)
+      if (!isOver) return excuse
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,104 @@
+/** Follows the starts and exits of a cluster's servers, and decides which exits have an explanation. */
+import type { Host, Task } from '../../conductor/ask.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import type { WatchedEvent } from '../../contracts/watch.ts'
+import { isClientOp, type Op } from '../../core/history/op.ts'
+import type { Excuse } from '../../core/results/exits.ts'
+import type { Subject } from '../subject.ts'
+import { isApplication } from './applications.ts'
+import { Causes, type Life } from './causes.ts'
+
+/** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
+export type Exit = Life & WatchedEvent & { readonly cause: Excuse | 'kill' | undefined }
+
+type Server = {
+  readonly causes: Causes
+  readonly lives: (Life & WatchedEvent & { readonly wasServing: boolean })[]
+  startNs: number
+  servedNs: number | undefined
+  /** This is false from a start until the server passes its test of readiness, if it is asked at all. */
+  isReady: boolean
+}
+
+const READY_POLL_MS = 250
+/** A node that no request names counts as starting for this long, since its test of readiness may only ask whether it runs. */
+const START_NS = 10e9
+
+export class ExitLog {
+  /** This stays false if the cluster does not report exits. */
+  isWatching = false
+  readonly #subject: Subject
+  readonly #servers: ReadonlyMap<string, Server>
+  #exits: readonly Exit[] | undefined
+
+  constructor(subject: Subject, nodes: readonly string[], isReal: boolean) {
+    const rules = { isReal, exitsWhenCutOff: subject.system?.exitsWhenCutOff === true }
+    const running = { startNs: -Infinity, servedNs: undefined, isReady: true }
+    this.#subject = subject
+    this.#servers = new Map(nodes.map((node) => [node, { causes: new Causes(node, rules), lives: [], ...running }]))
+  }
+
+  begin(host: Host): void {
+    const { attached, maxOutageMs } = this.#subject.scenario
+    // Servers outside containers can be watched only by connecting ten times a second, which a run does not do unasked.
+    if (attached?.servers !== undefined && maxOutageMs === undefined) return
+    const watch = (on: 'start' | 'exit', note: (server: Server, event: WatchedEvent, timeNs: number) => void) =>
+      host.watch?.({ on }, (event) => {
+        const server = this.#servers.get(event.node)
+        if (server && this.#exits === undefined) note(server, event, Math.max(0, host.nowNs() - (event.agoNs ?? 0)))
+      }) === true
+    watch('start', (server, { node, hasRestartPolicy }, timeNs) => {
+      const last = server.lives.at(-1)
+      if (last !== undefined) last.nextStartNs = timeNs
+      server.startNs = timeNs
+      server.isReady = hasRestartPolicy !== true
+      if (!server.isReady) host.spawn(awaitReady(node, server))
+    })
+    this.isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
+      const wasServing = isReady && (servedNs ?? exitNs - START_NS) > startNs
+      lives.push({ ...event, startNs, exitNs, reportedNs: host.nowNs(), servedNs, wasServing })
+    })
+  }
+
+  note(step: PortStep, beganNs: number, doneNs: number): void {
+    for (const { causes } of this.#servers.values()) causes.note(step, { beganNs, doneNs })
+  }
+
+  noteOp(op: Op): void {
+    const server = op.type === 'ok' && isClientOp(op) && this.#servers.get(op.node ?? '')
+    if (server) server.servedNs = op.time
+  }
+
+  /** Returns all exits, oldest first. The first call ends the watch, and must come before ordeal stops the servers. */
+  end(): readonly Exit[] {
+    this.#exits ??= [...this.#servers.values()]
+      .flatMap((server, i) => this.#explain(server, i))
+      .sort((a, b) => a.exitNs - b.exitNs)
+    return this.#exits
+  }
+
+  #explain({ causes, lives }: Server, index: number): readonly Exit[] {
+    const role = this.#subject.scenario.roles?.[index]
+    const always = role?.kind === 'bystander' || role?.needed === 'no' ? 'bystander' : undefined
+    const ofApplication = isApplication(this.#subject, role) ? 'application' : undefined
+    // A server that a fault has brought down may also fail to start, until it has served again.
+    let lasting: Excuse | undefined
+    return lives.map((life) => {
+      if (life.wasServing) lasting = undefined
+      const fault = causes.take(life) ?? lasting
+      if (fault !== 'kill') lasting = fault
+      const byPolicy = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
+      return { ...life, cause: fault ?? byPolicy ?? always }
+    })
+  }
+}
+
+/** A request that names a node does not prove that it serves, because a client may turn to another node. So the node is asked too. */
+function* awaitReady(node: string, server: Server): Task {
+  const life = server.lives.length
+  while (!server.isReady && life === server.lives.length) {
+    yield { ask: 'wait', ms: READY_POLL_MS }
+    const { failure } = yield { ask: 'answers', node }
+    if (life === server.lives.length) server.isReady = failure === undefined
+  }
+}

@@ -1,0 +1,69 @@
+/** Turns what became of the servers into a result: exits without a cause, restarts by ordeal, and replicas that stayed behind. */
+import type { CaughtUp } from '../../conductor/catch-up.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
+import { type ExitRecord, SERVERS } from '../../core/results/exits.ts'
+import type { Liveness } from '../../core/results/liveness.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
+import { linesOfLife } from '../../observers/disks/last-lines.ts'
+import type { Exit, ExitLog } from './exit-log.ts'
+
+const UNWATCHED = 'Ordeal cannot see the processes of these servers, so it did not check whether one exited.'
+
+export type ServerFindings = {
+  readonly results: readonly CheckResult[]
+  readonly exits: readonly ExitRecord[]
+  readonly notChecked: readonly string[]
+}
+
+/** `logs` is the folder in which the nodes' logs have been saved. */
+export function serverFindings(
+  log: ExitLog,
+  { liveness, caughtUp }: { readonly liveness?: Liveness | undefined; readonly caughtUp?: CaughtUp },
+  logs?: string,
+): ServerFindings {
+  const all = log.end()
+  // An exception in a simulated node is already a violation.
+  const unexplained = all.filter(({ cause, ending }) => cause === undefined && ending?.hasThrown !== true)
+  const doubts = [
+    ...[...Map.groupBy(unexplained, ({ node }) => node).values()].map((exits) => exitDoubt(exits, logs)),
+    ...(liveness === undefined ? [] : restartDoubts(liveness, all, logs)),
+    ...(caughtUp?.doubts ?? []),
+  ]
+  return {
+    results: doubts.length === 0 ? [] : [undecided(SERVERS, ...doubts)],
+    exits: all.flatMap(({ node, exitNs: timeNs, cause }) =>
+      cause === 'kill' ? [] : { node, timeNs, ...(cause && { excuse: cause }) },
+    ),
+    notChecked: [log.isWatching ? [] : UNWATCHED, caughtUp?.notChecked ?? []].flat(),
+  }
+}
+
+/** The log is that of the node's first exit, since later ones are often its consequences. */
+function exitDoubt(exits: readonly Exit[], logs: string | undefined): Doubt {
+  const first = exits[0] as Exit
+  const often = exits.length === 1 ? '' : ` ${exits.length} times, first`
+  const how = first.ending?.how === undefined ? '' : ` with ${first.ending.how}`
+  const sentence = `${first.node} exited${often} at ${(first.exitNs / 1e9).toFixed(1)} s${how}, and no fault explains that`
+  return { ...because('unexpected-exit', sentence), ...logOf(first, logs) }
+}
+
+function restartDoubts(
+  { steps, healedNs }: Liveness,
+  all: readonly Exit[],
+  logs: string | undefined,
+): readonly Doubt[] {
+  return steps.flatMap(({ node, timeNs, reason }) => {
+    const ended = all.find((exit) => exit.node === node && (exit.nextStartNs ?? Infinity) > timeNs)
+    // A server that had exited was not stuck. Its exit is either excused or a finding of its own.
+    if (ended !== undefined && ended.cause !== 'kill') return []
+    const waited = Math.round((timeNs - healedNs) / 1e9)
+    const sentence = `${node} was still stuck after ${waited} s without a fault, so ordeal restarted it (${reason})`
+    return { ...because('needed-restart', sentence), ...(ended && logOf(ended, logs)) }
+  })
+}
+
+function logOf({ node, ending = {} }: Exit, logs: string | undefined): Pick<Doubt, 'log'> {
+  const { stamps } = ending
+  const lines = stamps && logs ? linesOfLife(logs, node, stamps) : (ending.lines ?? [])
+  return lines.length === 0 ? {} : { log: { node, lines } }
+}
