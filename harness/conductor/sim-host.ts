@@ -13,7 +13,17 @@ const ELECTION_DEADLINE_NS = 10_000_000_000
 
 export type HostedCluster = Pick<
   SimCluster,
-  'nodes' | 'ports' | 'nowNs' | 'wakeAt' | 'wakeFirstAt' | 'ready' | 'leader' | 'onElection' | 'watch' | 'status'
+  | 'nodes'
+  | 'ports'
+  | 'nowNs'
+  | 'wakeAt'
+  | 'wakeFirstAt'
+  | 'ready'
+  | 'leader'
+  | 'onElection'
+  | 'watch'
+  | 'status'
+  | 'replicas'
 >
 
 export type RecordFault = (family: string, value: FaultPhaseValue) => void
@@ -85,8 +95,9 @@ export class SimHost implements Host {
         return this.#answers(ask.node)
       case 'sync':
         return cluster.status === undefined ? {} : { statuses: cluster.status() }
-      case 'available':
       case 'replicas':
+        return cluster.replicas === undefined ? {} : { replicas: cluster.replicas() }
+      case 'available':
       case 'traffic':
         return {}
       case 'ready': {

@@ -184,6 +184,8 @@ export interface SimCluster {
   onElection?(elected: () => void): void
   /** Returns the leader, term and indexes that each running node reports. Not every system has it. */
   status?(): readonly NodeStatus[]
+  /** Returns the positions of the running members, without spare nodes. Not every system has it. */
+  replicas?(): readonly Replica[]
   /** Gives access to the messages between the nodes. It is absent if the simulator cannot decode them. */
   readonly messages?: SimMessages
   /** Reports starts, exits and messages to the triggers of a plan. Watching changes no event of the simulation. */

@@ -1,5 +1,7 @@
 /** Wraps the simulator in the SimCluster interface that runs use. */
+
 import type { SimCluster } from '../../contracts/cluster.ts'
+import type { Replica } from '../../contracts/replica.ts'
 import type { SimRaft, SimSystem } from '../../contracts/sim-system.ts'
 import { HarnessError, PluginError, UsageError } from '../../core/errors.ts'
 import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
@@ -135,6 +137,7 @@ function clusterOf(
       ? {}
       : {
           status: () => [...world.awakeStates()].map(([node, state]) => raft.status(node, state)),
+          replicas: () => replicasOf(world, raft),
           raftEvidence: (atRest: boolean) => raftEvidence(world, raft, startUs, atRest),
         }),
     ...(trace === undefined
@@ -190,4 +193,12 @@ function memberLog(world: World, raft: SimRaft, node: string): MemberLog {
     if (!(error instanceof HarnessError)) throw error
     return { node, events: [], problem: error.message }
   }
+}
+
+/** A node is a member if any node counts its vote, or if it follows a leader, as a learner does. */
+function replicasOf(world: World, raft: SimRaft): readonly Replica[] {
+  const states = [...world.awakeStates()]
+  const voters = new Set(states.flatMap(([, state]) => raft.view(state).voters.flat()))
+  const statuses = states.map(([node, state]) => raft.status(node, state))
+  return statuses.filter(({ node, leader }) => voters.has(node) || leader !== undefined)
 }
