@@ -272,6 +272,8 @@ export interface AsyncPorts {
   measure(check: PortCheck): Promise<Measurement>
   /** Returns what prevents this fault from being injected on the node, if anything. It changes nothing. */
   obstacle?(step: MishapStep, node: string): Promise<Obstacle | undefined>
+  /** Returns true if this fault cut links, and is known to have dropped only probes. Ask once, after its heal. */
+  droppedNothing?(fault: number): Promise<boolean>
 }
 
 /**

@@ -13,3 +13,8 @@ export const DEFAULTS = {
 
 /** The default of `--recovery-time`: how long a system gets, after the last fault, to work again as it did at first. */
 export const RECOVERY_MS = 60_000
+
+/** Returns how much longer than its `--time` a real run may go on, so that each requested fault comes. */
+export function overtimeMs(timeMs: number): number {
+  return Math.max(timeMs, 180_000)
+}

@@ -150,7 +150,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const findings = withRecheck(withBlame(explained, history, given.workload), history, given.workload)
 
   // 4. Make the record.
-  const warnings = [...knownBugs, ...overdueWarnings(findings.steps)]
+  const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
   const record = makeRecord(
     { ...findings, versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() },

@@ -8,6 +8,7 @@ import type { RunFacts } from '../contracts/checker.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import type { ReadBack } from '../core/configuration.ts'
 import type { History } from '../core/history/history.ts'
+import { idleCutWarnings } from '../core/results/idle-cuts.ts'
 import { LEADERS_KEPT, type RunCircumstances, type RunRecord } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
 import type { CheckResult } from '../core/verdict.ts'
@@ -19,6 +20,7 @@ import type { ServerFindings } from './exits/server-findings.ts'
 import { effortOf, type Tried } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
+import { missedFaults } from './judge/missed-faults.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
 import type { Subject } from './subject.ts'
@@ -28,7 +30,7 @@ type Known = Pick<RunFacts, 'inside' | 'ownFamilies'> & { readonly circumstances
 
 /** What ordeal saw while it controlled the cluster. */
 export type SeenLive = Known &
-  Pick<Tried, 'families' | 'restarts' | 'plans'> & {
+  Pick<Tried, 'families' | 'restarts' | 'plans' | 'isSimulated'> & {
     readonly leaders: LeaderLog
     readonly reportsLeader: boolean
     readonly planLog?: { result(): CheckResult } | undefined
@@ -99,10 +101,13 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const requested = new Set(scenario.nemeses.map(({ family }) => family))
   const impossibleFaults = [...requested].filter((name) => !families.some(({ type }) => type === name))
   const exits = seen.servers?.exits ?? []
-  const notChecked = [seen.circumstances.notChecked ?? [], seen.servers?.notChecked ?? []].flat()
+  const missed = isStopped ? [] : missedFaults({ ...seen, scenario }, ended.faults).notChecked
+  const warnings = idleCutWarnings(ended.faults)
+  const notChecked = [missed, seen.circumstances.notChecked ?? [], seen.servers?.notChecked ?? []].flat()
   const fields: Partial<RunCircumstances> = {
     ...(exits.length > 0 && { exits }),
     ...(notChecked.length > 0 && { notChecked }),
+    ...(warnings.length > 0 && { warnings }),
     ...early?.fields(),
     ...(effort && { effort }),
     ...(impossibleFaults.length > 0 && { impossibleFaults }),

@@ -24,12 +24,13 @@ import type { Observation, ObserverOfClients } from '../observers/run-observer.t
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
+import type { DrawFor } from './drive/overtime.ts'
 import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
-import { drawnFaults } from './judge/effort.ts'
 import { insideFacts } from './judge/inside.ts'
 import { type Findings, makeRecord } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
+import { drawnFaults } from './judge/missed-faults.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { factsFor, judgeHistory, type SeenLive } from './judge-history.ts'
@@ -199,7 +200,7 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
     [...plans.log.steps, ...rememberedSteps(faultSummaries(history), scheduled)].sort((a, b) => a.beganNs - b.beganNs)
   const exactly = { ...(steps && { steps }), ...(runtime.kind === 'sim' && { scheduled }), timeNs: plans?.endNs }
   const comment = planComment(scenario, runtime.kind === 'sim', early.cut !== undefined)
-  const drawn = drawnFaults(run)
+  const drawn = drawnFaults({ ...run, isSimulated: runtime.kind === 'sim' })
   const written = { ...writtenPlan(history, scenario, exactly), ...(drawn.length > 0 && { drawn }) }
   store.writeText(PLAN_FILE, planText(written, { comment, families: familyFiles }))
   return steps
@@ -270,7 +271,8 @@ export async function runOnServers(
   const { observers, driven } = observeCluster(cluster, run, ofClients)
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
-  const parts = { ...run, awaitsClients: ofClients?.awaitsClients }
+  const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })
+  const parts = { ...run, drawFor, awaitsClients: ofClients?.awaitsClients }
   const actors = createActors(parts, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     if (run.workload.retirement) cluster.followQueue?.(successorAt('k0', op.time, run.workload.retirement))

@@ -26,6 +26,7 @@ export function seenByActors(
   return {
     families: parts.families,
     plans: parts.plans,
+    isSimulated: parts.runtime.kind === 'sim',
     reportsLeader: parts.runtime.hasLeader,
     leaders: leaders.with(plans?.leaders ?? []),
     restarts,

@@ -26,7 +26,10 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
   // On a real cluster, times are rounded to milliseconds. It cannot repeat them more exactly, and short numbers are easier to edit.
   const grainNs = exactly.scheduled === undefined ? 1e6 : 1e3
   const round = (timeNs: number): number => Math.ceil(timeNs / grainNs) * grainNs
-  const timeNs = exactly.timeNs ?? (scenario.untilPlansEnd === true ? Math.ceil(mainNs / 1e6) : scenario.timeMs) * 1e6
+  const wholeNs = Math.ceil(mainNs / 1e6) * 1e6
+  const plannedNs = exactly.timeNs ?? (scenario.untilPlansEnd === true ? wholeNs : scenario.timeMs * 1e6)
+  const hadOvertime = scenario.nemeses.length > 0 && faults.some(({ planned }) => planned.time > plannedNs)
+  const timeNs = hadOvertime ? wholeNs : plannedNs
   const heals = new Map(exactly.steps?.flatMap(({ did, fault, beganNs }) => (did === 'heal' ? [[fault, beganNs]] : [])))
   const steps = faults.flatMap((ops): PlanStep[] => {
     const { fault } = ops.planned.value

@@ -11,6 +11,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { HarnessError, messageOf, UsageError } from '../core/errors.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
+import { isPlannedFor } from '../core/faults/requests.ts'
 import { parseSchedule, SCHEDULE_HINT } from '../core/faults/schedule-file.ts'
 import { unknownName } from '../core/nearest.ts'
 import { nodesOfScenario } from '../core/node-names.ts'
@@ -48,7 +49,12 @@ export function differingSchedule(directory: string, run: ResolvedScenario): Sch
 /** Makes the scenario request exactly the schedule's kinds of fault. A kind requested but never injected would make the verdict unknown. */
 export function scenarioWith(schedule: Schedule, scenario: Scenario): Scenario {
   const types = [...new Set(schedule.map(({ fault }) => fault.type))]
-  const kept = scenario.nemeses.filter(({ family }) => types.includes(family))
+  const kept = scenario.nemeses
+    .filter(({ family }) => types.includes(family))
+    .map((request) => {
+      const { target: _, role: __, ...anywhere } = request
+      return schedule.some((planned) => isPlannedFor(planned, request)) ? request : anywhere
+    })
   const added = types.filter((type) => !kept.some(({ family }) => family === type)).map((family) => ({ family }))
   const obeyed = types.length === 0 ? withoutRandomFaults(scenario) : { ...scenario, nemeses: [...kept, ...added] }
   return { ...obeyed, storedSchedule: true }

@@ -5,7 +5,7 @@
 
 import type { TestContext } from 'vitest'
 import { isLocal, type System } from '../contracts/system.ts'
-import { DEFAULTS } from '../core/defaults.ts'
+import { DEFAULTS, overtimeMs } from '../core/defaults.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../core/eventually.ts'
@@ -41,7 +41,8 @@ export function timeoutOf(
   if (scenario !== undefined) return forms * ATTEMPT_MS
   const { quietMs = 0, watchMs = 0, withinMs = 0 } = workload === EVENTUALLY ? effectRulesOf(settings) : {}
   const aroundMs = AROUND_MS + quietMs + watchMs + withinMs
-  return (length?.timeMs ?? duration('time', time)) + (length?.untilPlansEnd ? TRIGGERS_MS : 0) + aroundMs
+  const timeMs = length?.timeMs ?? duration('time', time)
+  return timeMs + overtimeMs(timeMs) + (length?.untilPlansEnd ? TRIGGERS_MS : 0) + aroundMs
 }
 
 /** Throws UsageError BAD_OPTION for an invalid time, so that it is reported before any test runs. */

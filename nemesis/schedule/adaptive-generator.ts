@@ -43,6 +43,8 @@ export type AdaptiveRun = {
   nodesHit(fault: number): readonly string[] | undefined
   /** Returns true if the workload has consumers, and they have handled no input that was sent after this time. */
   lacksEffectSince?(timeNs: number): boolean
+  /** A real run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
+  readonly overtime?: { wants(planned: PlannedFault, timeNs: number): boolean; finish(): void } | undefined
 }
 
 type Plan = AdaptiveRun & {
@@ -96,8 +98,14 @@ class Adaptive implements Generator {
   next({ timeNs, free }: Context): GeneratorStep {
     const { position, dueNs, serving, usualNodes } = this.#state
     const moment = this.#plan.moments[position]
-    if (moment === undefined) return { type: 'done' }
-    if (!free.includes('nemesis') || timeNs < (dueNs ?? 0)) return { type: 'pending', next: this }
+    if (moment === undefined) {
+      this.#plan.overtime?.finish()
+      return { type: 'done' }
+    }
+    if (!free.includes('nemesis')) return { type: 'pending', next: this }
+    const wanted = this.#nextWanted(timeNs)
+    if (wanted > position) return { type: 'pending', next: this.#with({ position: wanted, dueNs: undefined }) }
+    if (timeNs < (dueNs ?? 0)) return { type: 'pending', next: this }
     if (dueNs === undefined) {
       const readyNs = this.#readyNs(moment, timeNs)
       if (readyNs === undefined) return { type: 'pending', next: this }
@@ -128,6 +136,17 @@ class Adaptive implements Generator {
     if (!isRecovered && state.recoveredNs !== undefined && this.#awaitsRecovery())
       return this.#with({ serving, writes, recoveredNs: undefined, dueNs: undefined })
     return this.#with({ serving, writes, recoveredNs: isRecovered ? (state.recoveredNs ?? timeNs) : undefined })
+  }
+
+  /** Returns the position of the next injection or heal that the run still needs. */
+  #nextWanted(timeNs: number): number {
+    const { moments, overtime } = this.#plan
+    let { position } = this.#state
+    for (; overtime !== undefined && position < moments.length; position++) {
+      const { planned } = moments[position] as Moment
+      if (overtime.wants(planned, timeNs) || this.#plan.nodesHit(planned.id) !== undefined) break
+    }
+    return position
   }
 
   #awaitsRecovery(): boolean {

@@ -17,7 +17,7 @@ const RELEASED: readonly string[] = ['kill', 'pause', 'partition', 'graceful-sto
 /** A fault on the leader may last this much longer than planned. MongoDB elects after 10 s, and Patroni after 30 s. */
 const FAILOVER_WAIT_NS = 30_000_000_000
 /** A fault waits at most this long for the system to recover. A broker needs about half of that to start on a small machine. */
-const RECOVERY_WAIT_NS = 20_000_000_000
+export const RECOVERY_WAIT_NS = 20_000_000_000
 
 /** The shortest run that forces failovers. A shorter one would spend all its time on one election, and no operation would succeed after it. */
 export const SHORTEST_AIMED_RUN_MS = 5_000

@@ -6,6 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
+import { idleCutWarnings } from '../../harness/core/results/idle-cuts.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
@@ -93,6 +94,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const ending = [
     ...settings,
     ...clients,
+    ...idleCutWarnings(record.faults).flatMap((text) => rows('warning', text, paint)),
     ...riskRows(record, diagnosis?.next, paint),
     ...pathLines(record, options, paint),
   ]

@@ -40,6 +40,8 @@ export type FaultSummary = AppliedDetail & {
   readonly parameters?: { readonly [name: string]: Json }
   readonly phases: { readonly [phase in FaultPhase]?: number }
   readonly detail: Json
+  /** The fault cut links, and only ordeal's own probes were sent over them. */
+  readonly droppedNothing?: true
 }
 
 /** A node that was seen as leader from `timeNs` until the next leader was seen. The leader is polled twice a second. */
@@ -154,7 +156,7 @@ export type RunRecord = {
    * reached a limit.
    */
   readonly limitsReached?: readonly string[]
-  /** Sentences on the known bugs of the tested version that the run could meet. They do not change the verdict. */
+  /** Sentences on idle cuts, overdue steps, and known bugs that the run could meet. They do not change the verdict. */
   readonly warnings?: readonly string[]
   /** The settings in force that give up a guarantee. They do not change the verdict. */
   readonly risks?: RiskWarnings

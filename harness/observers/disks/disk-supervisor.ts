@@ -44,7 +44,12 @@ export class DiskSupervisor {
     }
     this.cluster = {
       ...inner,
-      ports: { names: ports.names, perform: (step) => this.#perform(step), measure: (check) => ports.measure(check) },
+      ports: {
+        ...ports,
+        names: ports.names,
+        perform: (step) => this.#perform(step),
+        measure: (check) => ports.measure(check),
+      },
       ready: (deadlineMs, limitMs) => this.#ready(deadlineMs, limitMs),
       ...(recovery && { recovery: { ...recovery, stuck } }),
     }

@@ -21,6 +21,7 @@ import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
 import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
 import { LeaderLog } from './leader-log.ts'
+import { type DrawFor, Overtime } from './overtime.ts'
 import { type LiveParts, runProgram } from './phases.ts'
 import { Prober, serviceRulesOf } from './prober.ts'
 import { Progress } from './progress.ts'
@@ -50,22 +51,18 @@ export type Actors = {
   begin(host: Host): void
 }
 
+/** Only a run on real servers has these parts. */
+type OnServers = Pick<LiveParts, 'awaitsClients'> & { readonly drawFor?: DrawFor }
+
 export function createActors(
-  parts: ActorParts & Pick<LiveParts, 'awaitsClients'>,
+  parts: ActorParts & OnServers,
   nodes: readonly string[],
   drawn: Schedule,
   append: (op: Op) => void,
 ): Actors {
   const { scenario, workload, families, runtime } = parts
-  const { plans: given = [], triggers = [] } = parts.plans ?? {}
-  // Random faults that wait for recovery must not share a schedule with replayed faults, whose fixed times they would delay.
-  const waits = scenario.pace === 'adaptive' && drawn.length > 0
-  const { plans: bodies, schedule } =
-    runtime.kind === 'sim' && !waits
-      ? withRemembered(given, drawn, { nodes, roles: scenario.roles, families, seed: scenario.seed })
-      : { plans: given, schedule: drawn }
   const host = new LaterHost(nodes)
-  const plans = given.length === 0 ? undefined : runnerOf(parts, host)
+  const { schedule, waits, plans, startPlans, plannedEndNs, overtime } = faultsOf(parts, drawn, host)
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
     plans,
     recoveryMs: scenario.recoveryMs,
@@ -73,17 +70,18 @@ export function createActors(
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(
-    () => plans?.endNs ?? scenario.timeMs * 1e6,
+    plannedEndNs,
     nemesis,
     () => plans?.search?.doing,
     (value) => workload.awaited?.(value),
+    overtime,
   )
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
-  const live = { work, plans, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
+  const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
   const program = runProgram(parts, schedule, called, { ...live, awaitsClients: parts.awaitsClients })
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
@@ -97,16 +95,34 @@ export function createActors(
       early.note(op)
       exits.noteOp(op)
       plans?.note(op)
+      overtime?.note(op)
       work?.note(op)
     }
   }
   const begin = (ofDriver: Host): void => {
     // Only plans keep the host, so that a simulated cluster without them is garbage before the check.
     if (plans !== undefined) host.driver = ofDriver
-    plans?.start(bodies, triggers)
+    startPlans()
   }
   const restarts = new Restarts()
   return { conductor, nemesis, plans, leaders, restarts, conditions, exits, progress, early, record, begin }
+}
+
+/** Divides the run's faults between the schedule of the nemesis and the runner of plans. */
+function faultsOf(parts: ActorParts & OnServers, drawn: Schedule, host: Host) {
+  const { scenario, families, runtime, drawFor } = parts
+  const { plans: given = [], triggers = [] } = parts.plans ?? {}
+  // Random faults that wait for recovery must not share a schedule with replayed faults, whose fixed times they would delay.
+  const waits = scenario.pace === 'adaptive' && drawn.length > 0
+  const { plans: bodies, schedule } =
+    runtime.kind === 'sim' && !waits
+      ? withRemembered(given, drawn, { nodes: host.nodes, roles: scenario.roles, families, seed: scenario.seed })
+      : { plans: given, schedule: drawn }
+  const plans = given.length === 0 ? undefined : runnerOf(parts, host)
+  const plannedEndNs = () => plans?.endNs ?? scenario.timeMs * 1e6
+  const overtime = waits && drawFor ? new Overtime(scenario, schedule, drawFor, plannedEndNs) : undefined
+  const startPlans = () => plans?.start(bodies, triggers)
+  return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime }
 }
 
 /** Simulated faults never wait for effects, so that seeds keep their histories. */

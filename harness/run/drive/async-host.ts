@@ -1,10 +1,12 @@
 /** Executes the tasks of the nemesis and of plans on a real cluster, with promises and timers. */
+
 import type { Answer, Ask, Host, Task } from '../../conductor/ask.ts'
 import type { RecordFault } from '../../conductor/sim-host.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
+import { DROPPED_NOTHING } from '../../core/results/idle-cuts.ts'
 import { awaitAvailable } from './await-available.ts'
 
 /** A healed cluster gets this long to become ready again. */
@@ -112,9 +114,11 @@ export class AsyncHost implements Host {
         this.#hosting.performed?.(ask.step, beganNs)
         return {}
       }
-      case 'record':
-        record(ask.family, ask.value)
+      case 'record': {
+        const isIdle = ask.value.phase === 'healed' && (await cluster.ports.droppedNothing?.(ask.value.fault))
+        record(ask.family, isIdle ? { ...ask.value, detail: DROPPED_NOTHING } : ask.value)
         return {}
+      }
       case 'wait':
         await new Promise<void>((resume) => this.wakeAt(this.nowNs() + ask.ms * 1e6, resume))
         return {}

@@ -26,6 +26,7 @@ import { timeLimit } from '../../generator/time-limit.ts'
 import { electionOf } from '../judge/election-of.ts'
 import type { Subject } from '../subject.ts'
 import type { LeaderLog } from './leader-log.ts'
+import type { Overtime } from './overtime.ts'
 import { resumable } from './resumed-load.ts'
 
 /** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
@@ -34,6 +35,7 @@ const REST_AFTER_FAIL_NS = 100_000_000
 /** The parts of a running test whose current state the generator of operations reads. */
 export type LiveParts = {
   readonly plans: { readonly endNs: number } | undefined
+  readonly overtime?: Overtime | undefined
   readonly nemesis: Pick<Nemesis, 'nodesHit' | 'isOut'>
   readonly leaders: Pick<LeaderLog, 'leaderSince'>
   /** If true, scheduled faults wait for the system to fail over or recover. Otherwise they keep their planned times. */
@@ -80,8 +82,8 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     scenario.clientRecoveryMs === undefined ? undefined : live?.awaitsClients && resumable(load, live.awaitsClients)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
   const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(kept?.main ?? load))
-  const plans = live?.plans
-  const main = plans === undefined ? timeLimit(scenario.timeMs * 1e6, both) : whilePlansRun(plans, both)
+  const end = live?.overtime ?? live?.plans
+  const main = end === undefined ? timeLimit(scenario.timeMs * 1e6, both) : until(end, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
   // must observe that election.
   const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
@@ -111,6 +113,7 @@ function faultGenerators(
   if (live?.waits !== true) return [nemesis(nemesisGenerator(schedule)), ...clock]
   const adaptive = adaptiveGenerator(schedule, {
     timeNs: timeMs * 1e6,
+    overtime: live.overtime,
     keepsTimes: (faultTime ?? quietTime ?? election?.faultMs) !== undefined,
     nodeOf,
     steering,
@@ -121,20 +124,20 @@ function faultGenerators(
   return [nemesis(adaptive), ...clock]
 }
 
-/** Keeps the main phase going until the fault plans' end time, even if the clients run out of work. That time may be known only late. */
-function whilePlansRun(plans: { readonly endNs: number }, inner: Generator | undefined): Generator {
+/** Keeps the main phase going until the end of the plans or the overtime, which may be known only late, even if the clients have no work. */
+function until(end: { readonly endNs: number }, inner: Generator | undefined): Generator {
   return {
     next(context) {
-      const { endNs } = plans
+      const { endNs } = end
       if (context.timeNs >= endNs) return DONE
       const step = inner?.next(context) ?? DONE
-      const next = whilePlansRun(plans, step.type === 'done' ? undefined : step.next)
+      const next = until(end, step.type === 'done' ? undefined : step.next)
       if (step.type === 'op') return { ...step, next }
       // While the end time is unknown, wake every SETTLE_NS. The run lasts that long past its last fault plan, so no end is missed.
       const limitNs = Number.isFinite(endNs) ? endNs : context.timeNs + SETTLE_NS
       return pending(next, earliest(step.type === 'done' ? undefined : step.wakeAtNs, limitNs))
     },
-    update: (event) => whilePlansRun(plans, inner?.update(event)),
+    update: (event) => until(end, inner?.update(event)),
   }
 }
 

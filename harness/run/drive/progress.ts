@@ -4,11 +4,12 @@ import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import { withPlainFaults } from '../../core/plain-words.ts'
+import type { Overtime } from './overtime.ts'
 
 export type RunStatus = {
   readonly phase: RunPhase | 'starting' | 'checking'
   readonly timeNs: number
-  /** The length of the main phase. It is infinite while the run waits for a plan to end. */
+  /** The length of the main phase. It is infinite while the run waits for a plan to end, or for a requested fault. */
   readonly mainNs: number
   /** This field and the next two count the completed operations by outcome. */
   readonly ok: number
@@ -29,6 +30,7 @@ export class Progress {
   readonly #nemesis: Nemesis
   readonly #doing: () => string | undefined
   readonly #awaited: (value: Json) => string | undefined
+  readonly #overtime: Overtime | undefined
   readonly #counts = { invoke: 0, ok: 0, fail: 0, info: 0 }
   #lastFinalValue: Json | undefined
   #phase: RunPhase | 'starting' = 'starting'
@@ -39,7 +41,9 @@ export class Progress {
     nemesis: Nemesis,
     doing: () => string | undefined,
     awaited: (value: Json) => string | undefined,
+    overtime?: Overtime,
   ) {
+    this.#overtime = overtime
     this.#awaited = awaited
     this.#doing = doing
     this.#mainNs = mainNs
@@ -63,6 +67,8 @@ export class Progress {
 
   /** Returns the status of a run on real servers, whose time also passes while no op is recorded. */
   statusAt(timeNs: number): RunStatus {
+    const late = this.#phase === 'main' ? this.#overtime?.awaitedAt(timeNs) : undefined
+    if (late !== undefined) return { ...this.status, timeNs, mainNs: Infinity, waitsFor: late }
     const waitsFor = this.#waitsFor(timeNs)
     return { ...this.status, timeNs, ...(waitsFor && { waitsFor }) }
   }

@@ -18,12 +18,11 @@ import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import type { ServiceRules } from '../../core/outages/outage.ts'
 import { isSuccess, serviceAsked } from '../../core/outages/requests.ts'
-import type { FaultPlan } from '../../core/plan/step.ts'
 import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import { mayBeUnrelated, quorumGroups } from '../../core/roles.ts'
-import type { Scenario } from '../../core/scenario.ts'
 import { type CheckResult, undecided } from '../../core/verdict.ts'
+import { drawnFaults, missedFaults, type Requested } from './missed-faults.ts'
 import { faultSummaries } from './summary.ts'
 
 /** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
@@ -59,8 +58,7 @@ export class Restarts {
   }
 }
 
-export type Tried = {
-  readonly scenario: Scenario
+export type Tried = Requested & {
   readonly history: History
   readonly families: readonly FaultFamily[]
   /** The leaders that were seen, or undefined if the system cannot name its leader. */
@@ -69,16 +67,6 @@ export type Tried = {
   readonly failsOver: boolean
   readonly restarts: Restarts
   readonly rules?: ServiceRules | undefined
-  readonly plans?: { readonly plans: readonly FaultPlan[] } | undefined
-}
-
-/**
- * Returns the kinds of fault that the run injects at random, such as `kill` or `kill:leader`. Such a run has stricter
- * rules for whether it tested enough. Its saved plan keeps this list, so that the same rules apply to a replay.
- */
-export function drawnFaults({ scenario, plans }: Pick<Tried, 'scenario' | 'plans'>): readonly string[] {
-  const requested = scenario.nemeses.map(({ family, target }) => (target === 'leader' ? `${family}:leader` : family))
-  return [...new Set([...requested, ...(plans?.plans.flatMap(({ drawn = [] }) => drawn) ?? [])])]
 }
 
 /** The time span of a fault that was confirmed to have taken effect. */
@@ -96,7 +84,7 @@ type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'cho
 export function effortOf(tried: Tried): { readonly effort?: Effort; readonly results: readonly CheckResult[] } {
   const { history, leaders, restarts } = tried
   const spans = spansOf(tried)
-  const missing = missingFamilies(tried, spans)
+  const missing = missedFaults(tried, faultSummaries(history)).doubts
   if (spans.length === 0) return { results: unknownFor(missing) }
   const effort = {
     okUnderFaults: countWithin(successesOf(history), spans),
@@ -114,19 +102,6 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
 
 function unknownFor(doubts: readonly Doubt[]): readonly CheckResult[] {
   return doubts.length === 0 ? [] : [undecided(NEMESIS_CHECKER, ...doubts)]
-}
-
-/** Reports the original run's random fault types that never took effect in a replay of its plan. The checker `stats` misses those. */
-function missingFamilies({ plans }: Tried, spans: readonly Span[]): readonly Doubt[] {
-  return (plans?.plans.flatMap(({ drawn = [] }) => drawn) ?? [])
-    .filter((word) => !spans.some(({ type }) => word === type || word === `${type}:leader`))
-    .map((word) =>
-      because(
-        'fault-missing',
-        `the fault '${word}' was never in force`,
-        'If the plan need not test it, delete it from `drawn`',
-      ),
-    )
 }
 
 function spansOf({ history, families, restarts }: Tried): readonly Span[] {

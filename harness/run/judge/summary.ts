@@ -2,11 +2,13 @@
  * Summarizes a history: the counts of ok, fail and info for each type of operation, and when each fault was applied,
  * verified and healed.
  */
+
 import { readAppliedDetail } from '../../core/faults/applied-detail.ts'
 import type { FaultPhase } from '../../core/faults/fault.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isFaultOp } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
+import { DROPPED_NOTHING } from '../../core/results/idle-cuts.ts'
 import type { FaultSummary, OpCounts } from '../../core/results/record.ts'
 
 export type HistorySummary = {
@@ -60,6 +62,7 @@ export function faultSummaries(history: History): readonly FaultSummary[] {
       detail: shownDetail,
       ...(phase === 'planned' && parametersOf(detail)),
       ...(phase === 'applied' && readAppliedDetail(detail)),
+      ...(phase === 'healed' && detail === DROPPED_NOTHING && { droppedNothing: true }),
     })
   }
   return [...faults.values()]

@@ -2,6 +2,7 @@
  * Assembles the mechanisms that inject faults into a cluster in containers, such as killing processes and cutting
  * links. Each is called a port.
  */
+
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import {
   type AsyncPorts,
@@ -25,6 +26,7 @@ import { type CpuNode, CpuPort } from './ports/cpu-port.ts'
 import { DataPort } from './ports/data-port.ts'
 import { ExecPort } from './ports/exec-port.ts'
 import type { Grudges } from './ports/grudges.ts'
+import type { IdleCuts } from './ports/idle-cuts.ts'
 import { InsidePort } from './ports/inside-port.ts'
 import { type LinkNode, LinksPort } from './ports/links-port.ts'
 import type { ProcessPort } from './ports/process-port.ts'
@@ -60,6 +62,8 @@ type Links = Handler<'links'> & {
   readonly grudges: Grudges
   /** Gives every node its packet rules. This method is absent if a proxy cuts the links instead. */
   install?(): Promise<void>
+  /** A proxy also closes the connections of a cut link, so its counters cannot show that a cut did nothing. */
+  readonly idle?: IdleCuts
 }
 
 export type ClusterPorts = AsyncPorts & {
@@ -121,6 +125,8 @@ export async function clusterPorts(
     perform: async (step) => handlerOf(handlers, step.port).perform(step),
     measure: async (check) => handlerOf(handlers, check.port).measure(check),
     obstacle: (step, node) => (step.port === 'data' ? data.obstacle(step, node) : inside.obstacle(step, node)),
+    droppedNothing: async (fault) =>
+      (await links.idle?.droppedNothing(fault)) || badLinks?.droppedNothing(fault) === true,
     async renew(node) {
       await Promise.all([links.install?.(), clients.renew(node), badLinks?.renew(node)])
       traffic.renew()

@@ -32,8 +32,7 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
   return {
     ...rest,
     ports: {
-      names: cluster.ports.names,
-      measure: (check) => cluster.ports.measure(check),
+      ...cluster.ports,
       async perform(step) {
         await cluster.ports.perform(step)
         follow(step)

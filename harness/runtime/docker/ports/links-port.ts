@@ -3,6 +3,7 @@
  * which directed links are cut. As in Jepsen's net/drop-all!, a grudge is applied to all nodes at once, on the
  * receiving side. See also nft-rules.ts, grudges.ts and link-states.ts.
  */
+
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { CheckOf, Measurement, StepOf } from '../../../contracts/ports.ts'
@@ -10,10 +11,20 @@ import { EnvironmentError } from '../../../core/errors.ts'
 import type { Grudge } from '../../../core/faults/fault.ts'
 import type { ChannelOf } from '../helper-channel.ts'
 import { allDone, InTurn } from '../in-turn.ts'
+import { nodeNamed } from '../node-named.ts'
 import { CUT_PROBE_PORT } from '../probe-ports.ts'
 import { cutsNothing, Grudges, grudgeAmong } from './grudges.ts'
+import { IdleCuts } from './idle-cuts.ts'
 import { isDecided, judgeLinks, packetCounts, statesOf } from './link-states.ts'
-import { type Counters, LIST_COUNTERS, nftDrops, nftRules, type Peer, parseCounters } from './nft-rules.ts'
+import {
+  type Counters,
+  droppedTraffic,
+  LIST_COUNTERS,
+  nftDrops,
+  nftRules,
+  type Peer,
+  parseCounters,
+} from './nft-rules.ts'
 
 export type LinkNode = Peer & {
   readonly helper: Docker.Container
@@ -41,6 +52,7 @@ type Ruled = {
 
 export class LinksPort {
   readonly grudges: Grudges
+  readonly idle: IdleCuts
   readonly #ruled: readonly Ruled[]
   readonly #channelOf: ChannelOf
 
@@ -49,6 +61,13 @@ export class LinksPort {
     this.grudges = new Grudges(nodes.map(({ name }) => name))
     this.#ruled = nodes.map((node) => ({ node, turns: new InTurn() }))
     this.#channelOf = channelOf
+    this.idle = new IdleCuts(async (name) => {
+      if (nodeNamed(nodes, name).isOffline) return undefined
+      const listed = await channelOf({ name })
+        .nft(LIST_COUNTERS)
+        .catch(() => undefined)
+      return listed?.isOk ? droppedTraffic(listed.output) : undefined
+    })
   }
 
   /**
@@ -64,6 +83,7 @@ export class LinksPort {
   }
 
   perform(step: StepOf<'links'>): Promise<void> {
+    if (step.do === 'drop') this.idle.noteCut(step.fault, step.grudge)
     return this.grudges.change(step, (wanted) => this.#atEachNode((ruled) => this.#settle(ruled, wanted)))
   }
 
@@ -111,6 +131,7 @@ export class LinksPort {
     const channel = this.#channelOf(node)
     // Updating only the drop rules fails in a new network namespace, which has no tables yet. All rules are installed then.
     const isChanged = had !== undefined && (await channel.nft(drops)).isOk
+    if (!isChanged) this.idle.noteNewRules(node.name)
     const { isOk, output } = isChanged
       ? { isOk: true, output: '' }
       : await channel.nft(nftRules(peers, dropped, passesHandshakes))

@@ -34,6 +34,7 @@ export function nftRules(peers: readonly Peer[], dropped: readonly string[], pas
     'add chain ip ordeal arrivals { type filter hook input priority filter; policy accept; }',
     ...peers.flatMap(({ name, address }, i) => [
       `add chain ip ordeal peer${i}`,
+      `add rule ip ordeal peer${i} udp dport ${CUT_PROBE_PORT} counter comment "own ${name}"`,
       `add rule ip ordeal peer${i} counter drop comment "drop ${name}"`,
       `add rule ip ordeal arrivals ip saddr ${address} udp dport ${CUT_PROBE_PORT} counter drop comment "probe ${name}"`,
     ]),
@@ -79,6 +80,14 @@ export function parseCounters(text: string): Counters {
     if (what === 'probe') arrived.set(source, packets)
   }
   return { dropped, arrived }
+}
+
+/** Returns how many packets from each source were dropped, apart from ordeal's own probes. */
+export function droppedTraffic(text: string): ReadonlyMap<string, number> {
+  const counts = countersByComment(text)
+  return new Map(
+    [...parseCounters(text).dropped].map(([source, all]) => [source, all - (counts.get(`own ${source}`) ?? 0)]),
+  )
 }
 
 /** Returns the packets or bytes that the rules of a listed table have counted. Rules with the same comment are added up. */

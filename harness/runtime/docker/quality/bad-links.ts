@@ -42,9 +42,16 @@ export class BadLinks {
     return step.port === 'quality' ? this.#quality.perform(step) : this.#rate.perform(step)
   }
 
-  measure(check: QualityCheck | RateCheck): Promise<Measurement> {
-    if ('tcpPort' in check) return measureTcpPort(check, this.#prober, this.#channelOf)
-    return check.port === 'quality' ? this.#quality.measure(check) : this.#rate.measure(check)
+  async measure(check: QualityCheck | RateCheck): Promise<Measurement> {
+    if (check.port === 'rate') return this.#rate.measure(check)
+    if (check.tcpPort === undefined) return this.#quality.measure(check)
+    const measurement = await measureTcpPort(check, this.#prober, this.#channelOf)
+    if (measurement.holds) this.#quality.idle.noteProbes(check)
+    return measurement
+  }
+
+  droppedNothing(fault: number): boolean {
+    return this.#quality.idle.droppedNothing(fault)
   }
 
   isDegraded(pair: Pair): boolean {

@@ -3,11 +3,13 @@
  * by sender, as netem would. To verify a fault, probes travel the normal packet path on every directed link, including
  * healthy ones. See also qualities.ts and link-findings.ts.
  */
+
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { LinkQuality, QualityCheck, QualityStep } from '../../../core/faults/link-quality.ts'
 import { allDone, InTurn } from '../in-turn.ts'
 import { QUALITY_PROBE_PORT } from '../probe-ports.ts'
+import { IdlePorts } from './idle-ports.ts'
 import { judgeQualities, longestUs, probesFor } from './link-findings.ts'
 import { type Arrivals, type LinkProber, pairName, untilQuiet } from './link-probes.ts'
 import { everyPair, isNamed, type Pair, type QualityFault, qualityLine, qualityOf } from './qualities.ts'
@@ -20,6 +22,7 @@ const ROUNDS = 3
 const GRACE_MS = 60
 
 export class QualityPort {
+  readonly idle: IdlePorts
   readonly #prober: LinkProber
   readonly #pairs: readonly Pair[]
   /** The TCP ports that faults have targeted so far. The value undefined stands for faults on a whole link. */
@@ -35,12 +38,14 @@ export class QualityPort {
   #isUsed = false
 
   constructor(prober: LinkProber) {
+    this.idle = new IdlePorts(prober)
     this.#prober = prober
     this.#pairs = everyPair(prober.nodes.map(({ name }) => name))
   }
 
   perform(step: QualityStep): Promise<void> {
     return this.#turns.take(async () => {
+      await this.idle.before(step)
       this.#isUsed ||= step.do === 'set'
       if (step.do === 'set') this.#tcpPorts.add(step.tcpPort)
       if (step.do === 'set') this.#inForce.set(step.fault, step)
@@ -56,6 +61,7 @@ export class QualityPort {
   renew(node: string): Promise<void> {
     return this.#turns.take(async () => {
       if (!this.#isUsed) return
+      this.idle.noteNewDaemon()
       const pairs = this.#withPorts().filter(({ from, to }) => from === node || to === node)
       await Promise.all(pairs.map((pair) => this.#apply(pair, this.#qualityOf(pair))))
     })

@@ -197,6 +197,7 @@ describe('a kill of a service that may be unrelated', () => {
 
   it('is accepted if a needed service was killed too, or if the user chose the service', () => {
     expect(tried({ roles, attached, faults: [...faults, kill(30, 40, 'one', 'n2')] }).doubt).toBeUndefined()
-    expect(tried({ roles, attached, faults, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
+    const named = faults.map((fault) => fault.with(1, 'mail'))
+    expect(tried({ roles, attached, faults: named, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
   })
 })

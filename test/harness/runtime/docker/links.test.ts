@@ -57,6 +57,7 @@ describe('the packet rules of a node', () => {
     expect(lines.slice(0, 2)).toEqual(['add table ip ordeal', 'flush table ip ordeal'])
     expect(lines.filter((line) => line.includes('peer1'))).toEqual([
       'add chain ip ordeal peer1',
+      'add rule ip ordeal peer1 udp dport 9 counter comment "own n3"',
       'add rule ip ordeal peer1 counter drop comment "drop n3"',
       'add rule ip ordeal drops ip saddr 198.19.0.13 jump peer1',
     ])

@@ -1,0 +1,101 @@
+/**
+ * Lets a real run go on until each requested fault has come. Spare faults follow the drawn ones, each of them alone, and a spare is
+ * injected only if its request is still open.
+ *
+ *     drawn      ..[kill:leader]..[partition]..[kill:all]..[kill]..|
+ *     executed   ..[kill:leader          ]........[partition       | ]....[kill:all]
+ *                                                                  ^ --time
+ */
+import { RECOVERY_WAIT_NS } from '../../../nemesis/schedule/failovers.ts'
+import { overtimeMs, RECOVERY_MS } from '../../core/defaults.ts'
+import type { PlannedFault } from '../../core/faults/fault.ts'
+import { fulfils, isPlannedFor, requestText } from '../../core/faults/requests.ts'
+import { isFaultOp, type Op } from '../../core/history/op.ts'
+import type { Schedule } from '../../core/results/record.ts'
+import type { NemesisRequest, Scenario } from '../../core/scenario.ts'
+
+/** A first spare may still meet a server that is starting, or an election. */
+const SPARES_PER_REQUEST = 2
+const QUIET_MS = 1_000
+
+/** Draws the faults of another scenario on the same cluster. */
+export type DrawFor = (scenario: Scenario) => Schedule
+
+export class Overtime {
+  /** The drawn faults, followed by the spares. */
+  readonly schedule: PlannedFault[]
+  readonly #scenario: Scenario
+  readonly #plannedEndNs: () => number
+  readonly #spares = new Map<number, NemesisRequest>()
+  /** The run gives up if no fault has begun or ended for this long, as when the next one waits for stuck consumers. */
+  readonly #patienceNs: number
+  #open: readonly NemesisRequest[]
+  #lastActionNs = -Infinity
+  #lastFulfilledNs = 0
+  #isFinished = false
+
+  constructor(scenario: Scenario, drawn: Schedule, drawFor: DrawFor, plannedEndNs: () => number) {
+    const { nemeses, quietTime, recoveryMs = 0 } = scenario
+    this.schedule = [...drawn]
+    this.#scenario = scenario
+    this.#plannedEndNs = plannedEndNs
+    // A family that the cluster cannot have was never drawn.
+    this.#open = nemeses.filter(({ family }) => drawn.some(({ fault }) => fault.type === family))
+    const models = this.#open.flatMap((request) => {
+      const model =
+        drawn.find((planned) => isPlannedFor(planned, request)) ?? drawFor({ ...scenario, nemeses: [request] })[0]
+      return model === undefined ? [] : { request, model }
+    })
+    const quietNs = (quietTime?.minMs ?? QUIET_MS) * 1e6
+    const waits = quietTime === undefined && { awaitsRecoveryNs: RECOVERY_WAIT_NS }
+    let healedNs = drawn.reduce((last, { atNs, durationNs }) => Math.max(last, atNs + durationNs), 0)
+    let id = drawn.reduce((last, planned) => Math.max(last, planned.id), 0)
+    for (const { request, model } of Array.from({ length: SPARES_PER_REQUEST }, () => models).flat()) {
+      this.#spares.set(++id, request)
+      this.schedule.push({ ...model, ...waits, id, atNs: healedNs + quietNs })
+      healedNs += quietNs + model.durationNs
+    }
+    const longestNs = this.schedule.reduce((most, { durationNs }) => Math.max(most, durationNs), quietNs)
+    this.#patienceNs = longestNs + Math.max(recoveryMs, RECOVERY_MS) * 1e6
+  }
+
+  note(op: Op): void {
+    if (!isFaultOp(op)) return
+    this.#lastActionNs = op.time
+    if (op.value.phase !== 'verified') return
+    const open = this.#open.filter((request) => !fulfils({ type: op.f, target: op.value.target }, request))
+    if (open.length < this.#open.length) [this.#open, this.#lastFulfilledNs] = [open, op.time]
+  }
+
+  /** Returns true if this fault of the schedule should still be injected. */
+  wants({ id }: PlannedFault, timeNs: number): boolean {
+    const request = this.#spares.get(id)
+    return request === undefined ? timeNs < this.#plannedEndNs() : this.#open.includes(request)
+  }
+
+  /** Notes that no fault is left to inject or to heal. */
+  finish(): void {
+    this.#isFinished = true
+  }
+
+  /** The time at which the main phase ends, as far as is known now. A fault that comes late still gets its full length. */
+  get endNs(): number {
+    const plannedNs = this.#plannedEndNs()
+    if (this.#isFinished || (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs)) return plannedNs
+    const latestNs = plannedNs + overtimeMs(this.#scenario.timeMs) * 1e6
+    return Math.max(plannedNs, Math.min(latestNs, this.#lastActionNs + this.#patienceNs))
+  }
+
+  /** The requested faults that have not come yet, such as `kill:all`. */
+  get missing(): readonly string[] {
+    return [...new Set(this.#open.map(requestText))]
+  }
+
+  /** Says what the run waits for, if it is in overtime. */
+  awaitedAt(timeNs: number): string | undefined {
+    if (timeNs < this.#plannedEndNs() || timeNs >= this.endNs) return undefined
+    const [first, ...others] = this.missing
+    if (first === undefined) return 'the last fault to end'
+    return `the fault ${first}${others.length === 0 ? '' : ` and ${others.length} more`}`
+  }
+}
