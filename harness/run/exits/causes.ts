@@ -31,8 +31,8 @@ export class Causes {
   readonly #upgrades: Action[] = []
   readonly #strains = new Set<Strain>()
   readonly #inForce = new Map<string, Strain>()
-  /** The first command that ran on the node since it was last killed or started. */
-  #command: Action | undefined
+  /** When a user's fault ran its first command on the node. The step `exec` of a plan has no heal, and uses another port. */
+  #commandNs: number | undefined
   #isKilled = false
 
   constructor(node: string, rules: { readonly isReal: boolean; readonly exitsWhenCutOff: boolean }) {
@@ -61,14 +61,17 @@ export class Causes {
 
   #noteKill(step: PortStep, action: Action): void {
     if (step.port === 'version') this.#upgrades.push(action)
-    if (step.do === 'run') this.#command ??= action
+    if (step.port === 'exec') this.#commandNs ??= action.beganNs
     const kills = step.do === 'kill' || step.do === 'power' || step.port === 'shutdown'
     if (kills) this.#kills.push(action)
     this.#isKilled ||= kills || step.do === 'kill-named'
     if (step.do !== 'start') return
-    // A user's fault that runs a command, and heals by starting the server, has used that command as its kill.
-    if (!this.#isKilled && this.#command !== undefined) this.#kills.push(this.#command)
-    ;[this.#isKilled, this.#command] = [false, undefined]
+    // A user's fault that heals a command by starting the server expects that command to end the server.
+    if (!this.#isKilled && this.#commandNs !== undefined) {
+      this.#strains.add({ excuse: 'command', fromNs: this.#commandNs, toNs: action.doneNs, repeats: false })
+      this.#commandNs = undefined
+    }
+    this.#isKilled = false
   }
 
   #excuseOf(step: PortStep, isHit: boolean): Strain['excuse'] | undefined {

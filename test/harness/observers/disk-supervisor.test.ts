@@ -12,7 +12,7 @@ const RESET = { port: 'disk', do: 'reset', fault: 4 }
 const onN1 = (what) => ({ port: 'process', do: what, nodes: ['n1'] })
 
 /** Supervises two servers. With `isSeen`, an exit is reported to the watchers. */
-function supervised(more = {}) {
+function supervised(more = {}, exitsWhenCutOff = false) {
   const [dead, watchers, clock] = [new Set(), [], { nowNs: 0 }]
   const inner = {
     nodes: ['n1', 'n2'],
@@ -28,7 +28,7 @@ function supervised(more = {}) {
     watch: (_, notify) => watchers.push(notify) > 0,
     ...more,
   }
-  const supervisor = new DiskSupervisor(inner, () => clock.nowNs)
+  const supervisor = new DiskSupervisor(inner, () => clock.nowNs, exitsWhenCutOff)
   const exit = async (node, isSeen = true) => {
     dead.add(node)
     if (isSeen) for (const notify of watchers) notify({ node })
@@ -110,3 +110,15 @@ describe('the record of the disks', () => {
     expect([n1.lines[0], n1.lines.at(-1), n2.lines]).toEqual(['line 8940', 'line 8999', []])
   })
 })
+
+it.each([true, false])(
+  'a server that exits in a partition is started at the heal only if its system declares that: %s',
+  async (isDeclared) => {
+    const { perform, exit, dead } = supervised({}, isDeclared)
+    await perform({ port: 'links', do: 'drop', fault: 1, grudge: { n2: ['n1'] } })
+    await exit('n1')
+    expect(dead.has('n1')).toBe(true)
+    await perform({ port: 'links', do: 'restore', fault: 1 })
+    expect(dead.has('n1')).toBe(!isDeclared)
+  },
+)

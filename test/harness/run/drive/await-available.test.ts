@@ -36,3 +36,16 @@ it('a stuck node gets more than the recovery time while its log shows progress',
   )
   expect(nowNs).toBe(5e9)
 })
+
+it("the user's limit replaces the system's, and progress in the logs does not extend it", async () => {
+  let nowMs = 0
+  const patience = () => ({ leftMs: async () => 9_000 - nowMs })
+  const recovery = { withinMs: 1_000, stuck: async () => [{ node: 'n1', reason: 'silent' }], patience }
+  const standing = await awaitAvailable(
+    recovery,
+    () => nowMs * 1e6,
+    async (ms) => (nowMs += ms),
+    3_000,
+  )
+  expect(standing).toMatchObject({ withinMs: 3_000, nowNs: 3e9 })
+})

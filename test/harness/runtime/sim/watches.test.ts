@@ -45,7 +45,8 @@ describe('a watch of a simulated cluster', () => {
     const [starts, exits] = [watch({ on: 'start' }), watch({ on: 'exit' })]
     cluster.invoke('n1', { f: 'read', value: null }, 100, () => {})
     run(10)
-    expect({ starts, exits }).toEqual({ starts: [{ node: 'n1' }], exits: [{ node: 'n1' }] })
+    const ending = { hasThrown: true, lines: [expect.stringContaining('TypeError')] }
+    expect({ starts, exits }).toEqual({ starts: [{ node: 'n1' }], exits: [{ node: 'n1', ending }] })
   })
 
   it('reports the messages that a trace would show, also without a trace, and changes no event', () => {

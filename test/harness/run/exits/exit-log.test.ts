@@ -1,0 +1,170 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { isApplication } from '../../../../harness/run/exits/applications.ts'
+import { ExitLog } from '../../../../harness/run/exits/exit-log.ts'
+import { serverFindings } from '../../../../harness/run/exits/server-findings.ts'
+import { temporaryFolder } from '../../../support/ordeal-command.ts'
+
+const on = (port, what, more = {}) => ({ port, do: what, nodes: ['n1'], ...more })
+const STEPS = {
+  kill: on('process', 'kill'),
+  killOther: on('process', 'kill', { nodes: ['n2'] }),
+  start: on('process', 'start'),
+  pause: on('process', 'pause'),
+  power: on('process', 'power', { fault: 1 }),
+  stop: on('shutdown', 'request'),
+  killNamed: on('inside', 'kill-named', { fault: 1 }),
+  exec: on('inside', 'run', { fault: 1 }),
+  command: on('exec', 'run'),
+  upgrade: on('version', 'next', { fault: 1, nodes: ['n2', 'n1'] }),
+  slow: on('disk', 'slow', { fault: 1 }),
+  fill: on('disk', 'fill', { fault: 1 }),
+  flip: on('disk', 'flip', { fault: 1 }),
+  repair: { port: 'disk', do: 'reset', fault: 1 },
+  wipe: on('data', 'wipe', { fault: 1 }),
+  backup: on('data', 'backup', { fault: 1 }),
+  drift: on('clock', 'set'),
+  steady: on('clock', 'reset'),
+  skew: on('wall-clock', 'set', { fault: 1 }),
+  remove: on('admin', 'members', { fault: 1, nodes: ['n2'] }),
+  add: on('admin', 'members', { fault: 1, nodes: ['n1', 'n2'] }),
+  cut: { port: 'links', do: 'drop', fault: 1, grudge: { n2: ['n1'] } },
+  join: { port: 'links', do: 'restore', fault: 1 },
+}
+
+/** Tells the log a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
+function told(story, { scenario = {}, system = {}, event = {} } = {}) {
+  const log = new ExitLog({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], true)
+  const [watchers, tasks] = [{}, []]
+  let nowNs = 0
+  log.begin({
+    nowNs: () => nowNs,
+    spawn: (task) => tasks.push(task),
+    watch: ({ on }, notify) => Boolean(Object.assign(watchers, { [on]: notify })),
+  })
+  const events = {
+    EXIT: () => watchers.exit({ node: 'n1', ...event }),
+    UP: () => watchers.start({ node: 'n1', ...event }),
+    OK: () => log.noteOp({ type: 'ok', process: 0, node: 'n1', time: nowNs }),
+    READY: () => Array.from({ length: 3 }, () => tasks.at(-1).next({})),
+    LATER: () => (nowNs += 60e9),
+    END: () => log.end(),
+  }
+  for (const part of story.split(' ')) {
+    const [words, beganNs] = [part.match(/\w+/g), nowNs + 1e9]
+    for (const word of words) {
+      nowNs += 1e9
+      if (!(word in STEPS)) events[word]()
+    }
+    if (words[0] in STEPS) log.note(STEPS[words[0]], beganNs, nowNs)
+  }
+  return log
+}
+
+const causes = (story, options) =>
+  told(story, options)
+    .end()
+    .map(({ cause }) => cause ?? '?')
+    .join(' ')
+
+describe('the cause of an exit', () => {
+  it.each([
+    ['is a kill, a power loss or a stop', 'kill[EXIT] start[UP] power[EXIT] start[UP] stop[EXIT]', 'kill kill kill'],
+    ['is a kill, however late it is reported', 'kill start LATER EXIT UP', 'kill'],
+    ['is not the kill before the restart', 'kill[EXIT] start[UP,EXIT]', 'kill ?'],
+    ['is not a second kill of the same life', 'kill[EXIT] kill start[UP] EXIT', 'kill ?'],
+    ['is not a kill that found the server dead', 'EXIT kill start[UP] EXIT', '? ?'],
+    ['is not the kill of another node', 'killOther EXIT', '?'],
+    ['is no pause, partition, backup, skew or step exec', 'pause cut backup skew exec EXIT kill start', '?'],
+    ['is the kill of one of its processes', 'OK killNamed EXIT start[UP] EXIT', 'kill ?'],
+    ['is not the kill of a process that it survived', 'killNamed start LATER OK EXIT', '?'],
+    ['is an upgrade that replaced the server', 'upgrade[EXIT,UP,EXIT]', 'kill ?'],
+    ['is not the upgrade of another node', 'upgrade[EXIT] kill start[UP]', '?'],
+    ['is a command that a start heals', 'command EXIT command start[UP]', 'command'],
+    ['is not a command that it survived', 'command command start LATER OK EXIT', '?'],
+    ['is a slow disk only once', 'slow EXIT UP OK EXIT', 'disk ?'],
+    ['is a full disk as long as it is full', 'fill EXIT UP OK EXIT repair UP LATER OK EXIT', 'disk disk ?'],
+    ['is a disk that was just repaired', 'fill repair OK EXIT', 'disk'],
+    ['is damage, however late it is read', 'flip repair LATER OK EXIT', 'data'],
+    [
+      'is a wipe until the node serves again',
+      'OK kill[EXIT] wipe start[UP] EXIT UP EXIT UP OK EXIT',
+      'kill data data ?',
+    ],
+    ['is its monotonic clock', 'drift LATER OK EXIT', 'clock'],
+    ['is not a clock that has long been right', 'drift steady LATER OK EXIT', '?'],
+    ['is a removal, even if the node rejoins late', 'OK remove add LATER EXIT UP EXIT', 'membership membership'],
+    ['is not a removal that it has come back from', 'remove add LATER OK EXIT', '?'],
+    ['is not sought after the end of the run', 'END EXIT', ''],
+  ])('%s', (_, story, expected) => {
+    expect(causes(story)).toBe(expected)
+  })
+
+  it('is a kill even if the clock of the engine dates the exit before it', () => {
+    expect(causes('LATER kill[EXIT]', { event: { agoNs: 5e9 } })).toBe('kill')
+  })
+
+  it('is a partition if the system declares that', () => {
+    expect(causes('cut EXIT join UP LATER OK EXIT', { system: { exitsWhenCutOff: true } })).toBe('partition ?')
+  })
+})
+
+describe('a restart policy', () => {
+  const event = { hasRestartPolicy: true }
+
+  it('excuses a server until it is ready and has served', () => {
+    expect(causes('OK EXIT UP OK EXIT UP READY EXIT UP READY OK EXIT', { event })).toBe('? starting starting ?')
+  })
+
+  it('is needed to excuse an application, but not a bystander', () => {
+    const scenario = { roles: [{ role: 'app', application: true }] }
+    expect([causes('OK EXIT', { scenario, event }), causes('OK EXIT', { scenario })]).toEqual(['application', '?'])
+    expect(causes('EXIT', { scenario: { roles: [{ role: 'ui', kind: 'bystander' }] } })).toBe('bystander')
+  })
+
+  const [db, worker] = [
+    { role: 'db', clients: false },
+    { role: 'worker', clients: false, needed: 'unknown' },
+  ]
+  it.each([
+    ['a service in front of a database', [{ role: 'api' }, db], [], ['api']],
+    ['a consumer', [{ role: 'api' }, db, worker], ['eventually'], ['api', 'worker']],
+    ['no member of a store', [{ role: 'kv1' }, { role: 'kv2', clients: false }, worker], [], []],
+    ['no service that says otherwise', [{ role: 'api', application: false }, db], [], []],
+  ])('takes %s for an application', (_, roles, checkers, expected) => {
+    const subject = { scenario: { roles, attached: { compose: 'compose.yaml' } }, workload: { checkers } }
+    expect(roles.filter((role) => isApplication(subject, role)).map(({ role }) => role)).toEqual(expected)
+  })
+})
+
+describe('the findings on servers', () => {
+  const liveness = { healedNs: 0, steps: [{ node: 'n1', timeNs: 60e9, reason: 'it is silent' }] }
+  const doubts = (...given) => serverFindings(...given).results.flatMap((result) => result.doubts)
+
+  it('have the restart of a stuck server, with its last lines', () => {
+    const log = told('LATER kill[EXIT] start[UP]', { event: { ending: { lines: ['alarm'] } } })
+    expect(doubts(log, { liveness })).toMatchObject([{ code: 'needed-restart', log: { node: 'n1', lines: ['alarm'] } }])
+  })
+
+  it('do not call a dead server stuck', () => {
+    expect(doubts(told('EXIT LATER kill start[UP]'), { liveness })).toMatchObject([{ code: 'unexpected-exit' }])
+    const excused = serverFindings(told('flip EXIT LATER kill start[UP]'), { liveness })
+    expect(excused).toEqual({ results: [], exits: [{ node: 'n1', timeNs: 2e9, excuse: 'data' }], notChecked: [] })
+  })
+
+  it('say if exits could not be seen', () => {
+    const log = told('kill', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })
+    expect(serverFindings(log, {}).notChecked).toEqual([expect.stringContaining('exited')])
+  })
+
+  it('quote a long log up to the panic that ended this life', () => {
+    const folder = temporaryFolder()
+    const at = (ms, line, times = 1) => `${new Date(ms).toISOString()} ${line}\n`.repeat(times)
+    const life = at(2_000, 'serving') + at(3_000, 'panic: bad index') + at(3_000, 'goroutine 7 [select]:', 3_000)
+    mkdirSync(join(folder, 'n1'))
+    writeFileSync(join(folder, 'n1/server.log'), at(0, 'earlier', 50_000) + life + at(4_000, 'later', 50_000))
+    const log = told('EXIT', { event: { ending: { stamps: { fromMs: 1_000, toMs: 3_000.5 } } } })
+    expect(doubts(log, {}, folder)[0].log.lines).toEqual(['serving', 'panic: bad index'])
+  })
+})
