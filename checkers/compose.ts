@@ -116,7 +116,8 @@ export function withHiddenAnomalies<Judged extends { readonly results: readonly 
     for (const anomaly of hidden)
       if ([...reported, ...anomalies].every(({ name }) => name !== anomaly.name))
         anomalies.push({ ...anomaly, wasHidden: true })
-    return withMeanings(checker, { ...result, anomalies, ...(doubt && doubting(because('hidden-anomalies', doubt))) })
+    const added = doubt && (typeof doubt === 'string' ? because('hidden-anomalies', doubt) : doubt)
+    return withMeanings(checker, { ...result, anomalies, ...(added && doubting(...(result.doubts ?? []), added)) })
   })
   return { ...judged, results }
 }

@@ -1,11 +1,15 @@
 /** A read that misses a write may only be stale. Reads prove a loss only if they are the final ones, and all of them miss it. */
 import type { RunFacts } from '../harness/contracts/checker.ts'
+import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import { type History, NEMESIS, NO_PAIR } from '../harness/core/history/history.ts'
 import { missesOnlyPendingWrites } from './pending-writes.ts'
 import { finalPhaseStart } from './stats.ts'
 
-export const LOSS_UNDECIDED =
-  'the last reads miss an acknowledged write, but they may be stale, so it may or may not be lost'
+export const LOSS_UNDECIDED: Doubt = {
+  code: 'loss-undecided',
+  sentence: 'the last reads miss an acknowledged write, but they may be stale, so it may or may not be lost',
+  mayBe: 'lost-write',
+}
 
 export const SEARCH_UNFINISHED = 'the search for further anomalies reached its limit'
 

@@ -1,7 +1,7 @@
 /** Collects and counts the attempts of one variant (form) of a directed scenario. */
 
 import { expectedText } from '../harness/core/option-values.ts'
-import { isExpected, kindsOf } from '../harness/core/results/expectation.ts'
+import { expectableIn, isExpected } from '../harness/core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
@@ -56,7 +56,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
           tries: tries.length,
           seconds,
           missed,
-          kinds: kindsOf(record),
+          kinds: expectableIn(record),
           ...(violations && { violations }),
         },
       ]

@@ -44,7 +44,7 @@ export const acknowledgedWrites: Checker = {
     }
     const mayHaveLoss =
       figures.lost === 0 && findings(history, sweep, finalPhaseStart(history) ?? Infinity).figures.lost > 0
-    const doubt = mayHaveLoss ? because('loss-undecided', LOSS_UNDECIDED) : undefined
+    const doubt = mayHaveLoss ? LOSS_UNDECIDED : undefined
     if (anomalies.length > 0 || doubt) return { ...common, ...concluded(anomalies, doubt) }
     if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }
     if (due > 0) return { ...common, verdict: 'valid' }

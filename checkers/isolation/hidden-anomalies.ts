@@ -4,6 +4,7 @@
  */
 import { type Anomaly, checkIsolation, type Guarantee, type History } from 'isolation-ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
+import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import { LOSS_UNDECIDED, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { anomalyName } from './anomalies.ts'
 import { judgeTransactions } from './judge.ts'
@@ -19,7 +20,7 @@ export function hiddenInTransactions(
   history: History,
   asked: Guarantee,
   final: number,
-): { readonly found: readonly Anomaly[]; readonly doubt?: string } {
+): { readonly found: readonly Anomaly[]; readonly doubt?: string | Doubt } {
   const verdictOf = (part: History, guarantee: Guarantee) =>
     checkIsolation(part, { ...guarantee, ...DEFAULT_BUDGET }).verdict
   if (verdictOf(history, { ...asked, sessionOrder: false, realTime: false }) === 'kept') {

@@ -61,8 +61,7 @@ export const durableWrites: Checker = {
           `a write is missing, but a node that did not recover may still have it (${lost[0].sentence})`,
         ),
       )
-    if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity)
-      return undecided(NAME, because('loss-undecided', LOSS_UNDECIDED))
+    if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity) return undecided(NAME, LOSS_UNDECIDED)
     const stats = { keys: written.length, keysWithLoss: lost.length }
     const totals = { lost: lost.length, isLowerBound: lost.length > 0 }
     const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats, totals }

@@ -40,7 +40,7 @@ export function hiddenInRegisters(
 ): HiddenAnomalies {
   const final = conclusiveReadsFrom(history, run)
   let left = budget.steps
-  let doubt: string | undefined
+  let doubt: HiddenAnomalies['doubt']
   const violationIn: Search['violationIn'] = (operations) => {
     const outcome = checkOperations(historyModel.model, operations, { ...budget, steps: Math.max(0, left) })
     left -= Math.max(outcome.steps, operations.length)
@@ -58,7 +58,7 @@ export function hiddenInRegisters(
       .map((finding) => anomalyOf(history, keyHistory, finding))
   })
   const start = finalPhaseStart(history) ?? Infinity
-  if (losses.length === 0 && start < final && lossesOf(search, keys, start).length > 0) doubt = LOSS_UNDECIDED
+  if (losses.length === 0 && start < final && lossesOf(search, keys, start).length > 0) doubt ??= LOSS_UNDECIDED
   return { anomalies: [...losses, ...others], doubt }
 }
 

@@ -57,7 +57,7 @@ export const setFull: Checker = {
     const { acknowledged = 0, neverRead: unread, duplicated, stale } = figures.counts
     const totals = { acknowledged, lost: lost.flat().length, unread, duplicated, stale }
     const common = { checker: NAME, anomalies, stats: figures.all(), totals, ...lossTimes(history, lost.flat()) }
-    if (mayHaveLoss) return { ...common, ...concluded(anomalies, because('loss-undecided', LOSS_UNDECIDED)) }
+    if (mayHaveLoss) return { ...common, ...concluded(anomalies, { ...LOSS_UNDECIDED, mayBe: 'lost-element' }) }
     if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
     if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }
     return { ...common, ...concluded([], doubtOf(history, figures, unreadSets, run)) }

@@ -4,6 +4,7 @@
  * the same on every machine.
  */
 
+import type { Doubt } from '../core/doubts/doubt.ts'
 import type { ElectionFacts } from '../core/election.ts'
 import type { EffectRules } from '../core/eventually.ts'
 import type { OwnFamilies } from '../core/faults/conduct.ts'
@@ -163,7 +164,7 @@ export type Checker = {
 export type RecheckFinding = Pick<Anomaly, 'name' | 'key'>
 
 /** `doubt` says why there may be still more anomalies. */
-export type HiddenAnomalies = { readonly anomalies: readonly Anomaly[]; readonly doubt?: string | undefined }
+export type HiddenAnomalies = { readonly anomalies: readonly Anomaly[]; readonly doubt?: string | Doubt | undefined }
 
 export type DeclaredAnomalies = { readonly [name: string]: DeclaredAnomaly }
 

@@ -1,4 +1,5 @@
 /** Parses the values of options from the text that a user typed. Each function throws UsageError for a wrong value. */
+import { REASONS } from './doubts/doubt.ts'
 import { parseDurationMs } from './duration.ts'
 import { UsageError } from './errors.ts'
 import { unknownName } from './nearest.ts'
@@ -33,9 +34,11 @@ export function expectationOf(text: string): Expectation {
   if (verdict === undefined) throw unknownName('BAD_OPTION', 'verdict for --expect:', name, VERDICTS)
   if (colon === -1) return { verdict }
   const anomaly = text.slice(colon + 1)
-  if (verdict !== 'invalid' || anomaly === '') {
-    throw malformed('expect', text, 'valid, unknown, invalid, or invalid:ANOMALY such as invalid:stale-read')
+  if (verdict === 'valid' || anomaly === '') {
+    throw malformed('expect', text, 'valid, unknown[:CODE], invalid, or invalid:ANOMALY such as invalid:stale-read')
   }
+  if (verdict === 'unknown' && !Object.hasOwn(REASONS, anomaly))
+    throw unknownName('BAD_OPTION', 'code for --expect unknown:', anomaly, Object.keys(REASONS))
   return { verdict, anomaly }
 }
 

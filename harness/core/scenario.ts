@@ -146,7 +146,7 @@ export type TimeRange = NonNullable<Scenario['faultTime']>
 export type Intensity = NonNullable<Scenario['intensity']>
 export type NemesisRequest = v.InferOutput<typeof nemesisRequest>
 export type PlanRequest = v.InferOutput<typeof planRequest>
-/** A run meets an expectation if it has this verdict and, if a name is given, an anomaly of that name. */
+/** A run meets an expectation if it has this verdict and, if a name is given, an anomaly or a doubt of that name. */
 export type Expectation = NonNullable<Scenario['expect']>
 
 /** Reads a scenario from parsed JSON. Throws UsageError SCENARIO_FORMAT, which names the first invalid field. */

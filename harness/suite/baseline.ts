@@ -2,6 +2,7 @@
  * Compares a suite's result with an earlier one. Failures are matched by cell and kind, because drawn seeds differ each
  * time. The gate and the list of changes both ask `compareFailure`, so they cannot disagree.
  */
+import { FINDING_CODES } from '../core/doubts/doubt.ts'
 import { LONG_OUTAGE } from '../core/outages/outage.ts'
 import { severityOf } from '../core/results/anomaly-kinds.ts'
 import {
@@ -74,10 +75,11 @@ function nameInBaseline(kind: string, runs: readonly ComparedRun[], { old, kinds
 
 /**
  * Releases that stored no identity also named fewer of a history's anomalies. A further name is not new if the very same
- * simulated history already failed with a worse one. Outages are exempt, since they also depend on the limit.
+ * simulated history already failed with a worse one. Outages are exempt, since they also depend on the limit, and
+ * so are findings, since the history does not show them.
  */
 function wasUnnamed(kind: string, runs: readonly ComparedRun[], { old, accepted }: Past): boolean {
-  if (old === undefined || old.identity !== undefined || kind === LONG_OUTAGE) return false
+  if (old === undefined || old.identity !== undefined || [LONG_OUTAGE, ...FINDING_CODES].includes(kind)) return false
   const worse = accepted.filter((each) => severityOf(each) < severityOf(kind))
   const histories = new Set(
     old.runs.flatMap(({ failure, fingerprint }) => (failure && worse.includes(failure.kind) && fingerprint) || []),
@@ -107,16 +109,17 @@ function compareFailures(cell: PlannedCell, runs: readonly ComparedRun[], past: 
 }
 
 /**
- * Returns a function that marks a failed run as passed if each of its anomalies is listed as known, or is excused by
- * the baseline. If one of the run's checks was undecided, it becomes unknown instead.
+ * Returns a function that marks a failed run as passed if each of its anomalies and findings is listed as known, or is excused by
+ * the baseline. If an undecided check may hide an anomaly that is not excused, it becomes unknown instead.
  */
 export function excusedBy(baseline: Baseline, plan: Planned): (attempt: JournalEntry) => JournalEntry {
   const pasts = plan.cells.map(pastsIn(baseline, plan))
   return (attempt) => {
     if (!('status' in attempt) || attempt.status !== 'failed') return attempt
-    const { failure, ...run } = attempt
-    const [cell, past] = [plan.cells[run.cell], pasts[run.cell]]
-    if (cell === undefined || past === undefined || failure === undefined || run.found === undefined) return attempt
+    const [cell, past] = [plan.cells[attempt.cell], pasts[attempt.cell]]
+    if (cell === undefined || past === undefined) return attempt
+    const { failure, ...run } = withoutExcusedDoubt(attempt, cell, past)
+    if (failure === undefined || run.found === undefined) return attempt
     const added = compareFailures(cell, [run], past).filter(({ change }) => change === 'new failure')
     if (added.length === 0 && past.old !== undefined)
       return {
@@ -129,6 +132,13 @@ export function excusedBy(baseline: Baseline, plan: Planned): (attempt: JournalE
     )
     return { ...attempt, failure: { ...failure, cause: [...reasons, failure.cause].join(' ') } }
   }
+}
+
+/** It does not matter whether a run has an anomaly that the baseline would excuse anyway. */
+function withoutExcusedDoubt(run: JournalEntry & JudgedRun, cell: PlannedCell, past: Past): JournalEntry & JudgedRun {
+  const { isUndecided: _, ...decided } = run
+  const changes = run.mayHave && compareFailures(cell, [{ found: run.mayHave }], past)
+  return changes?.every(({ change }) => change === 'still fails') ? decided : run
 }
 
 export function withOldFailuresPassed(journal: Journal, baseline: Baseline): Journal {
@@ -171,7 +181,10 @@ function changesOfCell(now: CellResult, past: Past): readonly Change[] {
 }
 
 function isWhole({ runs, notRun }: CellResult): boolean {
-  return notRun.length === 0 && runs.every(({ status, isUndecided }) => status !== 'unknown' && !isUndecided)
+  return (
+    notRun.length === 0 &&
+    runs.every(({ status, isUndecided, mayHave }) => status !== 'unknown' && !isUndecided && !mayHave)
+  )
 }
 
 function kindsIn(runs: readonly ComparedRun[]): readonly string[] {

@@ -140,6 +140,7 @@ const lineSchema = v.union([
     found: v.exactOptional(v.array(v.string())),
     formerNames: v.exactOptional(v.record(v.string(), v.string())),
     isUndecided: v.exactOptional(v.literal(true)),
+    mayHave: v.exactOptional(v.array(v.string())),
     figures: v.exactOptional(figuresSchema),
     guarantees: v.exactOptional(v.string()),
     fingerprint: v.exactOptional(v.string()),

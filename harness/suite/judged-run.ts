@@ -6,6 +6,7 @@
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
+import { capitalized } from '../../reports/format.ts'
 import type { ReportedForm } from '../../reports/guarantee-cases.ts'
 import { LONGEST_ROW } from '../../reports/labelled-rows.ts'
 import { storedReasonsOf } from '../../reports/run-sentences.ts'
@@ -14,10 +15,11 @@ import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
 import { clipped } from '../../reports/visible.ts'
+import { type Doubt, doubtsOf, isFinding } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
-import { brokenIn, isExpected, kindsOf } from '../core/results/expectation.ts'
+import { brokenIn, expectableIn, isExpected } from '../core/results/expectation.ts'
 import { consequencesOfLoss } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
@@ -30,6 +32,7 @@ import {
 } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
 import type { Anomaly, Verdict } from '../core/verdict.ts'
+import { type CheckedRecord, openQuestions } from './open-questions.ts'
 
 const WITNESS_LENGTH = 4_000
 
@@ -37,10 +40,7 @@ const WITNESS_LENGTH = 4_000
 type Found = {
   readonly seed: number
   readonly verdict: Verdict
-  readonly records: readonly (Parameters<typeof brokenIn>[0] & {
-    readonly verdict: Verdict
-    readonly stopped?: RunRecord['stopped'] | string
-  })[]
+  readonly records: readonly CheckedRecord[]
   readonly figures: RunFigures
   /** If true, the directed scenario stopped before all its variants had run. */
   readonly isCutShort?: boolean
@@ -48,7 +48,7 @@ type Found = {
 
 export type Asked = { readonly expected?: Expectation | undefined; readonly known?: KnownAnomalies | undefined }
 
-/** `kinds` has the names that an expected `invalid:NAME` can match. `forms` has the sub-scenarios' results, if their files were kept. */
+/** `kinds` has the names that an expected verdict can ask for. `forms` has the sub-scenarios' results, if their files were kept. */
 export type CellRun = JudgedRun & { readonly kinds: readonly string[]; readonly forms?: readonly ReportedForm[] }
 
 /** Marks a run as passed, failed or unknown. Only if it did not pass, `explain` is called to describe the failure. */
@@ -59,33 +59,61 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
   const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst.name)
-  const figures = { ...given.figures, ...(worst && { headline: counted ?? headlineOf(worst) }) }
+  const findings = records.flatMap(doubtsOf).filter(isFinding)
+  const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
+  const figures = { ...given.figures, ...(headline && { headline }) }
   const renamed = others.find(({ name }) => others.every((each) => releasedName(each) !== name))
   const former = renamed && { formerNames: { [renamed.name]: releasedName(renamed) } }
-  const run = { seed, verdict, kinds: records.flatMap(kindsOf), figures, ...former }
+  const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...former }
   if (isExpected(expected ?? { verdict: 'valid' }, verdict, run.kinds)) return { ...run, status: 'passed' }
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
-  const found = worst ? names(broken) : [verdict]
-  const doubt = worst && whyUndecided(given)
-  const isAllKnown = worst !== undefined && others.length === 0
-  if (isAllKnown && doubt === undefined) return { ...run, found, status: 'passed' }
+  const seen = [...names(broken), ...codesOf(findings)]
+  const unlisted = findings.filter(({ code }) => !isKnown({ name: code }, known))
+  const { doubt, ...undecided } = seen.length === 0 ? {} : whatIsUndecided(given, findings, known)
+  const isAllKnown = seen.length > 0 && others.length + unlisted.length === 0
+  if (isAllKnown && doubt === undefined) return { ...run, found: seen, status: 'passed' }
   const { cause, witness, ...rest } = explain()
+  const kind = (others.length === 0 && unlisted[0]?.code) || rest.kind
+  const notListed = [...names(others), ...codesOf(unlisted)]
   const explained = [rest.kind, ...records.flatMap(({ results }) => consequencesOfLoss(results))]
   const further = names(others).filter((name) => !isCovered(name, explained))
   const sentences = [
     expected && `Expected ${expectedText(expected)}, but the verdict is ${verdict}.`,
-    known && others.length > 0 && `Not listed as known: ${names(others).join(', ')}.`,
+    known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
+    // The cause of an invalid run describes only its anomaly.
+    ...(worst ? unlisted : []).map(({ code, sentence }) => `${capitalized(clipped(sentence, LONGEST_ROW))} (${code}).`),
     clipped(cause, LONGEST_ROW),
     !known && further.length > 0 && `Also found: ${further.join(', ')}.`,
-    doubt && `There may be more anomalies, because ${clipped(doubt, LONGEST_ROW)}.`,
+    (worst || isAllKnown) && doubt && `There may be more anomalies, because ${clipped(doubt, LONGEST_ROW)}.`,
   ]
   const failure = {
     ...rest,
+    kind,
     cause: sentences.filter(Boolean).join(' ').trim(),
     witness: [clipped(witness, WITNESS_LENGTH), ...hiddenWitnesses(given, known, witness)].join('\n'),
   }
-  const status = isAllKnown || verdict === 'unknown' ? 'unknown' : 'failed'
-  return { ...run, found, status, failure, ...(doubt !== undefined && { isUndecided: true }) }
+  const status = (worst && others.length === 0) || verdict === 'unknown' ? 'unknown' : 'failed'
+  const found = worst || unlisted.length > 0 ? seen : [...seen, verdict]
+  return { ...run, found, status, failure, ...undecided }
+}
+
+function codesOf(findings: readonly Doubt[]): readonly string[] {
+  return [...new Set(findings.map(({ code }) => code))]
+}
+
+/** A question does not matter if its worse answer is a known anomaly. Beside a finding every question does, since data may be gone. */
+function whatIsUndecided(
+  { records, isCutShort }: Found,
+  findings: readonly Doubt[],
+  known: KnownAnomalies | undefined,
+): Pick<JudgedRun, 'isUndecided' | 'mayHave'> & { readonly doubt?: string } {
+  const open = openQuestions(records, isCutShort)
+    .map(({ sentence, mayBe }) => ({ sentence, name: findings.length === 0 ? mayBe : undefined }))
+    .filter(({ name }) => name === undefined || !isKnown({ name }, known))
+  if (open[0] === undefined) return {}
+  const unbounded = open.find(({ name }) => name === undefined)
+  const mayHave = [...new Set(open.flatMap(({ name }) => name ?? []))]
+  return { doubt: (unbounded ?? open[0]).sentence, isUndecided: true, ...(!unbounded && { mayHave }) }
 }
 
 /** The run's own report lacks the hidden anomalies, and any of them may be the one that a baseline does not excuse. */
@@ -111,24 +139,6 @@ function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
 
 export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
   return isCovered(listedName(anomaly, known), Object.keys(known))
-}
-
-/** Returns why a check of this run was left undecided, if one was. The run is then unknown even if its anomalies are tolerated. */
-function whyUndecided({ records, isCutShort }: Found): string | undefined {
-  const open = records
-    .flatMap(({ results }) => results)
-    .find(
-      ({ verdict, isMonitor, reason }) =>
-        !isMonitor && (verdict === 'unknown' || (verdict === 'invalid' && reason !== undefined)),
-    )
-  if (open !== undefined) return `the check ${open.checker} is incomplete: ${open.reason}`
-  for (const { stopped, facts = [] } of records) {
-    if (typeof stopped === 'object') return 'the run stopped at its first violation'
-    if (stopped !== undefined) return `the scenario stopped early (${stopped})`
-    const fact = facts.find(({ kind, status }) => status === 'unknown' || (kind === 'reached' && status === 'refuted'))
-    if (fact !== undefined) return `the fact ${fact.name} was not proved`
-  }
-  return isCutShort || records.some(({ verdict }) => verdict === 'unknown') ? 'not every form was decided' : undefined
 }
 
 /** Describes a failed run. It prefers an anomaly that is not listed as known. */

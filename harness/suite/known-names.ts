@@ -1,5 +1,6 @@
 /** Warns of names in `known` that can excuse nothing. They are no error, since a plugin need not declare its anomalies. */
 import { CHECKERS } from '../../checkers/index.ts'
+import { FINDING_CODES, REASONS } from '../core/doubts/doubt.ts'
 import { nearestName } from '../core/nearest.ts'
 import { ANOMALY_NAMES } from '../core/results/anomaly-kinds.ts'
 import type { KnownAnomalies } from '../core/results/suite-result.ts'
@@ -15,14 +16,21 @@ export function warnOfUnknownNames(
   { onMessage }: Observer,
 ): void {
   if (known === undefined) return
-  const names = [...ANOMALY_NAMES, ...CHECKERS.flatMap(({ anomalies = {} }) => Object.keys(anomalies)), ...ofRun]
+  const names = [
+    ...ANOMALY_NAMES,
+    ...CHECKERS.flatMap(({ anomalies = {} }) => Object.keys(anomalies)),
+    ...ofRun.filter((name) => !(name in REASONS)),
+    ...FINDING_CODES,
+  ]
   for (const name of Object.keys(known)) {
     if (names.includes(name) || warned.has(name)) continue
     warned.add(name)
     const nearest = nearestName(name, names) ?? names.find((each) => each.startsWith(name))
     const advice = nearest === undefined ? '`ordeal list checkers` shows the anomalies.' : `Did you mean '${nearest}'?`
-    onMessage?.(
-      `warning: known lists '${name}', but no checker declares that anomaly, and this run has no such fact. ${advice}`,
-    )
+    const problem =
+      name in REASONS
+        ? `that reason for an unknown verdict cannot be accepted. Only these can: ${FINDING_CODES.join(', ')}.`
+        : `no checker declares that anomaly, and this run has no such fact. ${advice}`
+    onMessage?.(`warning: known lists '${name}', but ${problem}`)
   }
 }

@@ -55,7 +55,7 @@ type OfRunAndCell = {
   readonly keepClient?: boolean
   /** `--client-recovery`: how long a producer or a kept client may stay broken after the recovery (default: 30s) */
   readonly clientRecovery?: string
-  /** `--expect`: pass only with this: valid, unknown, invalid[:ANOMALY] */
+  /** `--expect`: pass only with this: valid, unknown[:CODE], invalid[:ANOMALY] */
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string
@@ -118,7 +118,7 @@ type OfCell = {
   readonly name?: string
   /** seeds to run, such as [1, 2] or '1..200' (default: drawn) */
   readonly seeds?: string | readonly (number | string)[]
-  /** anomalies to tolerate, each with a reason or a link; any other fails */
+  /** anomalies and findings to tolerate, each with a reason or a link; any other fails */
   readonly known?: { readonly [name: string]: string }
   /** each seed is a random case in the simulator, as with `ordeal explore` */
   readonly campaign?: boolean

@@ -83,7 +83,7 @@ function nameCell({ cell, runs, seed }: Row): Content {
   const headline = figures?.headline ?? failure?.cause
   const tally = seed === undefined ? countText([cell]) : `seed\u00a0${seed}`
   const place = seed !== undefined && first?.machine !== undefined && ` on ${first.machine}`
-  const isAsExpected = verdict === 'invalid' && (found ?? failure) === undefined
+  const isAsExpected = verdict !== 'valid' && (found ?? failure) === undefined
   return [
     linked(cell.name, kept?.folder),
     html` <span class="soft small remark tally">${tally}${cell.drawsSeeds && ' (drawn)'}${place}</span> `,

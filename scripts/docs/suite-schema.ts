@@ -37,7 +37,7 @@ const OWN_SCHEMAS: { readonly [name in OptionName]?: object } = {
   workload: named(SHIPPED_NAMES.WorkloadName),
   nemesis: oneOrList(anyOf(named(SHIPPED_NAMES.NemesisName), PLAN)),
   scenario: named(SHIPPED_NAMES.ScenarioName),
-  expect: { ...named(VERDICTS), pattern: '^(valid|unknown|invalid(:.+)?)$' },
+  expect: { ...named(VERDICTS), pattern: '^(valid|(unknown|invalid)(:.+)?)$' },
   concurrency: { type: ['integer', 'string'], pattern: '^\\d+n?$' },
   seeds: oneOrList({ type: ['integer', 'string'], pattern: '^[\\d\\s.,-]+$' }),
   known: { type: 'object', additionalProperties: TEXT },

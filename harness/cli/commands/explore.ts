@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os'
 import { campaignText } from '../../../reports/text/campaign.ts'
 import { Tally } from '../../campaign/tally.ts'
 import { UsageError } from '../../core/errors.ts'
-import { expectationOf, integer, SEED_MAX } from '../../core/option-values.ts'
+import { expectationOf, integer, malformed, SEED_MAX } from '../../core/option-values.ts'
 import type { CampaignRecord } from '../../core/results/campaign-record.ts'
 import { isExpected } from '../../core/results/expectation.ts'
 import type { Expectation } from '../../core/scenario.ts'
@@ -50,6 +50,8 @@ const WORKERS_MAX = 256
 export async function explore(options: ExploreOptions): Promise<number> {
   const campaign = await campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
+  if (expected?.verdict === 'unknown' && expected.anomaly !== undefined)
+    throw malformed('expect', `${options.expect}`, 'unknown without a code, because a campaign keeps no codes')
   const { system, draw, firstSeed, seeds, workers } = campaign
   const tally = new Tally({
     system,

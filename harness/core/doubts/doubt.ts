@@ -10,12 +10,18 @@ export type DoubtCode = keyof typeof ROWS
 
 export const REASONS: { readonly [code in DoubtCode]: Reason } = ROWS
 
+export const FINDING_CODES: readonly string[] = Object.entries(REASONS).flatMap(([code, row]) =>
+  row.isFinding ? code : [],
+)
+
 export type Doubt = {
   readonly code: DoubtCode
   /** What happened in this run, without advice and without a full stop: "n2 took no write in the 60 s after the last fault". */
   readonly sentence: string
   /** What to do in this run, without a last full stop. It replaces the general remedy of the code. */
   readonly advice?: string
+  /** If set, the only open question is whether the run has this anomaly. A suite that excuses it needs no answer. */
+  readonly mayBe?: string
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
   /** The last lines that a server logged, if they explain the doubt. */

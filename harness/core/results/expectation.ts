@@ -1,4 +1,5 @@
 /** Compares what was found with what `--expect` asked for. */
+import { doubtsOf } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import type { Expectation } from '../scenario.ts'
 import { namesOf, type Verdict } from '../verdict.ts'
@@ -14,6 +15,12 @@ export function kindsOf(
   record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,
 ): readonly string[] {
   return brokenIn(record).flatMap(namesOf)
+}
+
+/** Returns the names that `invalid:NAME` matches or, if nothing is broken, the codes that `unknown:CODE` matches. */
+export function expectableIn(record: Parameters<typeof kindsOf>[0]): readonly string[] {
+  const kinds = kindsOf(record)
+  return kinds.length > 0 ? kinds : doubtsOf(record).map(({ code }) => code)
 }
 
 /**

@@ -69,12 +69,14 @@ export type JudgedRun = {
   readonly status: Exclude<Status, 'incomplete'>
   /** The details of the failure. Every run that did not pass has them. */
   readonly failure?: Failure
-  /** The names of the anomalies found, or the verdict if none were. Absent for an expected result. A passed run lists only known bugs. */
+  /** The names of the anomalies and findings, or else the verdict. Absent for an expected result. A passed run lists only known bugs. */
   readonly found?: readonly string[]
   /** Maps a name in `found` to the one that a baseline of release 0.4 has for the same anomalies, if it differs. */
   readonly formerNames?: { readonly [name: string]: string }
   /** If set, a checker or a directed scenario reached no verdict, so the run may have more anomalies than were found. */
   readonly isUndecided?: true
+  /** If set, the undecided checks can hide only these anomalies. */
+  readonly mayHave?: readonly string[]
   /** The name of the baseline's cell that excused the run's anomalies. */
   readonly excusedBy?: string
   readonly figures?: RunFigures

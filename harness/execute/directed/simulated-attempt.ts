@@ -10,7 +10,7 @@ import { invariant } from '../../core/errors.ts'
 import { concludeFacts } from '../../core/fact.ts'
 import { SEED_MAX } from '../../core/option-values.ts'
 import { Random } from '../../core/random.ts'
-import { kindsOf } from '../../core/results/expectation.ts'
+import { expectableIn } from '../../core/results/expectation.ts'
 import { type AttemptSpec, isRetried, type ScriptRecord, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
@@ -69,7 +69,7 @@ export function simulate(
       concludeFacts(judged.facts) !== 'violated' &&
       judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
     const found = verdict === 'invalid' && {
-      kinds: kindsOf(judged),
+      kinds: expectableIn(judged),
       ...(judged.violations && { violations: judged.violations }),
       ...(isByMonitors && { isByMonitors }),
     }

@@ -7,7 +7,7 @@ import { because } from '../../core/doubts/doubt.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { SERVERS } from '../../core/results/exits.ts'
-import { isExpected, kindsOf } from '../../core/results/expectation.ts'
+import { expectableIn, isExpected } from '../../core/results/expectation.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import {
   CIRCUMSTANCES,
@@ -149,5 +149,5 @@ export function notLive(reason: string): CheckResult {
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
-  return isExpected(expected, verdict, kindsOf({ results }))
+  return isExpected(expected, verdict, expectableIn({ results }))
 }

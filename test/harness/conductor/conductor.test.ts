@@ -83,6 +83,19 @@ describe('the conductor', () => {
     expect(under.finished).toBe(true)
   })
 
+  it('gives generators the reason for an unknown outcome, since faults wait for unconfirmed sends too', () => {
+    const errors = []
+    const generator = {
+      next: (context) => ({ ...new Counting(1).next(context), next: generator }),
+      update: (event) => errors.push(event.error) && generator,
+    }
+    const under = conductor(generator)
+    const error = { code: 'UNCONFIRMED', message: 'sent' }
+    under.handle({ type: 'tick', timeNs: 0 })
+    under.handle({ ...ok(0, 0, 5), completion: { type: 'info', value: 1, error } })
+    expect(errors.filter(Boolean)).toEqual([error])
+  })
+
   it('ignores the end of a phase that is already over', () => {
     const under = conductor(new Counting(0), { phases: [{ phase: 'final', generator: new Counting(3) }] })
     under.handle({ type: 'tick', timeNs: 0 })

@@ -160,12 +160,12 @@ describe('the scenario of `ordeal run`', () => {
     [
       { expect: 'valid:stale-read' },
       'BAD_OPTION',
-      '--expect valid:stale-read: expected valid, unknown, invalid, or invalid:ANOMALY such as invalid:stale-read',
+      '--expect valid:stale-read: expected valid, unknown[:CODE], invalid, or invalid:ANOMALY such as invalid:stale-read',
     ],
     [
       { expect: 'invalid:' },
       'BAD_OPTION',
-      '--expect invalid:: expected valid, unknown, invalid, or invalid:ANOMALY such as invalid:stale-read',
+      '--expect invalid:: expected valid, unknown[:CODE], invalid, or invalid:ANOMALY such as invalid:stale-read',
     ],
   ])('is refused for %j with %s', (options, code, message) => {
     expect(refusal(() => made(options))).toMatchObject({ code, message, exitCode: 2 })

@@ -1,12 +1,18 @@
 import { describe, expect, it } from 'vitest'
+import { LOSS_UNDECIDED } from '../../../checkers/proof-of-loss.ts'
+import { because, doubting } from '../../../harness/core/doubts/doubt.ts'
+import { expectationOf } from '../../../harness/core/option-values.ts'
+import { undecided } from '../../../harness/core/verdict.ts'
 import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
 import { parseBaseline } from '../../../harness/suite/baseline-file.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { combine } from '../../../harness/suite/combine.ts'
 import { judgedRun } from '../../../harness/suite/judged-run.ts'
+import { warnOfUnknownNames } from '../../../harness/suite/known-names.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
 
 const found = (anomaly) => ({ checker: 'a', verdict: 'invalid', anomalies: [anomaly] })
+const DEAD = because('not-recovered', 'n2 took no write')
 const RESULTS = {
   valid: { checker: 'a', verdict: 'valid', anomalies: [] },
   open: { checker: 'b', verdict: 'unknown', reason: 'it gave up', anomalies: [] },
@@ -17,6 +23,11 @@ const RESULTS = {
   gone: found({ name: 'lost-write', formerName: 'nonlinearizable' }),
   hidden: found({ name: 'lost-update', sentence: 'both won', ops: [3, 4], wasHidden: true }),
   lost: found({ name: 'lost-write', formerName: 'stale-read' }),
+  outage: found({ name: 'long-outage' }),
+  staleOrLost: { ...found({ name: 'stale-read' }), ...doubting(LOSS_UNDECIDED) },
+  dead: undecided('recovery', DEAD),
+  deadAndUnread: undecided('recovery', DEAD, because('loss-undecided', 'no queue was drained')),
+  behind: undecided('recovery', because('replica-behind', 'n3 is behind')),
 }
 const KNOWN = { 'stale-read': 'see https://bugs.example/a_b.' }
 
@@ -32,6 +43,68 @@ function journal(names, known, id = 'a') {
 
 const baselineOf = (names) => parseBaseline(combine([journal(names)]))
 
+const listing = (names) => Object.fromEntries(names.split(' ').map((name) => [name, 'a reason']))
+
+describe('a finding', () => {
+  it.each([
+    ['dead valid', 'not-recovered', 'passed'],
+    ['outage dead', 'long-outage not-recovered', 'passed'],
+    ['outage dead', 'long-outage', 'unknown'],
+    ['outage dead', 'not-recovered', 'failed'],
+    ['stale behind', 'stale-read', 'unknown'],
+    ['dead behind', 'not-recovered', 'unknown'],
+    ['dead open', 'not-recovered', 'unknown'],
+    ['deadAndUnread', 'not-recovered loss-undecided', 'unknown'],
+    ['staleOrLost dead', 'stale-read lost-write not-recovered', 'unknown'],
+  ])('in the results "%s", with "%s" known, gives the status %s', (names, known, status) =>
+    expect(combine([journal(names, listing(known))]).status).toBe(status),
+  )
+
+  it.each([
+    ['outage dead', 'outage', 'failed'],
+    ['stale behind', 'stale dead', 'failed'],
+    ['outage dead', 'outage dead', 'passed'],
+    ['outage dead open', 'outage dead', 'unknown'],
+    ['dead', 'dead', 'unknown'],
+  ])('in the results "%s", with the baseline "%s", gives the status %s', (names, before, status) =>
+    expect(combine([withOldFailuresPassed(journal(names), baselineOf(before))]).status).toBe(status),
+  )
+
+  it('names the failure if the anomalies beside it are known, and is counted if it is known too', () => {
+    const [{ failure }] = journal('stale behind', KNOWN).attempts
+    expect(failure).toMatchObject({ kind: 'replica-behind', cause: expect.stringContaining('n3 is behind') })
+    expect(suiteSummary(combine([journal('dead', listing('not-recovered'))]))).toContain('not-recovered in 1 of 1 run')
+  })
+
+  it('is the only kind of doubt that `known` lists without a warning', () => {
+    const warnings = []
+    const onMessage = (text) => warnings.push(text)
+    warnOfUnknownNames(listing('needed-restart search-limit replica-behin'), ['search-limit'], { onMessage })
+    expect(warnings).toEqual([
+      expect.stringMatching(/'search-limit'.*cannot/),
+      expect.stringContaining("mean 'replica-behind'"),
+    ])
+  })
+
+  it('can be expected by its code', () => {
+    const given = { verdict: 'unknown', figures: {}, records: [{ verdict: 'unknown', results: [RESULTS.dead] }] }
+    const statusWith = (text) =>
+      judgedRun(given, { expected: expectationOf(text) }, () => ({ cause: '', witness: '' })).status
+    const texts = ['unknown', 'unknown:not-recovered', 'unknown:replica-behind', 'invalid:not-recovered']
+    expect(texts.map(statusWith)).toEqual(['passed', 'passed', 'unknown', 'unknown'])
+    expect(() => statusWith('unknown:dead')).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }))
+  })
+})
+
+it.each([
+  ['staleOrLost', 'passed'],
+  ['lost staleOrLost', 'passed'],
+  ['staleOrLost open', 'unknown'],
+])('where lost writes are excused too, a run with the results "%s" has the status %s', (names, status) => {
+  expect(combine([journal(names, listing('stale-read lost-write'))]).status).toBe(status)
+  expect(combine([withOldFailuresPassed(journal(names), baselineOf('lost stale'))]).status).toBe(status)
+})
+
 describe('a known stale read', () => {
   it.each([
     ['valid', 'passed'],
@@ -41,6 +114,7 @@ describe('a known stale read', () => {
     ['open', 'unknown'],
     ['stale open', 'unknown'],
     ['partly', 'unknown'],
+    ['staleOrLost', 'unknown'],
   ])('gives a run with the results "%s" the status %s, as one in the baseline does', (names, status) => {
     expect(combine([journal(names, KNOWN)]).status).toBe(status)
     expect(combine([withOldFailuresPassed(journal(names), baselineOf('stale'))]).status).toBe(status)
