@@ -127,7 +127,7 @@ export function overallVerdict(results: readonly CheckResult[]): Verdict {
   return mergeVerdicts(results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict])))
 }
 
-function runGuarded(checker: Checker, history: History, run: RunFacts, budget: Budget): CheckResult {
+export function runGuarded(checker: Checker, history: History, run: RunFacts, budget: Budget): CheckResult {
   const nothing = { checker: checker.name, anomalies: [], stats: {} }
   try {
     const applies = checker.applies(run)
@@ -146,7 +146,7 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
  * Turns valid into unknown if only `stats` applied. That checker shows that operations succeeded, but checks no
  * guarantee.
  */
-function unknownIfOnlyStats(results: readonly CheckResult[]): readonly CheckResult[] {
+export function unknownIfOnlyStats(results: readonly CheckResult[]): readonly CheckResult[] {
   const judged = results.some(({ checker, verdict }) => checker !== stats.name && verdict !== 'not-applicable')
   if (judged) return results
   return results.map((result) =>

@@ -278,6 +278,7 @@ export class Conductor {
         ? { index, time, process, type, f, value, node }
         : { index, time, process, type, f, value, node, key }
     this.#recordClientOp(error === undefined ? op : { ...op, error })
+    this.#program.onCompletion?.(this.#ops.at(-1) as ClientOp, request.worker as number)
   }
 
   #recordClientOp(op: ClientOp): void {
@@ -316,7 +317,7 @@ export class Conductor {
   }
 
   /**
-   * The generators of later phases receive every event too, so that final reads know which keys were used. Only the last one learns of
+   * The generators of later phases receive every event too, so that final reads know which keys were used. Only final reads learn of
    * probes, and of the single messages of a window.
    */
   #notify(
@@ -328,13 +329,14 @@ export class Conductor {
   ): void {
     const { worker, f, key } = request
     const isOfProbe = worker !== 'nemesis' && worker >= this.#program.concurrency
-    const first = isOfProbe || isOfWindow ? this.#generators.length - 1 : 0
+    const { length } = this.#generators
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }
     try {
-      for (let i = first; i < this.#generators.length; i++)
-        this.#generators[i] = (this.#generators[i] as Generator).update(error ? { ...event, error } : event)
+      for (let i = 0; i < length; i++)
+        if (!(isOfProbe || isOfWindow) || this.#program.phases.at(i - length)?.phase === 'final')
+          this.#generators[i] = (this.#generators[i] as Generator).update(error ? { ...event, error } : event)
     } catch (error) {
       throw generatorError(error)
     }

@@ -22,6 +22,8 @@ export type Program = {
   /** If true, a worker's client may call any node, so its ops are recorded without a node. */
   readonly followsLeader?: boolean
   readonly prober?: Probing | undefined
+  /** This function sees each client's completion before any generator is asked again. */
+  readonly onCompletion?: ((op: ClientOp, worker: number) => void) | undefined
 }
 
 export type Probe = { readonly node: string; readonly request: ClientRequest; readonly deadlineMs: number }

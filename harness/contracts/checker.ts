@@ -41,7 +41,7 @@ export type RunFacts = {
   /** True if the run was meant to end with a phase of final reads, after all faults were healed. */
   readonly expectsFinalPhase: boolean
   /** The final reads came after the closing phase had waited for the system to serve. Files and the runs of earlier releases lack this. */
-  readonly hasClosingPhase?: true
+  readonly hasClosingPhase?: true | undefined
   /** The settings let a node answer reads from its own state, which may be stale. By default reads must be current. */
   readonly readsMayBeOld?: true
   /** Reads may be stale, and the final reads do not reach every node, so even they cannot prove that a write is lost. */
@@ -131,6 +131,8 @@ export type Checker = {
   readonly summary: string
   /** Every anomaly that `check` may report. Reports, `ordeal list checkers`, the docs and `checkerLaws` read this. */
   readonly anomalies?: DeclaredAnomalies
+  /** If set, every prefix of a valid history is valid too, which spares a simulated run a second check. */
+  readonly isPrefixClosed?: true
   /** Returns true if the checker can check such a run, and otherwise the reason why it cannot. */
   applies(run: RunFacts): true | string
   /**

@@ -46,6 +46,8 @@ export type WorkloadContext = {
   readonly patienceNs?: number
   /** The isolation level at which transactions will be checked. The default is serializable. */
   readonly isolation?: string | undefined
+  /** How many workers need to make the final reads. A simulated run reads a second time with only one for each node. */
+  readonly readers?: number
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
 }
@@ -62,6 +64,16 @@ export type WorkloadCost = {
   readonly simulatorFactor?: number
   /** The workload replaces its keys by itself, and its checkers take a few keys at a time. */
   readonly retiresKeys?: boolean
+}
+
+/** What the closing phase must know about a workload. */
+export type WorkloadClosing = {
+  /** The final read whose answers, or one `part` of them, must become the same on all nodes. It is repeated with `value`, or with null. */
+  readonly compares?: { readonly f: string; readonly value?: Json; part?(answer: Json): Json }
+  /** For a function that can succeed although the system does nothing, this tells whether an answer shows work. */
+  readonly isServed?: { readonly [f: string]: (answer: Json) => boolean }
+  /** If set, the final phase times the recovery, so the workload resumes only after it. */
+  readonly comesLast?: true
 }
 
 export type Workload = {
@@ -102,6 +114,11 @@ export type Workload = {
    * since the run's start, so it can know which keys were used. It must end by itself.
    */
   finalGenerator(context: WorkloadContext): Generator
+  /**
+   * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its writes then hide no
+   * loss, and that its final phase can run twice. Any other workload has its keys read before it resumes.
+   */
+  readonly closing?: WorkloadClosing
   /**
    * Says what the final phase still waits for, given the value of one of its successful operations, such as '3 messages
    * that the broker still holds'. The progress line shows the newest answer.

@@ -1,7 +1,7 @@
 /** The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`. */
 
 import { rmSync } from 'node:fs'
-import { compose } from '../../checkers/compose.ts'
+import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { workloadFor } from '../contracts/workload.ts'
@@ -205,7 +205,7 @@ function createRun(
     runtime: { kind: system.runtime, hasLeader: leaderFactsIn(run).hasLeader },
     store,
     check: (history, facts) =>
-      compute(() => compose(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)))),
+      compute(() => composeWithClosing(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)))),
     ...raftLogOf(system),
     startedAt,
     versions: ownVersions(),

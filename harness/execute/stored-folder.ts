@@ -6,6 +6,7 @@
 import { type FailedReport, writeScriptReports } from '../../reports/write.ts'
 import type { Budget } from '../contracts/checker.ts'
 import { UsageError } from '../core/errors.ts'
+import { shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { AttemptSpec } from '../core/results/script-record.ts'
@@ -16,7 +17,7 @@ import { trustedPart } from '../plugins/trust.ts'
 import { readAttemptSpec } from '../run/directed/attempt-files.ts'
 import { serviceFields } from '../run/judge/availability.ts'
 import { whyCutOff } from '../run/judge/judge.ts'
-import { readHistoryFile, readRun, type StoredRun } from '../run/store/reader.ts'
+import { readRun, readRunHistory, type StoredRun } from '../run/store/reader.ts'
 import { storedKind } from '../run/store/store.ts'
 import { isKnownWorkload } from '../workloads/index.ts'
 import { CASE_BUDGET } from './campaign/campaign-parts.ts'
@@ -62,12 +63,10 @@ export async function admit<Spec extends Demanding>(
  * run again, unless the run's workload comes from a plugin that is not loaded.
  */
 export function recorded(run: OpenedRun): { readonly record: RunRecord; readonly history: History } {
-  const { history } = readHistoryFile(run.historyPath)
+  const { history } = readRunHistory(run.historyPath)
   const isWhole = run.record !== undefined && whyCutOff(history, run.record) === undefined
-  return {
-    history,
-    record: isWhole || !isKnownWorkload(run.scenario.workload) ? storedRecord(run) : run.judge(run, history),
-  }
+  const record = isWhole || !isKnownWorkload(run.scenario.workload) ? storedRecord(run) : run.judge(run, history)
+  return { history: shownHistory(history, record.results), record }
 }
 
 /** Returns the record in the run's folder. Throws UsageError NO_RECORD if there is none. */

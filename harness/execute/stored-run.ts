@@ -1,11 +1,12 @@
 /** Judges a stored run again, which needs no engine. */
 
-import { compose } from '../../checkers/compose.ts'
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
+import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { unrecordedFamilies } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
 import { type Budget, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
+import { shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import type { RunCircumstances, RunRecord } from '../core/results/record.ts'
@@ -39,10 +40,12 @@ export function judgeAgain(
   const inside = insideFacts(run.directory, scenario, reader, history, ownFamilies)
   const seen = { ...inside, ownFamilies, circumstances, record, isSelection: only !== undefined }
   const findings = judgeHistory({ scenario, workload, system }, history, seen, (facts) => {
-    const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
+    const known = history.length < (record?.closing?.ops ?? 0) ? { ...facts, hasClosingPhase: undefined } : facts
+    const checked = composeWithClosing(only ?? checkersOf(workload, known), history, known, budget)
     return only === undefined ? checked : checked.map(expectedToJudge)
   })
-  return makeRecord(withBlame(findings, history, workload), history)
+  const shown = shownHistory(history, findings.results)
+  return makeRecord(withBlame(findings, shown, workload), shown)
 }
 
 function ofInterrupted({ scenario, directory }: StoredRun): RunCircumstances {

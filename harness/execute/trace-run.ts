@@ -111,6 +111,7 @@ async function repeatAndCompare(
   const isHeapFull = heapGuard()
   let isSame = true
   const compare = ({ index, time, value }: Op) => {
+    if (index >= history.length) return
     isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)
   }
   for (const _ of repeatInSimulator(run, cluster, compare)) {

@@ -20,7 +20,11 @@ export function observeCluster(cluster: AsyncCluster, run: ObservedRun, ofClient
 
 /** Returns what a run's checkers knew besides the history, such as when a majority was alive, so that later checks know it too. */
 export function observedFacts(record: RunCircumstances | undefined): Partial<RunFacts> {
-  return { unfinished: record?.eventBridge?.unfinished, conditions: record?.conditions }
+  return {
+    unfinished: record?.eventBridge?.unfinished,
+    conditions: record?.conditions,
+    hasClosingPhase: record?.closing && true,
+  }
 }
 
 /** Records which service opened connections to which. */

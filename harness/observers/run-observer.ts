@@ -26,6 +26,8 @@ export interface RunObserver {
 export interface ObserverOfClients extends RunObserver {
   /** Returns true while a client that is kept alive has yet to show whether it works again. The first call marks the recovery. */
   readonly awaitsClients: () => boolean
+  /** True if such a client has turned out to be at fault itself. */
+  readonly hasBrokenClient: boolean
 }
 
 export type Observation = {

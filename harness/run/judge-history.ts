@@ -35,6 +35,7 @@ export type SeenLive = Known &
     readonly reportsLeader: boolean
     readonly planLog?: { result(): CheckResult } | undefined
     readonly early?: EarlyEnd
+    readonly closingResults?: readonly CheckResult[]
     readonly servers?: ServerFindings | undefined
     readonly readBack?: ReadBack | undefined
     readonly observations?: readonly Observation[]
@@ -81,10 +82,10 @@ export function factsFor(subject: Subject, seen: Seen): RunFacts {
 function conclude(subject: Subject, history: History, seen: SeenLive, checked: readonly CheckResult[]) {
   const { scenario } = subject
   const { families, leaders, early, readBack, observations = [] } = seen
-  const { conditions, isLeaderInferred } = seen.circumstances
+  const { isLeaderInferred } = seen.circumstances
   const { hasLeader, failsOver } = leaderFactsOf(subject, seen.reportsLeader)
   const led = { leaders: hasLeader ? leaders.leaders : undefined, isLeaderInferred, failsOver }
-  const { effort, results: doubts } = effortOf({ ...seen, ...led, scenario, history, rules: conditions?.rules })
+  const { effort, results: doubts } = effortOf({ ...seen, ...led, scenario, history })
   const isStopped = early?.sighting !== undefined
   const ended = { history, faults: faultSummaries(history), checked, isStopped }
   const observed = observations.map((each) => each.conclude(ended))
@@ -92,6 +93,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
     ...failureRows(seen.failures ?? []),
     ...checked,
     ...(seen.servers?.results ?? []),
+    ...(seen.closingResults ?? []),
     // A run that was stopped at a violation is not blamed for having tested too little.
     ...(isStopped ? [] : (early?.results(doubts) ?? doubts)),
     ...(seen.results ?? []),

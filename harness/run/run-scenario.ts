@@ -9,6 +9,7 @@ import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import { messageOf } from '../core/errors.ts'
+import { beforeClosing, shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
@@ -38,7 +39,7 @@ import { type ScheduleParts, scheduleForFoundLeader, scheduleOf } from './schedu
 import { seenByActors } from './seen-by-actors.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
-import { readHistoryFile } from './store/reader.ts'
+import { readRunHistory } from './store/reader.ts'
 import { PLAN_FILE, type RunStore, SCHEDULE_FILE } from './store/store.ts'
 import { planComment, writtenPlan } from './written-plan.ts'
 
@@ -123,7 +124,12 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
 export async function runScenario(given: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', given, PARTS)
   const { runtime } = given
-  const run = beginRun({ ...given, system: given.system ?? knownSystem(given.scenario.system) })
+  // A program's own checkers expect the history of a simulated seed as it has always been.
+  const check: RunParts['check'] =
+    runtime.kind === 'sim'
+      ? (whole, { hasClosingPhase: _, ...facts }) => given.check(beforeClosing(whole), facts)
+      : given.check
+  const run = beginRun({ ...given, check, system: given.system ?? knownSystem(given.scenario.system) })
   let cluster: AsyncCluster | undefined
   let driven: DrivenRun
   let unsaved: readonly string[]
@@ -161,12 +167,14 @@ export async function checkHistory(driven: DrivenRun, unsaved: readonly string[]
   const { run, conductor, progress } = driven
   conductor.assertNoBreach()
   run.onStatus?.({ ...progress.status, phase: 'checking' })
-  const { history } = readHistoryFile(run.store.path('history.jsonl'))
-  const steps = storePlan(driven, history)
-  const seen = seenInRun(driven, history, unsaved)
+  const { history: whole } = readRunHistory(run.store.path('history.jsonl'))
+  const before = beforeClosing(whole)
+  const steps = storePlan(driven, before)
+  const seen = seenInRun(driven, before, unsaved)
   const facts = factsFor(run, seen)
-  const checked = await run.check(history, facts)
-  const findings = judgeHistory(run, history, seen, () => checked)
+  const checked = await run.check(whole, facts)
+  const findings = judgeHistory(run, whole, seen, () => checked)
+  const history = shownHistory(whole, checked)
   return { history, facts, findings: { ...findings, ...(steps && { steps }) } }
 }
 
@@ -272,12 +280,12 @@ export async function runOnServers(
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
   const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })
-  const parts = { ...run, drawFor, awaitsClients: ofClients?.awaitsClients }
+  const parts = { ...run, drawFor, keptClients: ofClients }
   const actors = createActors(parts, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     if (run.workload.retirement) cluster.followQueue?.(successorAt('k0', op.time, run.workload.retirement))
     for (const observer of observers) observer.onOp?.(op)
-    if (isPhaseOp(op) && op.value.phase !== 'liveness') run.onStage?.(op.value.phase)
+    if (isPhaseOp(op) && op.value.phase !== 'liveness' && op.value.phase !== 'closing') run.onStage?.(op.value.phase)
   })
   const failing = new AbortController()
   const flushing = setInterval(() => {

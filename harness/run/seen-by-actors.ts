@@ -23,7 +23,9 @@ export function seenByActors(
     ({ excuse }) => parts.scenario.maxOutageMs !== undefined && excuse !== 'disk' && excuse !== 'membership',
   )
   const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0, charged)
+  const { record: closing, results: closingResults, notChecked } = actors.closing.conclude()
   return {
+    closingResults,
     families: parts.families,
     plans: parts.plans,
     isSimulated: parts.runtime.kind === 'sim',
@@ -40,6 +42,8 @@ export function seenByActors(
       ...(notRecovered !== undefined && { notRecovered }),
       ...(conditions && { conditions }),
       ...(ownFamilies && { ownFamilies }),
+      closing,
+      ...(notChecked.length > 0 && { notChecked }),
       ...known,
     },
   }

@@ -5,6 +5,8 @@
  * - Every second key in use is retired, so that no write can ever hide what became of its last one.
  * - The other keys stay, because some bugs need changes on both sides of a fault. Each is only read until a read has succeeded.
  * - All retired keys are read once more, the newest first. A bad snapshot shows only on old keys, and only once its node leads.
+ *
+ * After the last heal all keys are retired, in the simulator too, so that the closing phase overwrites nothing.
  */
 import type { Generator, GeneratorEvent, Worker } from '../contracts/generator.ts'
 import type { WorkloadContext } from '../contracts/workload.ts'
@@ -17,7 +19,7 @@ const OPERATIONS_PER_REREAD = 4
 type Slot = { readonly number: number; readonly operations: number; readonly given: readonly number[] }
 
 /** The keys in use. All other keys numbered below `nextKey` are never written again. */
-type Keys = { readonly slots: readonly Slot[]; readonly nextKey: number }
+type Keys = { readonly slots: readonly Slot[]; readonly nextKey: number; readonly isClosing?: true }
 
 type State<Inner> = {
   readonly inner: Inner
@@ -43,9 +45,12 @@ export function sourceAcrossFaults<Inner extends Keys>(
   { faultChanges }: WorkloadContext,
   canRead = true,
 ): Generator {
-  if (faultChanges === undefined) return source(definition)
-  const observe = (inner: Inner, event: GeneratorEvent): Inner => refunded(definition.observe(inner, event), event)
-  if (!canRead) return source({ ...definition, observe })
+  const observe = (inner: Inner, event: GeneratorEvent): Inner => {
+    if (event.f === 'heal-all') return { ...withFreshKeys(inner, () => true), isClosing: true }
+    const after = definition.observe(inner, event)
+    return faultChanges !== undefined || inner.isClosing ? refunded(after, event) : after
+  }
+  if (faultChanges === undefined || !canRead) return source({ ...definition, observe })
   return source<State<Inner>>({
     random: definition.random,
     state: { inner: definition.state, changes: 0, unread: [], next: -1, again: [], readers: [] },
@@ -88,12 +93,15 @@ function refunded<Inner extends Keys>(inner: Inner, { type, key }: GeneratorEven
   return { ...inner, slots: inner.slots.map(refund) }
 }
 
+function withFreshKeys<Inner extends Keys>(inner: Inner, isDue: (slot: Slot, place: number) => boolean): Inner {
+  let { nextKey } = inner
+  const slots = inner.slots.map((slot, place) => (isDue(slot, place) ? freshSlot(nextKey++) : slot))
+  return { ...inner, slots, nextKey }
+}
+
 function afterChange<Inner extends Keys>(before: Inner, changes: number): State<Inner> {
-  let { nextKey } = before
-  const slots = before.slots.map((slot, place) =>
-    place % 2 === 0 && slot.operations > 0 ? freshSlot(nextKey++) : slot,
-  )
-  const inner = { ...before, slots, nextKey }
+  const inner = withFreshKeys(before, (slot, place) => place % 2 === 0 && slot.operations > 0)
+  const { slots, nextKey } = inner
   const unread = slots.flatMap(({ number, operations }) => (operations > 0 ? keyName(number) : []))
   return { inner, changes, unread, next: retiredBelow(nextKey, inner), again: [], readers: [] }
 }

@@ -62,6 +62,7 @@ export const fencedLock: Workload = {
     { f: 'acquire', value: 'probe', key: probeKey(number) },
     { f: 'holder', value: null, key: EMPTY_KEY },
   ],
+  closing: { compares: { f: 'holder' } },
   checkers: ['linearizability', 'stats'],
   model: 'fenced-lock',
 }

@@ -106,7 +106,7 @@ function upTo(goal: Goal, end = 0): Goal {
   return end > goal.end ? { ...goal, end } : goal
 }
 
-function nextOf(value: Json): number | undefined {
+export function nextOf(value: Json): number | undefined {
   const next = (value as { readonly next?: Json } | null)?.next
   return typeof next === 'number' ? next : undefined
 }

@@ -1,12 +1,15 @@
 /**
  * The final reads of a workload, for one worker. It reads every key that the run used once, without pacing. If reading
- * removes an element, it reads until the object is empty. Wrap it in `eachWorker`, so that every node is asked for
+ * removes an element, it reads until the object is empty. Wrap it in `byEachClient`, so that every node is asked for
  * every key.
  *
  * It always terminates: an unsuccessful read is retried once after a pause, and a worker whose node keeps failing gives
  * up. The checkers report any reads that are missing.
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../contracts/generator.ts'
+import type { WorkloadContext } from '../contracts/workload.ts'
+import { eachWorker } from '../generator/each-worker.ts'
+import { onWorkers } from '../generator/route.ts'
 import { pending } from '../generator/steps.ts'
 import { NO_KEYS, type TouchedKeys, touch, touchedNames } from './numbered-keys.ts'
 
@@ -47,6 +50,11 @@ export function finalReads(f: string): Generator {
  */
 export function finalTakes(f: string): Generator {
   return readTouched(f, true, NO_KEYS)
+}
+
+/** Lets each of the context's readers make all these reads. */
+export function byEachClient({ readers = Infinity }: WorkloadContext, reads: Generator): Generator {
+  return onWorkers((worker) => Number(worker) < readers, eachWorker(reads))
 }
 
 function readTouched(f: string, takes: boolean, touched: TouchedKeys): Generator {

@@ -9,7 +9,7 @@ import type { Random } from '../core/random.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { clients, onWorkers } from '../generator/route.ts'
 import { source } from '../generator/source.ts'
-import { finalPolls } from './final-polls.ts'
+import { finalPolls, nextOf } from './final-polls.ts'
 import { LOG_SCHEMA } from './log-schema.ts'
 import { nextMessages } from './next-messages.ts'
 import { keyName } from './numbered-keys.ts'
@@ -44,6 +44,7 @@ export const log: Workload = {
       { f: 'send', value: number, key },
       { f: 'poll', value: 'next', key },
     ]),
+  closing: { compares: { f: 'poll', value: 'next', part: (answer) => nextOf(answer) ?? 0 } },
   checkers: ['log', 'stats'],
 }
 

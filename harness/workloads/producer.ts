@@ -92,6 +92,7 @@ function workloadOf(kind: Kind, producers: number): Workload {
     finalGenerator: ({ random }) =>
       any(...keys.map((key, i) => onWorkers((worker) => worker === i, finalRead(kind, key, random)))),
     probes: (value) => keys.map((key) => ({ f: kind.send, value, key })),
+    closing: {},
     checkers: ['producer', 'stats'],
   }
 }

@@ -6,10 +6,8 @@
 
 import type { Workload } from '../contracts/workload.ts'
 import { EMPTY_KEY, probeKey } from '../core/probes.ts'
-import { eachWorker } from '../generator/each-worker.ts'
-import { clients } from '../generator/route.ts'
 import { sourceAcrossFaults } from './across-faults.ts'
-import { finalReads } from './final-reads.ts'
+import { byEachClient, finalReads } from './final-reads.ts'
 import { REGISTER_SCHEMA } from './register-schema.ts'
 import { drawOperation, observeCompletion, registerState } from './register-state.ts'
 
@@ -23,12 +21,13 @@ export const register: Workload = {
     const state = registerState(keysInUse(concurrency))
     return sourceAcrossFaults({ random, state, draw: drawOperation, observe: observeCompletion }, context)
   },
-  finalGenerator: () => clients(eachWorker(finalReads('read'))),
+  finalGenerator: (context) => byEachClient(context, finalReads('read')),
   probes: (number) => [
     { f: 'write', value: number, key: probeKey(number) },
     { f: 'read', value: null, key: EMPTY_KEY },
   ],
   cost: { bytesPerOperation: 270, finalShare: 0.007, checkFactor: 2.5, retiresKeys: true },
+  closing: { compares: { f: 'read' } },
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],
   model: 'versioned-register',
 }

@@ -5,10 +5,8 @@
 
 import type { Workload } from '../contracts/workload.ts'
 import type { Random } from '../core/random.ts'
-import { eachWorker } from '../generator/each-worker.ts'
-import { clients } from '../generator/route.ts'
 import { source } from '../generator/source.ts'
-import { finalReads } from './final-reads.ts'
+import { byEachClient, finalReads } from './final-reads.ts'
 import { keyName } from './numbered-keys.ts'
 import { SET_SCHEMA } from './set-schema.ts'
 
@@ -26,12 +24,13 @@ export const set: Workload = {
   schema: SET_SCHEMA,
   plainValues: false,
   generator: ({ random }) => source({ random, state: 1, draw }),
-  finalGenerator: () => clients(eachWorker(finalReads('read-list'))),
+  finalGenerator: (context) => byEachClient(context, finalReads('read-list')),
   probes: (number) => [
     { f: 'append', value: number, key: keyName(0) },
     { f: 'read-list', value: null, key: keyName(0) },
   ],
   cost: { bytesPerOperation: 3_000, finalShare: 0.003, checkFactor: 3, simulatorFactor: 14, retiresKeys: true },
+  closing: { compares: { f: 'read-list' } },
   checkers: ['set-full', 'stats'],
 }
 

@@ -8,6 +8,7 @@ import { guaranteesText } from '../../../reports/text/guarantees.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
+import { shownHistory } from '../../core/history/before-closing.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import { assertOptionNames, type CheckOptions, refuseWorkers, withinBudget } from '../../execute/check/check-options.ts'
 import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
@@ -19,7 +20,7 @@ import { pasteable } from '../../execute/pasteable.ts'
 import { admit, type OpenedAttempt, type OpenedRun, openStored, storedRecord } from '../../execute/stored-folder.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { untrustedDemands } from '../../plugins/trust.ts'
-import { readHistoryFile, type StoredRun } from '../../run/store/reader.ts'
+import { readRunHistory, type StoredRun } from '../../run/store/reader.ts'
 import { HISTORY_FILE, storedKind } from '../../run/store/store.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
@@ -71,7 +72,7 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
   // Validate the checker names only now, because a plugin of the run may define them.
   if (canJudge) checker?.forEach(checkerNamed)
-  const { history, tornBytes } = readHistoryFile(path)
+  const { history, tornBytes } = readRunHistory(path)
   if (tornBytes > 0)
     printMessage(
       `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
@@ -85,7 +86,11 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
   else
     printColoured(
       pasteable(
-        textReport(record, history, { colour: coloursOn(process.stdout), verbose: options.verbose === true, ...page }),
+        textReport(record, shownHistory(history, record.results), {
+          colour: coloursOn(process.stdout),
+          verbose: options.verbose === true,
+          ...page,
+        }),
       ),
     )
   return exitCodeOf(record)

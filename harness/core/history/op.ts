@@ -90,10 +90,11 @@ export type PhaseOp = {
  * The phases of a run:
  * - `main`: clients run while faults are injected.
  * - `liveness` (campaigns only): a majority is healed and must serve its clients while all other nodes are cut off.
- * - `recovery`: all faults are healed, and the harness waits for the system to recover.
+ * - `recovery`: all faults are healed, and the workload resumes until the system serves it as at first.
  * - `final`: the clients make their final reads.
+ * - `closing` (closing.jsonl only): a simulated run resumes its workload only here, and then has a second final phase.
  */
-export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final'
+export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing'
 
 export type Op = ClientOp | FaultOp | PhaseOp
 

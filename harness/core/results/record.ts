@@ -13,6 +13,7 @@ import type { Scenario } from '../scenario.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { ErrorClass, FaultAvailability } from './availability.ts'
 import type { ClientPrograms } from './client-record.ts'
+import type { ClosingRecord } from './closing.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { CrashPointsRecord, ServiceLink } from './crash-points.ts'
 import type { Declared } from './declared.ts'
@@ -122,6 +123,8 @@ export type RunRecord = {
   readonly liveness?: Liveness
   /** The exits of servers that ordeal did not end itself, oldest first. */
   readonly exits?: readonly ExitRecord[]
+  /** How the closing phase went. It is absent in tests with `cluster()`, and in the records of earlier releases. */
+  readonly closing?: ClosingRecord
   /** Sentences on what ordeal could not observe at the end of the run. They do not change the verdict. */
   readonly notChecked?: readonly string[]
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
@@ -192,6 +195,7 @@ export const CIRCUMSTANCES = [
   'ownFamilies',
   'liveness',
   'exits',
+  'closing',
   'notChecked',
   'disks',
   'zeroAt',

@@ -92,6 +92,11 @@ export class ClientObserver implements ObserverOfClients {
     return false
   }
 
+  get hasBrokenClient(): boolean {
+    const isBroken = ({ state }: Finding) => state === 'stuck' || state === 'hanging' || this.log.crashes.length > 0
+    return this.#findings?.some(isBroken) === true
+  }
+
   async finish(): Promise<Observation> {
     const { processes, crashes, replacements } = this.log
     const fields = processes === 0 ? {} : { clientPrograms: { crashes: crashes.length, replacements } }

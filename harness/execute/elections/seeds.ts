@@ -1,12 +1,10 @@
-/**
- * Simulates elections under mixed faults, and writes no files. The `ordeal run` command of each seed repeats the same
- * run.
- */
-import { compose } from '../../../checkers/compose.ts'
+import { composeWithClosing } from '../../../checkers/with-closing.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
 import { systemNamed } from '../../../systems/index.ts'
+import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { workloadFor } from '../../contracts/workload.ts'
+import { shownHistory } from '../../core/history/before-closing.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import { Random } from '../../core/random.ts'
 import type { ElectionRow } from '../../core/results/election-table.ts'
@@ -90,6 +88,8 @@ export function simulate(scenario: Scenario) {
   Array.from(driveSim({ ...actors, cluster, deadlineMs: scenario.deadlineMs }))
   const history = builder.finish()
   const seen = { ...seenByActors(parts, actors, history, UNRECORDED), failures: cluster.failures() }
-  const { results } = judgeHistory(parts, history, seen, (facts) => compose(workload.checkers, history, facts))
-  return { history, results }
+  const { results } = judgeHistory(parts, history, seen, (facts) =>
+    composeWithClosing(workload.checkers, history, facts, DEFAULT_BUDGET),
+  )
+  return { history: shownHistory(history, results), results }
 }

@@ -5,11 +5,12 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { shrunkComment } from '../../../reports/text/shrink.ts'
+import { shownHistory } from '../../core/history/before-closing.ts'
 import { planText } from '../../core/plan/write.ts'
 import { replayCommand } from '../../core/replay-command.ts'
 import type { ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import { parsePlanText, readPlanText } from '../../plugins/plan-file.ts'
-import { readHistoryFile } from '../../run/store/reader.ts'
+import { readRunHistory } from '../../run/store/reader.ts'
 import { HISTORY_FILE, PLAN_FILE, RunStore, SHRUNK_FILE } from '../../run/store/store.ts'
 import { storeError } from '../../run/store/store-error.ts'
 import { pathFromHere } from '../../scenario/load-faults.ts'
@@ -73,7 +74,7 @@ export class ShrunkFolder {
     } catch (error) {
       throw storeError(directory, error)
     }
-    const { history } = readHistoryFile(join(directory, HISTORY_FILE))
+    const history = shownHistory(readRunHistory(join(directory, HISTORY_FILE)).history, example.record.results)
     writeRunReports({ directory, history, record: { ...example.record, replay } }, this.#observer)
     this.#example = example
   }

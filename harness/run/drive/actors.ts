@@ -15,6 +15,7 @@ import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
+import { Closing, type ClosingParts } from '../closing/closing.ts'
 import { ExitLog } from '../exits/exit-log.ts'
 import { Restarts } from '../judge/effort.ts'
 import type { Subject } from '../subject.ts'
@@ -22,7 +23,7 @@ import { ConditionLog } from './conditions.ts'
 import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
 import { LeaderLog } from './leader-log.ts'
 import { type DrawFor, Overtime } from './overtime.ts'
-import { type LiveParts, runProgram } from './phases.ts'
+import { runProgram } from './phases.ts'
 import { Prober, serviceRulesOf } from './prober.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
@@ -47,12 +48,13 @@ export type Actors = {
   readonly exits: ExitLog
   readonly progress: Progress
   readonly early: EarlyEnd
+  readonly closing: Closing
   record(ops: readonly Op[]): void
   begin(host: Host): void
 }
 
 /** Only a run on real servers has these parts. */
-type OnServers = Pick<LiveParts, 'awaitsClients'> & { readonly drawFor?: DrawFor }
+type OnServers = Pick<ClosingParts, 'keptClients'> & { readonly drawFor?: DrawFor }
 
 export function createActors(
   parts: ActorParts & OnServers,
@@ -75,6 +77,7 @@ export function createActors(
     () => plans?.search?.doing,
     (value) => workload.awaited?.(value),
     overtime,
+    () => closing.awaited,
   )
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
@@ -82,7 +85,13 @@ export function createActors(
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
   const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
-  const program = runProgram(parts, schedule, called, { ...live, awaitsClients: parts.awaitsClients })
+  const closing: Closing = new Closing(parts, called, {
+    keptClients: parts.keptClients,
+    isNotReady: () => nemesis.notRecovered !== undefined,
+    isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
+    isMember: (node) => conditions.members.includes(node),
+  })
+  const program = runProgram(parts, schedule, called, { ...live, closing, isSimulated: runtime.kind === 'sim' })
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
@@ -93,6 +102,7 @@ export function createActors(
       if (isFaultChange(op)) [changes, changedNs] = [changes + 1, op.time]
       progress.note(op)
       early.note(op)
+      closing.note(op)
       exits.noteOp(op)
       plans?.note(op)
       overtime?.note(op)
@@ -105,7 +115,7 @@ export function createActors(
     startPlans()
   }
   const restarts = new Restarts()
-  return { conductor, nemesis, plans, leaders, restarts, conditions, exits, progress, early, record, begin }
+  return { conductor, nemesis, plans, leaders, restarts, conditions, exits, progress, early, closing, record, begin }
 }
 
 /** Divides the run's faults between the schedule of the nemesis and the runner of plans. */

@@ -1,6 +1,6 @@
 /**
  * Defines the phases of a run. Clients and nemesis work side by side, then all faults are healed and the system
- * recovers, and then the clients make their final reads. All randomness comes from the scenario's seed.
+ * recovers (../closing/), and then the clients make their final reads. All randomness comes from the scenario's seed.
  */
 
 import { adaptiveGenerator, ticks } from '../../../nemesis/schedule/adaptive-generator.ts'
@@ -8,14 +8,13 @@ import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Program } from '../../conductor/protocol.ts'
 import { DONE, type Generator } from '../../contracts/generator.ts'
+import type { WorkloadContext } from '../../contracts/workload.ts'
 import { isPlainRead, type Steering, steeringOf } from '../../core/outages/steering.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { any } from '../../generator/any.ts'
-import { once } from '../../generator/limit.ts'
-import { phases } from '../../generator/phases.ts'
 import { restAfterFail } from '../../generator/rest-after-fail.ts'
 import { clients, nemesis } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
@@ -23,11 +22,15 @@ import { spareClient } from '../../generator/spare-client.ts'
 import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
+import type { Closing } from '../closing/closing.ts'
+import { lastPhasesInSimulator, lastPhasesOnServers } from '../closing/last-phases.ts'
+import { ResumedLoad } from '../closing/resumed-load.ts'
+import { single } from '../closing/stages.ts'
 import { electionOf } from '../judge/election-of.ts'
+import { factsOfRun } from '../judge/run-facts.ts'
 import type { Subject } from '../subject.ts'
 import type { LeaderLog } from './leader-log.ts'
 import type { Overtime } from './overtime.ts'
-import { resumable } from './resumed-load.ts'
 
 /** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
 const REST_AFTER_FAIL_NS = 100_000_000
@@ -45,28 +48,15 @@ export type LiveParts = {
   readonly lastFaultNs?: () => number
   /** The progress of the consumers, in a workload whose effects come late. */
   readonly work?: { readonly newestShownNs: number } | undefined
-  /** If the run keeps its clients alive, the workload continues after the recovery while this returns true. */
-  readonly awaitsClients?: (() => boolean) | undefined
+  readonly closing: Closing
+  readonly isSimulated: boolean
 }
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
   const { scenario, workload, system } = subject
-  const { concurrency, inFlight, seed, settings } = scenario
+  const { concurrency, inFlight, seed } = scenario
   const nodeOf = (worker: number): string => nodes[worker % nodes.length] as string
-  const onlyReads = (worker: number) => system?.onlyReads?.(nodeOf(worker)) === true
-  const election = electionOf(subject)
-  const context = (name: string) => ({
-    random: Random.stream(seed, name),
-    concurrency,
-    inFlight,
-    settings,
-    onlyReads,
-    nodes: nodes.length,
-    mayRefuse: system?.runtime === 'containers' && system.plainValues === true, // `plainValues` marks user-defined systems.
-    ...(election && { election }),
-    ...(live?.faultChanges && { faultChanges: live.faultChanges }),
-    ...(live?.lastFaultNs && { lastFaultNs: live.lastFaultNs }),
-  })
+  const context = (name: string) => contextOf(subject, nodes, name, live)
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
   const steering = steeringOf(workload.schema, system?.runtime === 'containers')
@@ -78,27 +68,56 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     hasSpare && !followsLeader
       ? spareClient({ steering, nodeOf, isOut: (node) => live.nemesis.isOut(node) }, paced)
       : paced
-  const kept =
-    scenario.clientRecoveryMs === undefined ? undefined : live?.awaitsClients && resumable(load, live.awaitsClients)
+  const resumed = new ResumedLoad(load)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
-  const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(kept?.main ?? load))
+  const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(live ? resumed.main : load))
   const end = live?.overtime ?? live?.plans
   const main = end === undefined ? timeLimit(scenario.timeMs * 1e6, both) : until(end, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
   // must observe that election.
-  const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
-  const recovery = sequence(nemesisOp('heal-all'), ...recover)
+  const recover = electionOf(subject)?.isBoundExact === true ? [] : [nemesisOp('recover')]
+  const heal = sequence(nemesisOp('heal-all'), ...recover)
+  const finalReads = (more?: Partial<WorkloadContext>) =>
+    clients(workload.finalGenerator({ ...context('final'), ...more }))
+  function lastPhases(): Program['phases'] {
+    // The background load of a directed scenario has no closing phase, because the scenario has its own ending.
+    if (live === undefined)
+      return [
+        { phase: 'recovery', generator: heal },
+        { phase: 'final', generator: finalReads() },
+      ]
+    const { closing, isSimulated } = live
+    const readers = isSimulated && workload.closing ? Math.min(concurrency, nodes.length) : concurrency
+    const patient = finalReads({ patienceNs: closing.patienceNs, isolation: factsOfRun(subject).isolation, readers })
+    const ending = { workload, closing, load: resumed, heal, finalReads: patient }
+    return isSimulated ? lastPhasesInSimulator(ending, finalReads()) : lastPhasesOnServers(ending)
+  }
   return {
-    phases: [
-      { phase: 'main', generator: main },
-      { phase: 'recovery', generator: kept === undefined ? recovery : phases(recovery, clients(kept.resumed)) },
-      { phase: 'final', generator: clients(workload.finalGenerator(context('final'))) },
-    ],
+    phases: [{ phase: 'main', generator: main }, ...lastPhases()],
+    onCompletion: live?.closing.onCompletion,
     schema: workload.schema,
     concurrency,
     inFlight,
     nodes,
     ...(followsLeader && { followsLeader }),
+  }
+}
+
+function contextOf(subject: Subject, nodes: readonly string[], stream: string, live?: LiveParts): WorkloadContext {
+  const { scenario, system } = subject
+  const { concurrency, inFlight, seed, settings } = scenario
+  const election = electionOf(subject)
+  return {
+    random: Random.stream(seed, stream),
+    concurrency,
+    inFlight,
+    settings,
+    onlyReads: (worker) => system?.onlyReads?.(nodes[worker % nodes.length] as string) === true,
+    nodes: nodes.length,
+    mayRefuse: system?.runtime === 'containers' && system.plainValues === true, // `plainValues` marks user-defined systems.
+    ...(election && { election }),
+    ...(live?.faultChanges && { faultChanges: live.faultChanges }),
+    ...(live?.lastFaultNs && { lastFaultNs: live.lastFaultNs }),
   }
 }
 
@@ -143,12 +162,5 @@ function until(end: { readonly endNs: number }, inner: Generator | undefined): G
 
 /** Gives the nemesis one op as soon as it is free. For `apply`, `value` is the id of the planned fault. */
 export function nemesisOp(f: 'heal-all' | 'recover' | 'apply', value: number | null = null): Generator {
-  const generator: Generator = {
-    next: ({ free }) =>
-      free.includes('nemesis')
-        ? { type: 'op', op: { worker: 'nemesis', f, value }, next: generator }
-        : { type: 'pending', next: generator },
-    update: () => generator,
-  }
-  return once(generator)
+  return single({ worker: 'nemesis', f, value })
 }

@@ -144,7 +144,7 @@ export class Prober implements Probing {
 
   /** After the main phase, probes only look for the end of the outage that may be under way. */
   #isWatched({ isInUse, isRecovered }: Target): boolean {
-    return isInUse && !isRecovered && this.#phase !== 'final'
+    return isInUse && !isRecovered && (this.#phase === 'main' || this.#phase === 'recovery')
   }
 
   #isExceeded({ silentNs }: Target): boolean {

@@ -31,6 +31,7 @@ export class Progress {
   readonly #doing: () => string | undefined
   readonly #awaited: (value: Json) => string | undefined
   readonly #overtime: Overtime | undefined
+  readonly #closingAwaits: (() => string | undefined) | undefined
   readonly #counts = { invoke: 0, ok: 0, fail: 0, info: 0 }
   #lastFinalValue: Json | undefined
   #phase: RunPhase | 'starting' = 'starting'
@@ -42,7 +43,9 @@ export class Progress {
     doing: () => string | undefined,
     awaited: (value: Json) => string | undefined,
     overtime?: Overtime,
+    closingAwaits?: () => string | undefined,
   ) {
+    this.#closingAwaits = closingAwaits
     this.#overtime = overtime
     this.#awaited = awaited
     this.#doing = doing
@@ -69,7 +72,7 @@ export class Progress {
   statusAt(timeNs: number): RunStatus {
     const late = this.#phase === 'main' ? this.#overtime?.awaitedAt(timeNs) : undefined
     if (late !== undefined) return { ...this.status, timeNs, mainNs: Infinity, waitsFor: late }
-    const waitsFor = this.#waitsFor(timeNs)
+    const waitsFor = this.#closingAwaits?.() ?? this.#waitsFor(timeNs)
     return { ...this.status, timeNs, ...(waitsFor && { waitsFor }) }
   }
 

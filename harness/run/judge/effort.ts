@@ -12,12 +12,10 @@ import { takesOut } from '../../contracts/takes-out.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { isRole } from '../../core/faults/fault.ts'
-import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
+import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
-import type { ServiceRules } from '../../core/outages/outage.ts'
-import { isSuccess, serviceAsked } from '../../core/outages/requests.ts'
 import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import { mayBeUnrelated, quorumGroups } from '../../core/roles.ts'
@@ -27,9 +25,6 @@ import { faultSummaries } from './summary.ts'
 
 /** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
 const LATE_FAILOVER_NS = 5_000_000_000
-
-/** The verdict is unknown if a run with random faults continues at least this long after the first heal and no operation succeeds. */
-const STALLED_NS = 5_000_000_000
 
 /** Records which servers were restarted after a kill. A start of a server that is already running does nothing, and is ignored. */
 export class Restarts {
@@ -66,7 +61,6 @@ export type Tried = Requested & {
   readonly isLeaderInferred?: true | undefined
   readonly failsOver: boolean
   readonly restarts: Restarts
-  readonly rules?: ServiceRules | undefined
 }
 
 /** The time span of a fault that was confirmed to have taken effect. */
@@ -91,12 +85,7 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
     ...(leaders && { failovers: failoversOf(leaders, spans) }),
     restarts: restarts.count,
   }
-  const doubts = [
-    ...missing,
-    ...progressDoubts(tried, successesOf(history), spans).map((sentence) => because('no-success', sentence)),
-    ...failoverDoubts(tried, spans),
-    ...missedServers(tried, spans),
-  ]
+  const doubts = [...missing, ...failoverDoubts(tried, spans), ...missedServers(tried, spans)]
   return { effort, results: unknownFor(doubts) }
 }
 
@@ -160,41 +149,6 @@ function failoversOf(leaders: readonly LeaderSeen[], faults: readonly Span[]): n
     }
     return timeNs <= (outUntilNs.get((leaders[i] as LeaderSeen).leader) ?? -1)
   }).length
-}
-
-/** Reports if no operation succeeded after the first fault. A written plan may end with its only fault and rely on the final reads. */
-function progressDoubts(tried: Tried, successes: Generator<Success>, spans: readonly Span[]): string[] {
-  const isDrawn = drawnFaults(tried).length > 0
-  const lastSuccessNs = successes.reduce((_, [beganNs]) => beganNs, -1)
-  const [{ fromNs }] = spans as readonly [Span]
-  const firstHealNs = spans.reduce((first, { toNs }) => Math.min(first, toNs), Number.POSITIVE_INFINITY)
-  // The next random fault may have waited for recovery until the run ended. The history does not show that, so infer it from the time.
-  const hasWaited = isDrawn && tried.scenario.timeMs * 1e6 - firstHealNs >= STALLED_NS
-  const hasLaterFault = hasWaited || spans.some((span) => span.fromNs > firstHealNs)
-  const advice =
-    'If the clients kept sending and the system is only slow to recover, give a longer --time or --quiet-time'
-  if (lastSuccessNs < fromNs && (isDrawn || hasLaterFault))
-    return [`no operation succeeded between the first fault and the final phase. ${advice}`]
-  if (lastSuccessNs < firstHealNs && hasLaterFault)
-    return [`no operation succeeded between the end of the first fault and the final phase. ${advice}`]
-  if (isDrawn && haveWritesStopped(tried, firstHealNs))
-    return [
-      'no write succeeded after the end of the first fault. If the system is only slow to recover, give a longer --time or --quiet-time',
-    ]
-  return []
-}
-
-/** Returns true if writes succeeded before `sinceNs` but never again, although clients still tried long afterwards. */
-function haveWritesStopped({ history, rules }: Tried, sinceNs: number): boolean {
-  const { time, type } = history.columns
-  let wereTried = false
-  for (let index = time.length - 1; index >= 0; index--) {
-    if (serviceAsked(history, index, rules) !== 'write') continue
-    const timeNs = time[index] as number
-    if (isSuccess(history, index)) return wereTried && timeNs < sinceNs
-    wereTried ||= OP_TYPES[type[index] as number] === 'invoke' && timeNs >= sinceNs + STALLED_NS
-  }
-  return false
 }
 
 /** In a user's cluster, a random kill or pause may hit a service such as a mail server, which says nothing about the store. */

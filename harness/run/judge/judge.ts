@@ -6,6 +6,7 @@
 import { because } from '../../core/doubts/doubt.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
+import { CLOSING_CHECKER } from '../../core/results/closing.ts'
 import { SERVERS } from '../../core/results/exits.ts'
 import { expectableIn, isExpected } from '../../core/results/expectation.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
@@ -54,7 +55,9 @@ export function seenByTheRun(
   const why = whyCutOff(history, record)
   const asked = new Set([...checked.map(({ checker }) => checker), ...(why === undefined ? [] : [HISTORY])])
   const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
-    some ? [LOST_DISK, RECOVERY, SERVERS, LENGTH_CHECKER].includes(checker) : isMonitor || !asked.has(checker),
+    some
+      ? [LOST_DISK, RECOVERY, SERVERS, CLOSING_CHECKER, LENGTH_CHECKER].includes(checker)
+      : isMonitor || !asked.has(checker),
   )
   if (why === undefined) return seen
   const reason = `the history was cut off: ${why}`
@@ -74,7 +77,8 @@ export function whyCutOff(history: History, record: RunRecord | undefined): stri
   if (open > 0) return `${open} operations were still under way at its end`
   const { ok, fail, info } = record?.counts.all ?? { ok: 0, fail: 0, info: 0 }
   const recorded = ok + fail + info
-  return operations < recorded ? `it has ${operations} of the ${recorded} operations of the run` : undefined
+  if (operations < recorded) return `it has ${operations} of the ${recorded} operations of the run`
+  return history.length < (record?.closing?.ops ?? 0) ? 'it lacks ops of the closing phase' : undefined
 }
 
 const HISTORY = 'history'

@@ -2,9 +2,10 @@
  * Reads a history whose values do not fit in memory. The whole file is validated once, and only the columns of numbers are kept. A value
  * is read from the file again whenever somebody asks for it.
  */
+
+import { computedList } from '../../core/history/computed-list.ts'
 import { History, NEMESIS } from '../../core/history/history.ts'
 import { HistoryParser, NEWLINE, type ParsedHistory } from '../../core/history/history-file.ts'
-import type { Json } from '../../core/json.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 
 /** The file is read in pages of whole lines, of about this size. */
@@ -59,24 +60,4 @@ export function readLongHistory(size: number, read: ReadRange): ParsedHistory {
     )
   })
   return { history: new History({ ...history.columns, value, partLength: PART_LENGTH }), tornBytes }
-}
-
-/** The column of values is public, so it must behave like an array for the checkers of plugins. */
-function computedList(length: number, compute: (index: number) => Json): readonly Json[] {
-  const indexOf = (name: string | symbol) => (typeof name === 'string' ? Number(name) : -1)
-  const isIndex = (index: number) => index >= 0 && index < length
-  const at = (place: number) => {
-    const whole = Math.trunc(place) || 0
-    const index = whole < 0 ? length + whole : whole
-    return isIndex(index) ? compute(index) : undefined
-  }
-  return new Proxy([], {
-    has: (list, name) => isIndex(indexOf(name)) || name in list,
-    get(list, name) {
-      if (name === 'at') return at
-      const index = indexOf(name)
-      if (isIndex(index)) return compute(index)
-      return name === 'length' ? length : Reflect.get(list, name)
-    },
-  })
 }

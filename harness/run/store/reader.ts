@@ -1,7 +1,7 @@
 /** Reads the files of a run's folder. Histories are read in chunks. */
 
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import { gunzipSync } from 'node:zlib'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
@@ -10,7 +10,7 @@ import { RECORD_FORMAT, type RunRecord, type Schedule } from '../../core/results
 import { parseScenario, type Scenario } from '../../core/scenario.ts'
 import { withLaterFields } from './earlier-records.ts'
 import { type ReadRange, readLongHistory } from './long-history.ts'
-import { HISTORY_FILE, isRun, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
+import { CLOSING_FILE, HISTORY_FILE, isRun, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
 
 const CHUNK_BYTES = 1 << 20
 const UNPACKED_BYTES_MAX = 500 * 2 ** 20
@@ -19,13 +19,37 @@ export const LONG_BYTES = 2 ** 27
 
 /** Reads a history file in ordeal's format, or else its gzipped copy. Throws UsageError NOT_FOUND, or HISTORY_MALFORMED with the file's name. */
 export function readHistoryFile(path: string): ParsedHistory {
-  if (!existsSync(path) && existsSync(`${path}.gz`)) return readGzippedHistory(`${path}.gz`)
-  if (path.endsWith('.gz')) return readGzippedHistory(path)
+  return readFollowedBy(path, Buffer.alloc(0))
+}
+
+/** Reads a run's history with the closing phase beside it. If the two do not fit together, the judge finds the history cut off. */
+export function readRunHistory(path: string): ParsedHistory {
+  const beside = join(dirname(path), CLOSING_FILE)
+  try {
+    if (existsSync(beside))
+      return readFollowedBy(
+        path,
+        reading(beside, () => readFileSync(beside)),
+      )
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+  }
+  return readHistoryFile(path)
+}
+
+function readFollowedBy(path: string, appendix: Buffer): ParsedHistory {
+  if (!existsSync(path) && existsSync(`${path}.gz`)) return readGzippedHistory(`${path}.gz`, appendix)
+  if (path.endsWith('.gz')) return readGzippedHistory(path, appendix)
   const { size } = reading(path, () => statSync(path))
   if (size > LONG_BYTES) {
     // By default V8 lets the heap grow to four times what is in use, so the parts that were already judged would pile up.
     setFlagsFromString('--heap-growing-percent=30')
-    return inFile(path, () => readLongHistory(size, rangeReader(path)))
+    const read = rangeReader(path)
+    const readBoth: ReadRange = (from, to, room) =>
+      to <= size
+        ? read(from, to, room)
+        : Buffer.concat([read(Math.min(from, size), size), appendix.subarray(Math.max(0, from - size), to - size)])
+    return inFile(path, () => readLongHistory(size + appendix.length, readBoth))
   }
   const file = reading(path, () => openSync(path, 'r'))
   try {
@@ -34,8 +58,8 @@ export function readHistoryFile(path: string): ParsedHistory {
       const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
       for (;;) {
         const length = reading(path, () => readSync(file, chunk, 0, CHUNK_BYTES, null))
+        parser.push(length === 0 ? appendix : chunk.subarray(0, length))
         if (length === 0) return parser.end()
-        parser.push(chunk.subarray(0, length))
       }
     })
   } finally {
@@ -57,12 +81,13 @@ export function rangeReader(path: string): ReadRange {
   return read
 }
 
-function readGzippedHistory(path: string): ParsedHistory {
+function readGzippedHistory(path: string, appendix: Buffer): ParsedHistory {
   const packed = reading(path, () => readFileSync(path))
   return inFile(path, () => {
     const bytes = unpacked(packed)
     const parser = new HistoryParser()
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) parser.push(bytes.subarray(at, at + CHUNK_BYTES))
+    parser.push(appendix)
     return parser.end()
   })
 }

@@ -19,12 +19,14 @@ import {
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { encodeOp } from '../../core/history/history-file.ts'
-import type { Op } from '../../core/history/op.ts'
+import { isPhaseOp, type Op } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
+/** The closing phase of a simulated run continues the history in this file, so that history.jsonl stays what its seed has always given. */
+export const CLOSING_FILE = 'closing.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 /** An attempt of a directed scenario has this file in place of scenario.json. */
 export const SCRIPT_FILE = 'script.json'
@@ -49,7 +51,7 @@ export class RunStore {
   readonly directory: string
   /** The size of the history so far. */
   historyBytes = 0
-  readonly #file: number
+  #file: number
   readonly #write: WriteBytes
   #batch = ''
   #failure: Error | undefined
@@ -97,10 +99,18 @@ export class RunStore {
 
   /** Adds one op to the history. The op reaches the file when its batch is written. */
   append(op: Op): void {
+    if (isPhaseOp(op) && op.value.phase === 'closing') this.#continueIn(this.path(CLOSING_FILE))
     const line = encodeOp(op)
     this.historyBytes += line.length
     this.#batch += line
     if (this.#batch.length >= BATCH_LENGTH) this.flush()
+  }
+
+  #continueIn(path: string): void {
+    this.flush()
+    const finished = this.#file
+    this.#file = guarded(path, () => openSync(path, 'wx'))
+    closeSync(finished)
   }
 
   /**

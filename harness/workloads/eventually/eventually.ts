@@ -2,6 +2,8 @@
  * The workload for applications that acknowledge a request first and process it later. `add` submits a numbered request, such as
  * an order. `read` lists the processed requests, each as often as it was processed. See docs/reference/eventually.md.
  */
+
+import type { GeneratorEvent } from '../../contracts/generator.ts'
 import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
 import { EVENTUALLY, effectRulesOf, USUAL_EFFECT_RULES } from '../../core/eventually.ts'
@@ -76,7 +78,10 @@ export const eventually: Workload = {
         ? { request: reads[read % reads.length] as Request, state: { added, read: read + 1 } }
         : { request: { f: 'add', value: added + 1, key: random.pick(keys) }, state: { added: added + 1, read } }
     }
-    const load = source({ random: context.random, state: { added: 0, read: 0 }, draw })
+    // The final phase of a simulated run uses up some values before the workload resumes.
+    const observe = (state: { added: number; read: number }, { f, type, value }: GeneratorEvent) =>
+      f === 'add' && type === 'invoke' && Number(value) > state.added ? { ...state, added: Number(value) } : state
+    const load = source({ random: context.random, state: { added: 0, read: 0 }, draw, observe })
     // The simulator (which has no `faultChanges`) never throttles requests for a backlog, so existing seeds give the same histories.
     const keepsRate = context.faultChanges === undefined || context.settings?.['backlog'] === 'unbounded'
     return keepsRate ? load : boundBacklog(load)
@@ -94,6 +99,7 @@ export const eventually: Workload = {
   },
   judgesEachNode: true,
   awaited: () => 'late effects, by default until 2m after the last fault',
+  closing: {},
   checkers: [EVENTUALLY, 'stats'],
 }
 

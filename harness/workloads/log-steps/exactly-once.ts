@@ -72,6 +72,7 @@ export const exactlyOnce: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading([...INPUTS, OUTPUT], context),
+  closing: {},
   checkers: ['log', 'stats'],
 }
 

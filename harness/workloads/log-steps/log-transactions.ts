@@ -49,6 +49,7 @@ export const logTransactions: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading(LOGS, context),
+  closing: {},
   checkers: ['log', 'stats'],
 }
 

@@ -39,6 +39,7 @@ export const atLeastOnceQueue: Workload = {
   },
   // A dequeue of unknown outcome could excuse a lost message, so probes only enqueue.
   probes: (value) => [{ f: 'enqueue', value, key }],
+  closing: {},
   checkers: ['total-queue', 'stats'],
 }
 

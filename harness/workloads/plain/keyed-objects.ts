@@ -55,7 +55,8 @@ export function keyedObjects(
   const definition: Required<SourceDefinition<State>> = {
     random,
     state,
-    draw({ slots, nextKey, fresh }, stream) {
+    draw(before, stream) {
+      const { slots, nextKey, fresh } = before
       const place = stream.integer(0, slots.length - 1)
       const slot = slots[place] as Slot
       const { f, value } = draw({ ...slot, fresh }, stream, has)
@@ -66,6 +67,7 @@ export function keyedObjects(
       return {
         request: { f, value, key: keyName(slot.number) },
         state: {
+          ...before,
           slots: slots.with(place, after),
           nextKey: isLast ? nextKey + 1 : nextKey,
           fresh: isGiven ? fresh + 1 : fresh,

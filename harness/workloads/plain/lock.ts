@@ -36,15 +36,20 @@ export const lock: Workload = {
   },
   plainValues: true,
   generator({ random, concurrency }) {
-    const locks = Array.from({ length: Math.ceil(concurrency * LOCKS_PER_WORKER) }, (_, number) => number)
-    const state: State = { locks, acquires: locks.map(() => 0), next: locks.length, held: new Map() }
+    const state: State = { ...freshLocks(0, Math.ceil(concurrency * LOCKS_PER_WORKER)), held: new Map() }
     return source({ random, state, draw, observe })
   },
   finalGenerator: () => sequence(),
   hasNoReads: true,
   probes: (number) => [{ f: 'acquire', value: null, key: probeKey(number) }],
+  closing: {},
   checkers: ['linearizability', 'stats'],
   model: 'owner-mutex',
+}
+
+function freshLocks(first: number, length: number): Omit<State, 'held'> {
+  const locks = Array.from({ length }, (_, place) => first + place)
+  return { locks, acquires: locks.map(() => 0), next: first + length }
 }
 
 function draw(state: State, random: Random, worker: number) {
@@ -67,6 +72,8 @@ function draw(state: State, random: Random, worker: number) {
 }
 
 function observe(state: State, { type, worker, f, key, value }: GeneratorEvent): State {
+  // Crashed processes may hold every lock in use, so the closing phase gets fresh ones.
+  if (f === 'heal-all') return { ...state, ...freshLocks(state.next, state.locks.length) }
   if (type === 'invoke' || type === 'fail' || worker === 'nemesis' || key === undefined) return state
   const held = new Map(state.held)
   if (f === 'acquire' && type === 'ok' && value !== false) held.set(worker, key)

@@ -8,9 +8,7 @@ import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { EMPTY_KEY, probeKey } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
-import { eachWorker } from '../../generator/each-worker.ts'
-import { clients } from '../../generator/route.ts'
-import { finalReads, finalTakes } from '../final-reads.ts'
+import { byEachClient, finalReads, finalTakes } from '../final-reads.ts'
 import { type KnownObject, keyedObjects, type ObjectRules, type Operation } from './keyed-objects.ts'
 import { lock } from './lock.ts'
 
@@ -192,11 +190,12 @@ function plainWorkload({ operationsPerKey, draw, takes, put, ...object }: PlainO
     ...object,
     plainValues: true,
     generator: (context) => keyedObjects({ operationsPerKey, draw }, context, takes === undefined),
-    finalGenerator: () => clients(eachWorker(takes === undefined ? finalReads('read') : finalTakes(takes))),
+    finalGenerator: (context) => byEachClient(context, takes === undefined ? finalReads('read') : finalTakes(takes)),
     probes: (number) => [
       { ...put(number), key: probeKey(number, PROBES_PER_KEY) },
       { f: takes ?? 'read', value: null, key: EMPTY_KEY },
     ],
+    closing: takes === undefined ? { compares: { f: 'read' } } : {},
     checkers: ['linearizability', 'stats'],
   }
 }

@@ -71,6 +71,7 @@ export const pubsub: Workload = {
     { f: 'emit', value: { event, exchange: 'topic', route: 'order.eu.created' } },
     ...queues(SUBSCRIPTIONS).map((key) => ({ f: 'consume', value: TAKE_ONE, key })),
   ],
+  closing: {},
   checkers: ['pubsub', 'stats'],
 }
 

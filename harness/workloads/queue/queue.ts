@@ -56,6 +56,7 @@ export const queue: Workload = {
     { f: 'publish', value: number, key: QUEUE },
     { f: 'consume', value: TAKE_ONE, key: QUEUE },
   ],
+  closing: {},
   checkers: ['total-queue', 'queue-order', 'stats'],
 }
 

@@ -90,6 +90,7 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
       { f: TRANSACTION, value: [[writes, key, key]] },
       { f: TRANSACTION, value: readsOf(key, 1) },
     ],
+    closing: {},
     checkers: ['isolation', 'durable-commits', 'stats'],
   }
 }

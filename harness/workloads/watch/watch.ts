@@ -1,7 +1,8 @@
 /** The watch workload: half of the clients watch; the others change keys, compact and defragment. */
 import type { Generator } from '../../contracts/generator.ts'
 import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
-import { CHANGE, WATCH_STREAM } from '../../core/watch.ts'
+import type { Json } from '../../core/json.ts'
+import { CHANGE, deliveredThrough, type StreamResult, WATCH_STREAM } from '../../core/watch.ts'
 import { delay } from '../../generator/delay.ts'
 import { eachWorker } from '../../generator/each-worker.ts'
 import { limit } from '../../generator/limit.ts'
@@ -44,6 +45,7 @@ export const watch: Workload = {
   judgesEachNode: true,
   probes: (number) => [{ f: CHANGE, value: { writes: [[KEYS[0], number]] } }],
   cost: { bytesPerOperation: 1_200 },
+  closing: { isServed: { [WATCH_STREAM]: hasNewEvent } },
   checkers: ['watch', 'stats'],
 }
 
@@ -69,4 +71,11 @@ function drawFinal(state: Knowledge) {
     state,
     request: { f: WATCH_STREAM, value: { watches, ms: SHORT_MS, until: state.revision, progressEveryMs: 200 } },
   }
+}
+
+/** A server that only replays old events answers every stream, so only an event that is newer than its watch shows service. */
+function hasNewEvent(answer: Json): boolean {
+  return (answer as StreamResult).watches.some(({ created, messages }) =>
+    messages.some((message) => 'events' in message && deliveredThrough(message) > (created ?? Infinity)),
+  )
 }

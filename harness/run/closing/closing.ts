@@ -1,0 +1,154 @@
+/**
+ * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
+ * before the first fault. Then the replicas must catch up, and then the final reads must reach every key through every serving node.
+ */
+import type { Generator, OpRequest } from '../../contracts/generator.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
+import type { Doubt } from '../../core/doubts/doubt.ts'
+import { type ClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
+import { serviceOf, TAKES } from '../../core/outages/requests.ts'
+import { isProbe } from '../../core/probes.ts'
+import { CLOSING_CHECKER, type ClosingRecord } from '../../core/results/closing.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
+import { clients } from '../../generator/route.ts'
+import { sleep } from '../../generator/sleep.ts'
+import type { Subject } from '../subject.ts'
+import { ReadWatch } from './read-watch.ts'
+import type { ResumedLoad } from './resumed-load.ts'
+import { ANY_NODE, ServiceWatch } from './service-watch.ts'
+import { type Stages, single, takeWhile } from './stages.ts'
+
+/** The least length of each round. They grow, so that a sick system gets few chances to pass by luck. The third may follow a drain. */
+const ROUNDS_NS = [0.25e9, 1e9, 1e9, 2e9, 4e9]
+const LAST_ROUNDS_NS = 8e9
+/** A round goes on until it has tried each kind of request this often, but for no more than this share of the main phase. */
+const SAMPLE = { requests: 50, share: 1 / 15 }
+/** A round waits this long at most for a rare kind of request to reach every node. */
+const RARE_NS = 4e9
+
+/** The user's clients that a run keeps alive. They must show first that they work again. */
+export type KeptClients = { awaitsClients(): boolean; readonly hasBrokenClient: boolean }
+
+export type ClosingParts = {
+  readonly keptClients?: KeptClients | undefined
+  /** Returns true if the wait for readiness has already used up the patience. */
+  readonly isNotReady: () => boolean
+  /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
+  readonly isCutShort: () => boolean
+  readonly isMember: (node: string) => boolean
+}
+
+export class Closing {
+  readonly patienceNs: number
+  readonly #subject: Subject
+  readonly #parts: ClosingParts
+  readonly #service: ServiceWatch
+  readonly #reads: ReadWatch
+  #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' = 'main'
+  #outcomes = { ok: 0, fail: 0, info: 0, invoke: 0 }
+  #ops = 0
+  #served: ClosingRecord['served']
+  #doubts: readonly Doubt[] = []
+  #notChecked: readonly string[] = []
+
+  constructor(subject: Subject, nodes: readonly string[], parts: ClosingParts) {
+    const { scenario, workload, system } = subject
+    this.patienceNs = (scenario.recoveryMs ?? RECOVERY_MS) * 1e6
+    this.#subject = subject
+    this.#parts = parts
+    this.#service = new ServiceWatch(workload, parts.isMember)
+    this.#reads = new ReadWatch(workload, system?.followsLeader ? [ANY_NODE] : nodes.slice(0, scenario.concurrency))
+  }
+
+  /** The caller passes every recorded op. */
+  note(op: Op): void {
+    this.#ops = op.index + 1
+    if (isFaultOp(op)) this.#service.noteFault(op.time)
+    else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
+  }
+
+  /** The conductor calls this before it asks for the next operation, so that a round is judged with its last answer. */
+  readonly onCompletion = (op: ClientOp, worker: number): void => {
+    if (isProbe(op.process)) return
+    this.#outcomes[op.type] += 1
+    if (this.#stage === 'main' || this.#service.round !== undefined) this.#service.note(op)
+    else if (this.#stage === 'reading') this.#reads.note(op, worker)
+  }
+
+  /** Says what the phase waits for, for the status line. */
+  get awaited(): string | undefined {
+    if (this.#stage === 'catching up') return 'the replicas to catch up'
+    return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.patienceNs / 1e9} s)` : undefined
+  }
+
+  *awaitClients(load: ResumedLoad): Stages {
+    const { keptClients } = this.#parts
+    if (keptClients && this.#subject.scenario.clientRecoveryMs !== undefined)
+      yield clients(load.while(keptClients.awaitsClients))
+  }
+
+  /** Resumes the load until the system serves. `finalReads` returns the final generator, with all that it has learnt so far. */
+  *serve(load: ResumedLoad, finalReads: () => Generator, beganNs: number): Stages {
+    const { keptClients, isCutShort } = this.#parts
+    if (isCutShort() || keptClients?.hasBrokenClient) {
+      const why = isCutShort() ? 'the run ended early' : 'a client is broken'
+      this.#notChecked = [`whether the system serves as at first, because ${why}`]
+      return
+    }
+    this.#stage = 'serving'
+    const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
+    if (this.#subject.workload.closing === undefined) yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
+    const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
+    const { doubts, notChecked } = this.#service.conclude(endNs)
+    ;[this.#doubts, this.#notChecked] = [doubts, notChecked]
+    if (doubts.length === 0) this.#served = { fromNs: beganNs, toNs: endNs }
+    this.#stage = 'catching up'
+    if (doubts.length === 0 && patienceNs > 0) yield single({ worker: 'nemesis', f: 'catch-up', value: null })
+    this.#stage = 'waiting'
+  }
+
+  *read(finalReads: Generator): Stages<number> {
+    this.#stage = 'reading'
+    const readNs = yield finalReads
+    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#service.readers, readNs, this.patienceNs)
+    return readNs
+  }
+
+  conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
+    const doubts = [...this.#doubts, this.#reads.doubt].filter((doubt) => doubt !== undefined)
+    return {
+      record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },
+      results: doubts.length === 0 ? [] : [undecided(CLOSING_CHECKER, ...doubts)],
+      notChecked: this.#notChecked,
+    }
+  }
+
+  /** A workload that promises nothing may overwrite a lost write, so its keys are read before it resumes. */
+  *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
+    const rules = { functions: this.#subject.workload.schema }
+    const changesNothing = (op: OpRequest) => serviceOf(op, rules) === 'read' && !TAKES.test(op.f)
+    for (;;) {
+      this.#outcomes = { ok: 0, fail: 0, info: 0, invoke: 0 }
+      const nowNs = yield takeWhile(changesNothing, finalReads())
+      const { ok, fail, info } = this.#outcomes
+      if (ok > 0 || fail + info === 0 || nowNs >= untilNs) return
+      yield sleep(1e9)
+    }
+  }
+
+  *#rounds(load: ResumedLoad, finalReads: () => Generator, untilNs: number): Stages<number> {
+    const service = this.#service
+    const sampleNs = Math.min(RARE_NS, SAMPLE.share * this.#subject.scenario.timeMs * 1e6)
+    for (let round = 0; ; round++) {
+      // A full queue rightly refuses messages, so a system that has failed twice is drained before each further round.
+      const fromNs = yield takeWhile((op) => round >= 2 && TAKES.test(op.f), finalReads())
+      const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, untilNs - fromNs)
+      const continues = (spentNs: number) =>
+        spentNs < leastNs || (spentNs < RARE_NS && !service.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
+      service.round = round
+      const toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
+      service.round = undefined
+      if (toNs >= untilNs || service.isBack(round >= ROUNDS_NS.length)) return toNs
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** Compares how one kind of request, such as a compare-and-set, fares at the end of a run with how it fared at first. */
+import type { OpError } from '../../core/history/op.ts'
+import type { Outage } from '../../core/outages/outage.ts'
+
+/** A request is `idle` if its answer proves nothing either way, as when a lock is already taken. */
+export type Outcome = 'served' | 'failed' | 'idle'
+type Tally = Record<Outcome, number>
+/** A node's outcomes in the latest round in which it was asked. `inVain` counts its requests of all rounds since it last served one. */
+type Standing = Tally & { readonly round: number; inVain: number; error?: OpError | undefined }
+
+/** If no request failed at first, this share may fail at the end, since a busy machine causes a timeout now and then. */
+const STRAY_FAILURES = 0.02
+/** A difference of fewer standard deviations may be chance. */
+const DEVIATIONS = 2.5
+/** A node that only gives idle answers must give this many before it counts as refusing. */
+const IDLE_MIN = 20
+
+export class RequestKind {
+  readonly f: string
+  readonly of: Outage['of']
+  /** Each node's outcomes before the first fault. */
+  readonly first = new Map<string, Tally>()
+  /** The time at which each node that was ever asked last served a request, or -1. */
+  readonly servedNs = new Map<string, number>()
+  served = 0
+  /** True if a request got an answer in the main phase. */
+  wasTested = false
+  readonly #now = new Map<string, Standing>()
+  /** For each error code, the number of requests that had been served when it first came. */
+  readonly #servedBefore = new Map<string | undefined, number>()
+
+  constructor(f: string, of: Outage['of']) {
+    this.f = f
+    this.of = of
+  }
+
+  note(node: string, outcome: Outcome, timeNs: number, error: OpError | undefined): void {
+    if (outcome === 'served') this.served += 1
+    if (outcome === 'served' || !this.servedNs.has(node)) this.servedNs.set(node, outcome === 'served' ? timeNs : -1)
+    if (outcome === 'failed' && !this.#servedBefore.has(error?.code)) this.#servedBefore.set(error?.code, this.served)
+  }
+
+  noteAtFirst(node: string, outcome: Outcome): void {
+    const tally = this.first.get(node) ?? sum([])
+    tally[outcome] += 1
+    this.first.set(node, tally)
+  }
+
+  noteInRound(round: number, node: string, outcome: Outcome, error: OpError | undefined): void {
+    const earlier = this.#now.get(node)
+    const standing: Standing = earlier?.round === round ? earlier : { ...sum([]), round, inVain: earlier?.inVain ?? 0 }
+    standing[outcome] += 1
+    standing.inVain = outcome === 'served' ? 0 : standing.inVain + 1
+    if (outcome === 'failed') standing.error = error
+    this.#now.set(node, standing)
+  }
+
+  /** Returns the number of requests that this round has seen served or failed, and on how many nodes. */
+  tried(round: number): { readonly requests: number; readonly nodes: number } {
+    const tallies = [...this.#now.values()].filter((each) => each.round === round && each.served + each.failed > 0)
+    const { served, failed } = sum(tallies)
+    return { requests: served + failed, nodes: tallies.length }
+  }
+
+  get serving(): readonly string[] {
+    return this.#nodes(({ served }) => served > 0)
+  }
+
+  get askedInVain(): readonly string[] {
+    return this.#nodes(({ served }) => served === 0)
+  }
+
+  get refusing(): readonly string[] {
+    return this.#nodes(({ served, failed, inVain }) => served === 0 && (failed > 0 || inVain >= IDLE_MIN))
+  }
+
+  lastErrorOn(nodes: readonly string[]): OpError | undefined {
+    return nodes.map((node) => this.#now.get(node)?.error).findLast((error) => error !== undefined)
+  }
+
+  /**
+   * Returns both tallies if far more requests fail than at first. Nodes that serve nothing are left out, as they may be followers. A rise
+   * is certain if it stands out against the beginning, or against all that was served before this error first came.
+   */
+  get rise(): { readonly first: Tally; readonly now: Tally; readonly isCertain: boolean } | undefined {
+    const first = sum([...this.first.values()].filter(({ served }) => served > 0))
+    const now = sum([...this.#now.values()].filter(({ served }) => served > 0))
+    const [was, is] = [failedShare(first), failedShare(now)]
+    // Conflicts grow with latency, so where some requests always failed, each may meet twice as many, and a tenth more may fail.
+    if (is <= (was === 0 ? STRAY_FAILURES : 1 - 0.9 * (1 - was) ** 2)) return undefined
+    const standsOut = (share: number, count: number) => is - share > DEVIATIONS * Math.sqrt((is * (1 - is)) / count)
+    const servedBefore = this.#servedBefore.get(this.lastErrorOn(this.serving)?.code) ?? 0
+    return { first, now, isCertain: standsOut(was, first.served + first.failed) || standsOut(0, servedBefore) }
+  }
+
+  #nodes(isMeant: (standing: Standing) => boolean): readonly string[] {
+    return [...this.#now].flatMap(([node, standing]) => (isMeant(standing) ? node : [])).sort()
+  }
+}
+
+function sum(tallies: readonly Tally[]): Tally {
+  const total = (outcome: Outcome) => tallies.reduce((count, tally) => count + tally[outcome], 0)
+  return { served: total('served'), failed: total('failed'), idle: total('idle') }
+}
+
+function failedShare({ served, failed }: Tally): number {
+  return failed / Math.max(1, served + failed)
+}
