@@ -94,7 +94,7 @@ export function outageNotes(record: RunRecord): readonly string[] {
   return [
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined ? [] : [nodeNote(record, node)]),
-    ...(isProven ? [] : exitNotes(record)),
+    ...(isProven || (shared.length === 0 && node === undefined) ? [] : exitNotes(record)),
     ...suspensionNotes(record),
     ...shortenedNotes(record),
   ]
@@ -103,7 +103,8 @@ export function outageNotes(record: RunRecord): readonly string[] {
 /** Describes the outage of one node. Ordeal derives connectivity from the injected faults alone, so it must not call a dead node connected. */
 function nodeNote(record: RunRecord, outage: Outage): string {
   const text = outageText(record, outage)
-  if (record.disks?.down.some(({ node }) => node === outage.node)) return text
+  const hasExited = record.exits?.some(({ node, timeNs }) => node === outage.node && timeNs <= outage.toNs)
+  if (hasExited || record.disks?.down.some(({ node }) => node === outage.node)) return text
   return `${text}, although ${outage.node} was connected to a majority of the servers ${majorityShare(record, outage)}`
 }
 

@@ -18,10 +18,8 @@ export function seenByActors(
   const { liveness, notRecovered } = nemesis
   const ownFamilies = ownFamiliesOf([...nemesis.injected, ...(plans?.faults.injected ?? [])])
   const servers = serverFindings(actors.exits, nemesis, parts.store?.path('nodes'))
-  // Under a limit on outages, the report names the exits that were charged to the system.
-  const charged = servers.exits.filter(
-    ({ excuse }) => parts.scenario.maxOutageMs !== undefined && excuse !== 'disk' && excuse !== 'membership',
-  )
+  // A node with a failing disk, or a removed one, already counts as down. Any other exit excuses no outage.
+  const charged = servers.exits.filter(({ excuse }) => excuse !== 'disk' && excuse !== 'membership')
   const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0, charged)
   const { record: closing, results: closingResults, notChecked } = actors.closing.conclude()
   return {

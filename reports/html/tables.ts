@@ -9,6 +9,7 @@ import { type OpCounts, PLAN_CHECKER, type RunRecord } from '../../harness/core/
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { ownSettings } from '../declared.ts'
+import { excusedExits } from '../exit-sentences.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
 import { planNames } from '../plan-steps.ts'
@@ -45,7 +46,9 @@ export function results(record: RunRecord): Markup {
     record.results.length === 0
       ? html`<p class="soft">No checker ran.</p>`
       : scrollable('Results of the checks', table(RESULT_COLUMNS, [...record.results, liveness(record)]), 'stacked')
-  return card('checks', 'Checks', ownLines(body))
+  const excused = excusedExits(record)
+  const exits = excused !== '' && html`<p>These exits were excused: ${excused}.</p>`
+  return card('checks', 'Checks', ownLines(html`${body}${exits}`))
 }
 
 function foundCell({ checker, verdict, reason, anomalies }: CheckResult): Content {
@@ -85,7 +88,7 @@ const CAME_TONE: Readonly<Record<LivenessRow['came'], string>> = {
 }
 
 /**
- * Builds the row on liveness. It follows the checkers' rows but is not a verdict, because verdicts are about safety.
+ * Builds the row on liveness. It only describes the recovery, which the rows above it judge.
  */
 function liveness(record: RunRecord): Markup {
   const row = livenessRow(record)

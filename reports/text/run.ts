@@ -19,6 +19,7 @@ import { diskRows } from '../disk-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { errorExample, errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
+import { excusedExits } from '../exit-sentences.ts'
 import { faultRows } from '../fault-rows.ts'
 import { faultTotals, whyNoFaults } from '../fault-view.ts'
 import { count, counted, seconds, wrapped } from '../format.ts'
@@ -141,6 +142,7 @@ function verboseLines(
     ...[...effectRows(record), ...eventBridgeRows(record), ...leadershipRows(record)].flatMap(({ label, text }) =>
       rows(label, text, paint),
     ),
+    ...[excusedExits(record)].filter(Boolean).flatMap((text) => rows('excused', text, paint)),
     ...diskRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
     ...livenessLines(record, paint),
     ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),

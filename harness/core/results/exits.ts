@@ -8,7 +8,7 @@ export const EXCUSES = {
   command: 'under a fault that runs a command, and heals by starting the server',
   application: 'as an application with a restart policy',
   starting: 'while starting, with a restart policy',
-  bystander: 'as a service that is not under test',
+  bystander: 'as a service that the servers do not need',
 } as const
 
 export type Excuse = keyof typeof EXCUSES

@@ -92,7 +92,8 @@ export class Causes {
     if (this.#kills[0] !== undefined && this.#kills[0].beganNs <= reportedNs && this.#kills.shift()) return 'kill'
     // The step of an upgrade does not name the node that it chose, but has started that node again when it returns.
     if (this.#upgrades.some(({ beganNs, doneNs }) => beganNs <= reportedNs && nextStartNs <= doneNs)) return 'kill'
-    for (const strain of this.#strains) {
+    // The fault that ended first is used first, so that lasting damage is left for a later exit.
+    for (const strain of [...this.#strains].sort((a, b) => a.toNs - b.toNs)) {
       const { excuse, fromNs, toNs, repeats } = strain
       if (fromNs > reportedNs) continue
       const isSlow = servedNs === undefined || (this.#rules.isReal && (excuse === 'disk' || excuse === 'partition'))

@@ -124,7 +124,7 @@ export class LocalServer {
     const tail = Buffer.alloc(Math.min(EXCERPT_BYTES, size < position ? size : size - position))
     readSync(file, tail, 0, tail.length, size - tail.length)
     closeSync(file)
-    const lines = hideSecrets(stripVTControlCharacters(tail.toString())).split('\n')
+    const lines = hideSecrets(stripVTControlCharacters(tail.toString())).split(/\r?\n/)
     // A copy lets go of the large text, of which the lines are slices.
     return structuredClone(logExcerpt(lines.slice(tail.length === EXCERPT_BYTES ? 1 : 0)))
   }

@@ -37,6 +37,7 @@ describe('a watch of local processes', needs(LINUX), () => {
     await expect.poll(() => [lines.length, exits.length], WAIT).toEqual([2, 2])
     expect(lines).toEqual(['began', 'half a line'].map((text) => ({ node: 'n1', text, agoNs: expect.any(Number) })))
     expect(starts).toEqual([{ node: 'n1' }])
+    expect(exits[1].ending).toEqual({ how: 'exit code 0', lines: ['began', 'half a line'] })
     expect(cluster.watch({ on: 'message', pattern: { type: 'vote' } }, () => {})).toBe(false)
 
     await act('start')

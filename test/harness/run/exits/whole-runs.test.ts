@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { doubtsOf } from '../../../../harness/core/doubts/doubt.ts'
+import { run } from '../../../../harness/run-from-code.ts'
+import { knownSystem } from '../../../../systems/index.ts'
+import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
+
+const RAFT_KV = knownSystem('raft-kv')
+const ran = (options) =>
+  run({
+    system: 'raft-kv',
+    nodes: 3,
+    nemesis: '[{ at: 1s, kill: n2, for: 1s }]',
+    time: '4s',
+    rate: 20,
+    seed: 1,
+    out: temporaryFolder(),
+    ...options,
+  })
+
+describe('a simulated run', () => {
+  it('does not pass if a node crashes at its restart, nor does a later check', async () => {
+    const step = (state, event, context) => ({
+      ...RAFT_KV.step(state, event, context),
+      ...(context.life === 2 && { effects: [{ type: 'exit', reason: 'panic' }] }),
+    })
+    const { record, directory } = await ran({ system: { ...RAFT_KV, name: 'crashing', step } })
+    expect(doubtsOf(record)).toMatchObject([{ code: 'unexpected-exit', log: { node: 'n2', lines: ['panic'] } }])
+    for (const only of [[], ['--checker', 'linearizability']])
+      expect(JSON.parse((await ordealHere(['check', directory, '--json', ...only])).stdout).verdict).toBe('unknown')
+  })
+
+  it('passes if a failed sync ends a node, and its reports count that exit', async () => {
+    const { record, directory } = await ran({ nemesis: '[{ at: 1s, disk: n2, mishap: fail-sync, for: 1s }]' })
+    expect(record).toMatchObject({ verdict: 'valid', exits: [{ node: 'n2', excuse: 'disk' }] })
+    expect(readFileSync(join(directory, 'report.html'), 'utf8')).toContain('n2 exited once')
+    expect((await ordealHere(['check', directory])).stdout).toContain('n2 exited once')
+  })
+})
