@@ -53,6 +53,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   schema: 1,
   model: 1,
   requestedFaults: 1,
+  impossibleFaults: 1,
   ownFamilies: 1,
   expectsFinalPhase: 1,
   hasClosingPhase: 1,

@@ -2,15 +2,15 @@
 import { type History, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
 import { isClientOp } from '../harness/core/history/op.ts'
 
-/** Describes the operation invoked at this index, for example as `process 4 on n2 (1.203 s to 1.215 s)`. */
+/** Describes the operation invoked at this index, for example as `process 4 (calling n2 from 1.203 s to 1.215 s)`. */
 export function whoWhen({ columns }: History, invocation: number, namesNode = true): string {
   const { process, node, nodes, time, pair, origin } = columns
   if (origin !== undefined) return origin(invocation)
   const seconds = (index: number) => ((time[index] as number) / 1e9).toFixed(3)
-  const place = !namesNode || node[invocation] === NO_NAME ? '' : ` on ${nodes[node[invocation] as number]}`
+  const place = !namesNode || node[invocation] === NO_NAME ? '' : `calling ${nodes[node[invocation] as number]} from `
   const completion = pair[invocation] as number
   const end = completion === NO_PAIR ? ', never answered' : ` to ${seconds(completion)} s`
-  return `process ${process[invocation]}${place} (${seconds(invocation)} s${end})`
+  return `process ${process[invocation]} (${place}${seconds(invocation)} s${end})`
 }
 
 /** A client's error is cut to this many characters, since it may be a whole page or a stack trace. */

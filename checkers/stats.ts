@@ -25,7 +25,7 @@ export const stats: Checker = {
     const doubts = [
       ...functionDoubts(functions, run),
       ...breachDoubts(history),
-      ...run.requestedFaults.flatMap((family) => faultDoubt(family, faults.get(family))),
+      ...run.requestedFaults.flatMap((family) => faultDoubt(family, faults.get(family), run)),
       ...(run.expectsFinalPhase ? finalPhaseDoubts(history) : []),
     ]
     const counted = {
@@ -109,10 +109,13 @@ function breachDoubts(history: History): readonly Doubt[] {
 /** If this many faults of a family were tried and none was confirmed, a longer run will not help. */
 const TRIES_ENOUGH = 3
 
-function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly Doubt[] {
+function faultDoubt(family: string, phases: PhaseCounts | undefined, run: RunFacts): readonly Doubt[] {
   if ((phases?.verified ?? 0) > 0) return []
-  const seen = Object.entries(phases ?? {}).map(([phase, count]) => `${count} ${phase}`)
-  const code = (phases?.planned ?? 0) >= TRIES_ENOUGH ? 'fault-unconfirmed' : 'fault-missing'
+  const seen = Object.entries(phases ?? {}).map(
+    ([phase, count]) => `${count} ${phase === 'impugned' ? 'not confirmed' : phase}`,
+  )
+  const ifPossible = (phases?.planned ?? 0) >= TRIES_ENOUGH ? 'fault-unconfirmed' : 'fault-missing'
+  const code = run.impossibleFaults?.includes(family) ? 'fault-impossible' : ifPossible
   return [because(code, `the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`)]
 }
 

@@ -9,9 +9,10 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { confirmationRows } from './confirmation-sentences.ts'
 import { ownSettings, vendorSettings } from './declared.ts'
+import { findingsIn, otherReasons } from './doubt-sentences.ts'
 import { faultTotals } from './fault-view.ts'
 import { count, counted } from './format.ts'
-import { anomaliesOf, reasonsOf, runFacts } from './run-sentences.ts'
+import { anomaliesOf, runFacts } from './run-sentences.ts'
 import { witnessLines } from './text/witness.ts'
 import { visibleLine } from './visible.ts'
 
@@ -123,7 +124,8 @@ function verdictLines(record: RunRecord): readonly string[] {
   return [
     ...shown,
     ...(rest > 0 ? [`and ${count(rest)} more, in record.json`] : []),
-    ...reasonsOf(record),
+    ...findingsIn(record).map(({ code, sentence }) => `${code}: ${sentence}`),
+    ...otherReasons(record),
     ...confirmationRows(record).map(([label, text]) => `${label}: ${text}`),
   ]
 }

@@ -35,10 +35,7 @@ export function subjectsOf(checkers: readonly string[]): readonly string[] {
     .map((name) => SUBJECTS.get(name) ?? name)
 }
 
-/** Replaces the checker's name at the start of a reason with plain words. The reasons of `stats` and `nemesis` need no such prefix. */
-export function withSubject(reason: string): string {
-  return reason
-    .replace(/^recovery: not live after the final heal/, 'the cluster did not recover after the faults ended')
-    .replace(/^(stats|nemesis): /, '')
-    .replace(/^[\w-]+(?=: )/, (name) => SUBJECTS.get(name) ?? name)
+/** Says what a checker's reason is about. The reasons of `stats` and `nemesis` need no such prefix. */
+export function withSubject(checker: string, reason: string): string {
+  return checker === 'stats' || checker === 'nemesis' ? reason : `${SUBJECTS.get(checker) ?? checker}: ${reason}`
 }

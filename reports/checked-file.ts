@@ -2,6 +2,8 @@
  * The result of checking a history that belongs to no run, whatever its format and its judge. The text, the JSON and the
  * page are all made from it.
  */
+
+import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
 import type { Totals } from '../harness/core/results/totals.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
@@ -59,6 +61,8 @@ export type CheckedFile = FileHead & {
   readonly totals?: Totals | undefined
   /** The sentences that explain the verdict. */
   readonly reasons: readonly string[]
+  /** Why the verdict is unknown, if it is. */
+  readonly doubts: readonly Doubt[] | undefined
   /** The anomalies found. If the verdict is not invalid, each is permitted, or violates only an isolation level that was not promised. */
   readonly findings: readonly Finding[]
   readonly notes: readonly string[]
@@ -74,7 +78,17 @@ export type CheckedFile = FileHead & {
   jsonWith(common: object): string
 }
 
-export function fileJson({ path, verdict, checked, counts, reasons, findings, notes, jsonWith }: CheckedFile): string {
+export function fileJson({
+  path,
+  verdict,
+  checked,
+  counts,
+  reasons,
+  doubts,
+  findings,
+  notes,
+  jsonWith,
+}: CheckedFile): string {
   const anomalies = findings.map(({ name, sentence, operations }) => ({ name, sentence, operations }))
-  return jsonWith({ summary: { file: path, verdict, checked, counts, reasons, anomalies, notes } })
+  return jsonWith({ summary: { file: path, verdict, checked, counts, reasons, doubts, anomalies, notes } })
 }

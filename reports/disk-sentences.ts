@@ -3,7 +3,7 @@
 import { promisedName } from '../harness/core/faults/conduct.ts'
 import type { DroppedFile, PowerLossOfNode } from '../harness/core/faults/disk-faults.ts'
 import { beyondRaft, losesData } from '../harness/core/faults/mishaps.ts'
-import { withPlainFaults } from '../harness/core/plain-words.ts'
+import { plainFault } from '../harness/core/plain-words.ts'
 import type { DownNode } from '../harness/core/results/disk-record.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { isShipped } from './declared.ts'
@@ -94,7 +94,7 @@ export function downSentence({ faults, ownFamilies }: RunRecord, { node, state }
       phases.applied !== undefined,
   )
   const lastOfKinds = [...new Map(hits.map((fault) => [fault.type, fault])).values()]
-  const texts = lastOfKinds.map(({ type, phases }) => `${withPlainFaults(type)} at ${seconds(phases.applied ?? 0, 1)}`)
+  const texts = lastOfKinds.map(({ type, phases }) => `${plainFault(type)} at ${seconds(phases.applied ?? 0, 1)}`)
   const before =
     texts.length === 0
       ? ''

@@ -4,6 +4,7 @@
  * (harness/core/faults/fault.ts).
  */
 import { injectionBeganNs } from '../harness/core/faults/applied-detail.ts'
+import { plainFault } from '../harness/core/plain-words.ts'
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { nodesText } from './fault-links.ts'
@@ -132,7 +133,8 @@ export function whyNoFaults({ scenario, steps }: RunRecord): string {
  * confirmed)'. Requested kinds always appear.
  */
 export function faultTotals(record: RunRecord): readonly string[] {
-  return faultsByKind(record).map(([kind, ofKind]) => {
+  return faultsByKind(record).map(([type, ofKind]) => {
+    const kind = plainFault(type)
     const inForce = ofKind.filter(({ state }) => state === 'in force').length
     if (inForce === ofKind.length) return `${kind} ${['never', 'once', 'twice'][inForce] ?? `${inForce} times`}`
     const others = (['not confirmed', 'not measured', 'skipped', 'not applied'] as const).flatMap((state) => {

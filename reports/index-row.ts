@@ -3,11 +3,13 @@
  * trusted, because a folder may be half written, come from another version, or not be a run at all.
  */
 
+import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
 import { chosenSettings } from './declared.ts'
+import { findingsIn } from './doubt-sentences.ts'
 
 export type IndexRow = {
   /** The two segments of the run's folder, relative to the index: 'NAME/TIME-SEED'. */
@@ -59,6 +61,7 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
   )
   const [worst] = (leading.length > 0 ? leading : anomalies).toSorted((a, b) => severityOf(a) - severityOf(b))
   const reasons = [
+    findingsIn({ results: [{ verdict, doubts: list(rest['doubts']).map(fields) as Doubt[] }] })[0]?.sentence,
     ...list(rest['reasons']),
     rest['stopped'],
     ...list(results).map((result) => fields(result)['reason']),

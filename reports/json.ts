@@ -8,6 +8,7 @@ const ORDER: readonly (keyof RunRecord)[] = [
   'format',
   'verdict',
   'reasons',
+  'doubts',
   'expectationMet',
   'replay',
   'startedAt',

@@ -9,14 +9,17 @@
  * \uXXXX.
  */
 
+import { doubting, doubtsOf, isFinding } from '../harness/core/doubts/doubt.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
 import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
 import { chosenSettings } from './declared.ts'
+import { findingLines, findingsIn, otherReasons, remediesFor } from './doubt-sentences.ts'
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
 import { hasFaults, isWorthShrinking } from './plan-steps.ts'
-import { expectationText, reasonsOf, shrinkCommand } from './run-sentences.ts'
+import { expectationText, shrinkCommand } from './run-sentences.ts'
+import { LOG_LINES } from './server-log.ts'
 import { totalsText } from './total-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
@@ -49,6 +52,7 @@ export function junitReport(record: RunRecord, planFile?: { readonly folder: str
   const seed = String(scenario.seed)
   const values = { totals, ...record.versions, seed, replay: record.replay, ...(liveness && { liveness }) }
   const properties = Object.entries(values)
+  const unchecked = (record.notChecked ?? []).map((text) => `Not checked: ${text}`)
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="ordeal" ${counts} ${time}>`,
@@ -57,7 +61,7 @@ export function junitReport(record: RunRecord, planFile?: { readonly folder: str
     ...properties.map(([name, text]) => `      <property name="${attribute(name)}" value="${attribute(text)}"/>`),
     '    </properties>',
     ...cases.map((testCase) => caseLines(testCase, `${scenario.system}.${runName(record).replaceAll('.', '_')}`)),
-    `    <system-out>Totals: ${content(totals)}</system-out>`,
+    `    <system-out>Totals: ${content([totals, ...unchecked].join('\n'))}</system-out>`,
     '  </testsuite>',
     '</testsuites>',
   ]
@@ -97,7 +101,9 @@ function timestamp({ startedAt }: RunRecord): string {
 }
 
 function casesOf(record: RunRecord): readonly Case[] {
-  const cases = record.results.map((result) => caseOf(result, record))
+  const hasFinding = (result: CheckResult): number =>
+    Number(result.doubts?.some(isFinding) === true && record.verdict === 'unknown')
+  const cases = record.results.toSorted((a, b) => hasFinding(b) - hasFinding(a)).map((result) => caseOf(result, record))
   const expected = expectationText(record)
   if (expected !== undefined && record.expectationMet === false) {
     const message = `expected ${expected}, but the verdict is ${record.verdict}`
@@ -114,7 +120,9 @@ function caseOf(result: CheckResult, record: RunRecord): Case {
   }
   if (verdict === 'valid') return { name, result: 'passed' }
   const [first] = result.anomalies
-  const message = verdict === 'invalid' && first !== undefined ? first.sentence : (reason ?? `verdict ${verdict}`)
+  const alone = { results: [result] }
+  const [finding] = findingsIn(alone)
+  const message = (verdict === 'invalid' ? first : finding)?.sentence ?? reason ?? `verdict ${verdict}`
   if (record.expectationMet === true) {
     return {
       name,
@@ -122,16 +130,23 @@ function caseOf(result: CheckResult, record: RunRecord): Case {
       text: `${verdict}, within what was expected (${expectationText(record)}): ${message}`,
     }
   }
-  const text = [...sentences(result), `Replay: ${record.replay}`].join('\n')
+  const text = [...sentences(result), ...remediesFor(record, doubtsOf(alone)), `Replay: ${record.replay}`].join('\n')
   if (verdict === 'unknown') return { name, result: 'error', type: 'unknown', message, text }
   return { name, result: 'failure', type: first?.name ?? 'invalid', message, text }
 }
 
-function sentences({ anomalies, reason }: CheckResult): readonly string[] {
+function sentences(result: CheckResult): readonly string[] {
+  const { anomalies, doubts } = result
+  const { reason } = doubts === undefined ? result : doubting(...doubts.filter((doubt) => !isFinding(doubt)))
   const shown = anomalies.slice(0, MOST_ANOMALIES).map(({ name, sentence }) => `${name}: ${sentence}`)
   const rest = anomalies.length - shown.length
   const more = rest > 0 ? [`and ${counted(rest, 'more anomaly', 'more anomalies')}, see record.json`] : []
-  return [...shown, ...more, ...(reason === undefined ? [] : [reason])]
+  return [
+    ...shown,
+    ...more,
+    ...findingLines({ results: [result] }, LOG_LINES.full),
+    ...(reason === undefined ? [] : [reason]),
+  ]
 }
 
 /**
@@ -142,7 +157,7 @@ function runCase(record: RunRecord): readonly Case[] {
   const verdicts = record.results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict]))
   if (record.results.length > 0 && record.verdict === mergeVerdicts(verdicts) && verdicts.length > 0) return []
   if (record.expectationMet === true || record.verdict === 'valid') return [{ name: 'run', result: 'passed' }]
-  const reasons = reasonsOf(record)
+  const reasons = otherReasons(record)
   const message = reasons[0] ?? `the run is ${record.verdict}`
   const text = [...reasons, `Replay: ${record.replay}`].join('\n')
   const result = record.verdict === 'invalid' ? 'failure' : 'error'

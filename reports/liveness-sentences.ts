@@ -3,6 +3,7 @@
  * which nodes had to be restarted. The row says nothing about safety.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
+import { findingsIn } from './doubt-sentences.ts'
 import { seconds } from './format.ts'
 
 export type LivenessRow = {
@@ -12,7 +13,9 @@ export type LivenessRow = {
 }
 
 /** Returns undefined if the system cannot report which node is stuck, or if the run had no faults and no stuck node. */
-export function livenessRow({ liveness, faults }: RunRecord): LivenessRow | undefined {
+export function livenessRow({ liveness, faults, results }: RunRecord): LivenessRow | undefined {
+  // Servers that answer a check of their health may still serve nobody, and then the finding says what happened.
+  if (findingsIn({ results }).length > 0 && liveness?.steps.length === 0) return undefined
   if (liveness === undefined) return undefined
   const { healedNs, steps, backNs } = liveness
   const since = (timeNs: number) => seconds(timeNs - healedNs, 1)

@@ -2,7 +2,6 @@
 
 import { expectedText } from '../harness/core/option-values.ts'
 import { isOwnCode } from '../harness/core/own-code.ts'
-import { inPlainWords } from '../harness/core/plain-words.ts'
 import { quoted } from '../harness/core/replay-command.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import {
@@ -17,7 +16,6 @@ import { subjectsOf } from './check-subjects.ts'
 import { count, counted, listed, seconds } from './format.ts'
 import { withoutClientsText } from './nodes-called.ts'
 import { plansText } from './plan-steps.ts'
-import { withoutLogTail } from './server-log.ts'
 
 /** Each verdict has a symbol, so that it never depends on colour alone. */
 export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = {
@@ -196,24 +194,6 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
     if (known !== undefined && anomaly.whiteBox !== true) known.anomaly = anomaly
   }
   return [...found.values()]
-}
-
-/**
- * Returns the reasons why the run is not plainly valid: those in the record, followed by those of checkers that could
- * not decide.
- */
-export function reasonsOf(record: RunRecord): readonly string[] {
-  return storedReasonsOf(record).map(withoutLogTail).map(inPlainWords)
-}
-
-/** Returns the reasons for the verdict exactly as stored in record.json, before they are reworded for reports. */
-export function storedReasonsOf(record: RunRecord): readonly string[] {
-  const undecided = record.results.flatMap(({ checker, verdict, reason }) =>
-    verdict === 'unknown' && reason !== undefined && !record.reasons.some((known) => known.includes(reason))
-      ? [`${checker}: ${reason}`]
-      : [],
-  )
-  return [...record.reasons, ...undecided]
 }
 
 /** Formats counts of outcomes, such as '5 927 ok, 34 failed, 39 of unknown outcome'. */

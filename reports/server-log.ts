@@ -2,12 +2,13 @@
 import { clipped } from './visible.ts'
 
 /** The lines that most likely say why a server stopped, with the best guess first. */
-const TELLING = [/\bpanic[:"]|\bfatal\b|corrupt/i, /\berror\b|exception/i]
+const TELLING = [/\bpanic[:"]|\bfatal\b|corrupt|\bSIG(ABRT|SEGV|BUS)\b/i, /\berror\b|exception/i]
 /** Go prints the stacks of all goroutines after a panic, so the last lines of such a log say nothing about the cause. */
 const GO_FRAME = /\.go:\d+ \+0x/
-/** This matches the message of the error NODE_DIED, which ends with the last lines of the node's log. */
-const DEATH = /(node \S+ ended with exit code \d+ while recovering)((?:\n {2}.*)+)/
 const LONGEST_LINE = 500
+
+/** A report quotes at most this many lines of a server's log. */
+export const LOG_LINES = { short: 3, full: 20 } as const
 
 export function tellingLine(lines: readonly string[]): string | undefined {
   const patterns = lines.some((line) => GO_FRAME.test(line)) ? TELLING : [...TELLING, /./]
@@ -17,10 +18,10 @@ export function tellingLine(lines: readonly string[]): string | undefined {
     ?.trim()
 }
 
-/** If the reason for a verdict quotes the log of a dead server, this keeps only the line that says why the server died. */
-export function withoutLogTail(reason: string): string {
-  return reason.replace(DEATH, (_, death: string, tail: string) => {
-    const line = tellingLine(tail.split('\n  '))
-    return line === undefined ? death : `${death}, and its log says: ${clipped(line, LONGEST_LINE)}`
-  })
+/** Returns the last lines of a log. If the line that says why the server stopped comes earlier, the excerpt begins there. */
+export function logExcerpt(lines: readonly string[], most: number): readonly string[] {
+  const telling = tellingLine(lines)
+  const at = lines.findLastIndex((line) => line.trim() === telling)
+  const from = Math.max(0, Math.min(at < 0 ? Infinity : at, lines.length - most))
+  return lines.slice(from, from + most).map((line) => clipped(line, LONGEST_LINE))
 }

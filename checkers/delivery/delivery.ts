@@ -122,7 +122,7 @@ function judge(history: History, topic: Topic, final: number): Judged {
       `no message of '${key}' was acknowledged, so nothing was tested${topic.sendError ? ` (${topic.sendError})` : ''}`,
     )
   else if (late.length > 0) {
-    const code = late.every(({ id }) => stored.has(id)) ? 'delivery-pending' : 'loss-undecided'
+    const code = late.every(({ id }) => stored.has(id)) ? 'delivery-pending' : 'no-final-read'
     doubt = because(code, `${share(late)} not received: ${idsOf(late)}`, whereabouts(topic, late, stored))
   }
   const counts = { acknowledged: due.length, lost: lost.length, notReceived: late.length, duplicated: repeated.length }

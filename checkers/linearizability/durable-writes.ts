@@ -57,7 +57,7 @@ export const durableWrites: Checker = {
       return undecided(
         NAME,
         because(
-          'loss-undecided',
+          'no-final-read',
           `a write is missing, but a node that did not recover may still have it (${lost[0].sentence})`,
         ),
       )

@@ -68,7 +68,7 @@ function checked(history: History, run: RunFacts): CheckResult {
   const totals = { noun: 'event', verb: 'confirmed', acknowledged: confirmed, lost: lost.size }
   const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, [...lost]) }
   const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
-  if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
+  if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('no-final-read', doubt)) }
   const isIdle = anomalies.length === 0 && (stats['due'] ?? 0) === 0
   return { ...common, ...concluded(anomalies, isIdle ? because('too-few-operations', nothingDue(run)) : undefined) }
 }

@@ -64,7 +64,7 @@ export const totalQueue: Checker = {
     const totals = { noun: 'message', verb: sent > 0 ? 'sent' : 'confirmed', ...counts }
     const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
     const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
-    if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('loss-undecided', doubt)) }
+    if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('no-final-read', doubt)) }
     const isIdle = anomalies.length === 0 && confirmed + sent === 0
     return {
       ...common,

@@ -1,4 +1,6 @@
 /** Sums up the results of a campaign, case by case in the order of the seeds. Each case costs O(1). */
+
+import { doubtsOf } from '../core/doubts/doubt.ts'
 import { type CampaignRecord, FAILING_MAX, type FailingSeed } from '../core/results/campaign-record.ts'
 import { anomaliesOf, type CaseResult } from '../core/results/case-result.ts'
 import type { OpCounts } from '../core/results/record.ts'
@@ -90,7 +92,12 @@ function failingSeed(seed: number, result: CaseResult): Omit<FailingSeed, 'workl
   const anomaly = anomaliesOf(result)[0]
   if (anomaly !== undefined) return { seed, verdict, anomaly }
   const unknown = results.find((row) => row.verdict === 'unknown')
-  return { seed, verdict, reason: `${unknown?.checker ?? 'checkers'}: ${unknown?.reason ?? 'nothing was judged'}` }
+  return {
+    seed,
+    verdict,
+    reason: `${unknown?.checker ?? 'checkers'}: ${unknown?.reason ?? 'nothing was judged'}`,
+    doubts: doubtsOf(result),
+  }
 }
 
 function addAll(sums: Map<string, number>, counts: { readonly [name: string]: number }): void {

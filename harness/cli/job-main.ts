@@ -26,6 +26,7 @@ const observer: Observer = {
   runsAtOnce: () => current.runsAtOnce,
   onBegun: (text) => send({ kind: 'begun', text }),
   onMessage: (text) => send({ kind: 'message', text }),
+  onViolation: () => send({ kind: 'violation' }),
   onStep: (text) => send({ kind: 'progress', text }),
   onProgress(text, isUrgent = false) {
     if (!isUrgent && performance.now() - current.shownAtMs < PROGRESS_MS) return

@@ -9,7 +9,6 @@ import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
-import { VIOLATION_SEEN } from '../run/drive/progress.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { removeDeadRuns } from '../runtime/start.ts'
 import { printMessage } from './terminal/output.ts'
@@ -22,6 +21,7 @@ export type JobOrder =
   | { readonly abort: true }
 export type JobNews =
   | Answer
+  | { readonly kind: 'violation' }
   | { readonly kind: 'begun' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 
 /** A child exits with this code if it could not remove its cluster. */
@@ -63,16 +63,21 @@ class Jobs<Task, Result> {
     }
   }
 
-  #follow(child: ChildProcess, { onBegun, onMessage, onProgress }: Observer): Promise<Result> {
+  #follow(child: ChildProcess, { onBegun, onMessage, onProgress, onViolation }: Observer): Promise<Result> {
     const { promise, resolve, reject } = Promise.withResolvers<Result>()
     let directory: string | undefined
+    let isViolated = false
     child.on('message', (news: JobNews) => {
       if ('result' in news) return resolve(news.result as Result)
       if ('error' in news) return reject(errorOf(news.error))
+      if (news.kind === 'violation') {
+        isViolated = true
+        return onViolation?.()
+      }
       const { kind, text, isUrgent } = news
       const [oldest] = this.#busy
       // The one status line follows the oldest task, since it would otherwise flicker. A violation is always passed on.
-      if (kind === 'progress' && (child === oldest || text.includes(VIOLATION_SEEN)))
+      if (kind === 'progress' && (child === oldest || isViolated))
         onProgress?.(() => `${text} · ${this.#busy.size} running`, isUrgent)
       if (kind === 'begun') {
         directory = text

@@ -6,6 +6,7 @@ import { takesOut } from '../contracts/takes-out.ts'
 import { RECOVERY_MS } from '../core/defaults.ts'
 import { InternalError } from '../core/errors.ts'
 import { dependsOnLeader, type Fault, type PlannedFault } from '../core/faults/fault.ts'
+import { plainFault } from '../core/plain-words.ts'
 import type { Liveness } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
 import { type CaughtUp, catchUp } from './catch-up.ts'
@@ -83,7 +84,7 @@ export class Nemesis {
 
   /** Describes the faults currently in force, such as 'kill n1,n2'. */
   inForce(): readonly string[] {
-    return this.#allInForce().map(({ planned, hit }) => `${planned.fault.type} ${hit.join(',')}`)
+    return this.#allInForce().map(({ planned, hit }) => `${plainFault(planned.fault.type)} ${hit.join(',')}`)
   }
 
   /**

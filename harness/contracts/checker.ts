@@ -36,6 +36,8 @@ export type RunFacts = {
   readonly model?: string
   /** The fault families that the run requested. Each must have been in force at least once. */
   readonly requestedFaults: readonly string[]
+  /** Those of the requested families that this cluster does not support. */
+  readonly impossibleFaults?: readonly string[] | undefined
   /** What each user-defined fault family did in the run, such as killing processes or setting clocks. */
   readonly ownFamilies?: OwnFamilies | undefined
   /** True if the run was meant to end with a phase of final reads, after all faults were healed. */

@@ -28,9 +28,8 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
   const { settings } = real ?? run
   const promises = real?.promises ?? (system && promisesUnder(system.promises, settings))
   const meanings = Object.entries(settings).flatMap(([name, value]) => {
-    // The summary of an option explains its values as 'on: ...; off: ...'.
-    const meaning = system?.options[name]?.summary?.split('; ').find((part) => part.startsWith(`${value}: `))
-    return meaning === undefined ? [] : [[`${name}=${value}`, meaning.slice(value.length + 2)]]
+    const meaning = system?.options[name]?.meanings?.[value]
+    return meaning === undefined ? [] : [[`${name}=${value}`, meaning]]
   })
   const calls = (f: string) => workload !== undefined && f in workload.schema
   // The settings of an old run lack those that later releases added.

@@ -9,6 +9,8 @@ import { unknownName } from '../core/nearest.ts'
 export type SettingOption = {
   /** A one-line description of the setting, for `ordeal list systems NAME`. */
   readonly summary: string
+  /** What each value means. A report quotes this when it blames the value for an anomaly. */
+  readonly meanings?: { readonly [value: string]: string }
   readonly values: readonly string[]
   readonly default: string
   /** The default for long runs, if the usual default would make their state grow without bound. */
@@ -74,4 +76,16 @@ export function setting(settings: Settings, name: string): string {
   const value = settings[name]
   if (value === undefined) throw new UsageError('UNKNOWN_SETTING', `the scenario lacks the setting '${name}'`)
   return value
+}
+
+/**
+ * Describes a setting in parts. Each is a remark, or a value with its meaning.
+ * @example
+ * explained(['off', 'the server never syncs']).summary // 'off: the server never syncs'
+ */
+export function explained(
+  ...parts: readonly (string | readonly [value: string, meaning: string])[]
+): Pick<SettingOption, 'summary' | 'meanings'> {
+  const meanings = Object.fromEntries(parts.filter((part) => typeof part !== 'string'))
+  return { summary: parts.map((part) => [part].flat().join(': ')).join('; '), meanings }
 }

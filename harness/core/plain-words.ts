@@ -1,7 +1,4 @@
-/**
- * Replaces internal jargon, such as "port" and "impugned", in explanations shown to users. Stored results keep the
- * jargon, because programs and earlier releases use it too.
- */
+/** Has the words that users see in place of internal names and notation. */
 
 /** User-facing words for each fault-injection interface. The code calls these "ports", which a user would mistake for TCP ports. */
 const ABILITIES: { readonly [port: string]: string } = {
@@ -31,23 +28,35 @@ export function abilityOf(port: string): string {
   return ABILITIES[port] ?? `'${port}' faults`
 }
 
+/** Rewords the jargon that releases up to 0.5.0 stored. */
 export function inPlainWords(reason: string): string {
   return reason
     .replace(/\bhave no port '([\w-]+)'/g, (_, port: string) => `do not support ${abilityOf(port)}`)
     .replace(/(?<=\d )impugned\b/g, 'not confirmed')
 }
 
-/** Spells out how the checkers write log entries, calls and early times, for a terminal, which has no picture to explain them. */
-export function withPlainNotation(sentence: string): string {
-  return sentence
-    .replace(/(?<=\b[Tt]he entry )\((\d+), (\d+)\)/g, 'at log index $2 (term $1)')
-    .replace(/\b(process \d+) on (\S+) \(([\d.]+ s) to ([\d.]+ s)\)/g, '$1 (calling $2 from $3 to $4)')
-    .replace(/\d+\.\d+ s(?= before the run began)/g, 'cluster start-up, $&')
+/** Spells out the notation (term, index), for a text that has no picture or legend to explain it. */
+export function spelledOut(sentence: string): string {
+  return sentence.replaceAll(
+    /([Tt]he entry )?\((\d+), (\d+)\)(?: (\S+=\w+|no-op|configuration))?/g,
+    (_, noun, term, index, what) =>
+      `${noun?.[0] === 'T' ? 'Log' : 'log'} entry ${index} of term ${term}${what ? ` (${what})` : ''}`,
+  )
 }
 
+/** Like `spelledOut`, for a text in which other pairs of numbers may occur. */
+export function withPlainNotation(text: string): string {
+  return text.replace(/\b[Tt]he entry \(\d+, \d+\)/g, spelledOut)
+}
+
+const FAULTS = new Map([
+  ['wall-jump', 'wall-clock jump'],
+  ['wall-drift', 'wall-clock drift'],
+  ['wall-strobe', 'wall-clock strobe'],
+  ['power', 'power loss'],
+])
+
 /** Says what a fault such as `wall-jump` or `power` does. */
-export function withPlainFaults(faults: string): string {
-  return faults
-    .replace(/\bwall-(jump|drift|strobe)\b/g, 'wall-clock $1')
-    .replace(/(?<![\w-])power(?![\w-])/g, 'power loss')
+export function plainFault(type: string): string {
+  return FAULTS.get(type) ?? type
 }

@@ -133,11 +133,6 @@ export function expectedToJudge(result: CheckResult): CheckResult {
   return result.verdict === 'not-applicable' ? { isSkipped: true, ...result } : result
 }
 
-/** Builds the result of a checker that cannot reach a verdict. It has a reason, but no anomalies and no statistics. */
-export function unknown(checker: string, reason: string): CheckResult {
-  return { checker, verdict: 'unknown', reason, anomalies: [], stats: {} }
-}
-
 /** Builds the result of a check that cannot reach a verdict. */
 export function undecided(checker: string, ...doubts: readonly Doubt[]): CheckResult {
   return { checker, verdict: 'unknown', ...doubting(...doubts), anomalies: [], stats: {} }

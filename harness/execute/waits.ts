@@ -95,8 +95,17 @@ export type RunProgress = Observer & {
 
 /** Shows a run's progress, and times its stages. A simulated run waits for nothing, and its record must not depend on the wall clock. */
 export function trackProgress({ runtime }: System, observer: Observer): RunProgress {
+  let wasViolated = false
+  const noted = (status: RunStatus): RunStatus => {
+    if (status.isViolated && !wasViolated) observer.onViolation?.()
+    wasViolated ||= status.isViolated === true
+    return status
+  }
   if (runtime === 'sim') {
-    const onStatus = (status: RunStatus) => observer.onProgress?.(() => statusText(status))
+    const onStatus = (status: RunStatus): void => {
+      noted(status)
+      observer.onProgress?.(() => statusText(status))
+    }
     return { ...observer, onStatus, onStage() {}, onWait() {}, timings: () => ({}), stop() {} }
   }
   const stopwatch = new Stopwatch(RUN_STAGES, () => performance.now())
@@ -109,7 +118,7 @@ export function trackProgress({ runtime }: System, observer: Observer): RunProgr
   return {
     ...waits.observer,
     onStage,
-    onStatus: (status) => waits.show(status),
+    onStatus: (status) => waits.show(noted(status)),
     onWait: (what) => waits.begin(what),
     timings: () => ({ timings: stopwatch.stop() }),
     stop: () => waits.stop(),

@@ -24,6 +24,7 @@ export function observedFacts(record: RunCircumstances | undefined): Partial<Run
     unfinished: record?.eventBridge?.unfinished,
     conditions: record?.conditions,
     hasClosingPhase: record?.closing && true,
+    impossibleFaults: record?.impossibleFaults,
   }
 }
 

@@ -29,10 +29,9 @@ export async function requireMishapsPossible(
   { mishaps, steps }: { readonly mishaps: readonly MishapStep[]; readonly steps: readonly StepRecord[] },
 ): Promise<void> {
   for (const step of new Map(mishaps.map((each) => [JSON.stringify({ ...each, fault: 0 }), each])).values()) {
-    const { text = '', place } = steps.find(({ fault }) => fault === step.fault) ?? {}
-    const words = text.replace(/ with .*/s, '').split(/[\s,]+/)
+    const { text = '', place, named = [] } = steps.find(({ fault }) => fault === step.fault) ?? {}
     const reasons = await Promise.all(nodes.map((node) => ports.obstacle?.(step, node)))
-    const isCertain = (node: string) => words.includes(node) || words.includes('all') || reasons.every(Boolean)
+    const isCertain = (node: string) => named.includes(node) || reasons.every(Boolean)
     for (const [i, node] of nodes.entries()) {
       const { why, hint } = reasons[i] ?? {}
       if (why !== undefined && step.nodes.includes(node) && isCertain(node))

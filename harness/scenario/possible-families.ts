@@ -10,7 +10,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
-import { inPlainWords } from '../core/plain-words.ts'
+import { abilityOf } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { type EngineRefusals, tryClocks, tryEngine } from '../runtime/docker/engine-support.ts'
@@ -77,7 +77,7 @@ export function possibleFamilies(
   known?: readonly FaultFamily[],
 ): PossibleFamilies {
   const requested = [...new Set(scenario.nemeses.map(({ family }) => faultFamily(family, known)))]
-  const examined = requested.map((family) => ({ family, lacks: storedReasons(family, system, scenario) }))
+  const examined = requested.map((family) => ({ family, lacks: whyNotInjected(family, system, scenario) }))
   return {
     families: examined.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
     leftOut: examined.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
@@ -92,16 +92,12 @@ export function requirePossible(
 ): PossibleFamilies {
   const { families, leftOut } = possibleFamilies(scenario, system, known)
   if (families.length > 0 || leftOut.length === 0 || scenario.plans !== undefined) return { families, leftOut }
-  const others = known.filter((family) => storedReasons(family, system, scenario).length === 0).slice(0, 3)
+  const others = known.filter((family) => whyNotInjected(family, system, scenario).length === 0).slice(0, 3)
   const example = others.map(({ type }) => type).join() || 'none'
-  throw new UsageError(
-    'IMPOSSIBLE_FAULT',
-    `no requested fault is possible here (${inPlainWords(leftOut.join('; '))})`,
-    {
-      hint: `Try --nemesis ${example}. docs/generated/clusters.md says which faults work on which kind of cluster.`,
-      facts: { leftOut },
-    },
-  )
+  throw new UsageError('IMPOSSIBLE_FAULT', `no requested fault is possible here (${leftOut.join('; ')})`, {
+    hint: `Try --nemesis ${example}. docs/generated/clusters.md says which faults work on which kind of cluster.`,
+    facts: { leftOut },
+  })
 }
 
 /** Returns the faults of a stored schedule whose families are possible, and numbers them anew. */
@@ -110,21 +106,16 @@ export function possiblePart(schedule: Schedule, families: readonly FaultFamily[
   return possible.map((planned, id) => ({ ...planned, id }))
 }
 
-/** Returns the reasons why the fault family cannot be injected into this cluster, or an empty list if it can. */
-export function whyNotInjected(family: FaultFamily, system: System, cluster: Cluster): readonly string[] {
-  return storedReasons(family, system, cluster).map(inPlainWords)
-}
-
 export type Cluster = Pick<Scenario, 'settings' | 'attached'> & { readonly refusals?: Refusals | undefined }
 
-/** Returns why a fault family cannot be injected, as the text that record.json stores rather than the text that users see. */
-function storedReasons(
+/** Returns the reasons why the fault family cannot be injected into this cluster, or an empty list if it can. */
+export function whyNotInjected(
   family: FaultFamily,
   system: System,
   { settings, attached, refusals }: Cluster,
 ): readonly string[] {
   const refused = attached === undefined ? [] : refusedIfAttached(family, system, wasRunning(attached))
-  return refused.length > 0 ? refused : storedLacks(family, system, settings, refusals)
+  return refused.length > 0 ? refused : lacking(family, system, settings, refusals)
 }
 
 /** Returns the reasons why the family may not run on the user's compose project or running cluster. */
@@ -135,7 +126,7 @@ function refusedIfAttached(family: FaultFamily, system: System, isRunning: boole
   if (family.needs.includes('disk')) return ['ordeal holds the data only of containers that it starts']
   return family.needs
     .filter((port) => CONTAINER_PORTS.includes(port) && portFacts(port).attached !== true)
-    .map((port) => `attached containers have no port '${port}'`)
+    .map((port) => `attached containers do not support ${abilityOf(port)}`)
 }
 
 export function isAdministration({ needs }: FaultFamily): boolean {
@@ -156,22 +147,15 @@ export function lacking(
   settings: Scenario['settings'],
   refusals: Refusals = {},
 ): readonly string[] {
-  return storedLacks(family, system, settings, refusals).map(inPlainWords)
-}
-
-function storedLacks(
-  family: FaultFamily,
-  system: System,
-  settings: Scenario['settings'],
-  refusals: Refusals = {},
-): readonly string[] {
   // `portFacts` throws if the family needs an injection mechanism that ordeal does not know. That is a bug, which must
   // not be reported as a feature that this runtime lacks.
   for (const port of family.needs) portFacts(port)
   const unsimulated = system.runtime === 'sim' ? whyNeverSimulated(family) : undefined
   if (unsimulated !== undefined) return [unsimulated]
   if (isLocal(system))
-    return family.needs.filter((port) => port !== 'process').map((port) => `local processes have no port '${port}'`)
+    return family.needs
+      .filter((port) => port !== 'process')
+      .map((port) => `local processes do not support ${abilityOf(port)}`)
   const ports = portsOf(system, settings)
   if (system.runtime === 'containers' && system.ports !== undefined) {
     // Refuse pauses for servers outside containers: the user's commands can only kill and start them.
@@ -179,12 +163,12 @@ function storedLacks(
     const missing = family.needs.find((port) => !system.ports?.includes(port))
     return missing === undefined
       ? []
-      : [`servers outside containers have no port '${missing}'${PROCESS_HINT[missing] ?? ''}`]
+      : [`servers outside containers do not support ${abilityOf(missing)}${PROCESS_HINT[missing] ?? ''}`]
   }
   return family.needs.flatMap((port) => {
     if (isClockOf(system, port)) return refusals.clocks ?? []
     if (port === 'disk' && system.runtime === 'containers') return refusals.disk ?? []
-    if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
+    if (!ports.includes(port)) return `${where(system, settings)} do not support ${abilityOf(port)}`
     if (system.runtime !== 'containers') return []
     if (port === 'cpu') return refusals.cpu ?? []
     return (isBadLinks(port) && refusals[port === 'rate' ? 'rate' : 'quality']) || []

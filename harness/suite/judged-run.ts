@@ -5,12 +5,11 @@
 
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
+import { whyUnknown } from '../../reports/doubt-sentences.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
 import { capitalized } from '../../reports/format.ts'
 import type { ReportedForm } from '../../reports/guarantee-cases.ts'
 import { LONGEST_ROW } from '../../reports/labelled-rows.ts'
-import { storedReasonsOf } from '../../reports/run-sentences.ts'
-import { withoutLogTail } from '../../reports/server-log.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
@@ -150,8 +149,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   const ofRun = diagnosisOf(record, history)
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun
   const repeat = record.replay
-  if (diagnosis === undefined)
-    return { kind: record.verdict, cause: storedReasonsOf(record).map(withoutLogTail).join('; '), witness: '', repeat }
+  if (diagnosis === undefined) return { kind: record.verdict, cause: whyUnknown(record), witness: '', repeat }
   const { headline, what, lead } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
   const isReported = lead.anomaly === ofRun?.lead.anomaly && !lead.anomaly.wasHidden

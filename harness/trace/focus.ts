@@ -43,7 +43,8 @@ export function findingText({ checker, sentence }: FocusFinding): string {
 
 /** Formats a time as the monitors do, to the microsecond. */
 export function timeText(timeNs: number): string {
-  return `${(Math.abs(timeNs) / 1e9).toFixed(6)} s${timeNs < 0 ? ' before the run began' : ''}`
+  const time = `${(Math.abs(timeNs) / 1e9).toFixed(6)} s`
+  return timeNs < 0 ? `cluster start-up, ${time} before the run began` : time
 }
 
 export type InsideFocus = {

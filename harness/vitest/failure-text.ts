@@ -1,8 +1,10 @@
 /** Builds the message of a failed test: what broke and why, the witness, and the command that repeats the run. */
 
 import { diagnosisOf, diagnosisRows } from '../../reports/diagnosis/diagnosis.ts'
+import { findingLines, leadFinding, otherReasons, remediesFor } from '../../reports/doubt-sentences.ts'
 import { capitalized } from '../../reports/format.ts'
-import { againCommand, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+import { againCommand, expectationText, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+import { LOG_LINES } from '../../reports/server-log.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { totalsText } from '../../reports/total-sentences.ts'
 import { visibleLine } from '../../reports/visible.ts'
@@ -16,11 +18,15 @@ const REASONS_MAX = 8
 export function scenarioText(record: RunRecord, history: History, folder: string): string {
   const expected = expectationText(record)
   const wanted = expected === undefined ? '' : `, but expected ${expected}`
+  const finding = leadFinding(record)
+  const facts = runFacts(record).join(' · ')
   return [
-    visibleLine(`${headline(record)}${wanted}  ${runFacts(record).join(' · ')}`),
+    visibleLine(`${headline(record)}${wanted}  ${finding?.sentence ?? facts}`),
+    ...(finding === undefined ? [] : [visibleLine(facts)]),
     `Totals: ${totalsText(totalsOf(record))}`,
     ...whatBroke(record, history),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
+    ...(record.notChecked ?? []).map((text) => visibleLine(`not checked: ${text}`)),
     visibleLine(`report  ${folder}/report.html`),
     visibleLine(`replay  ${npxCommand(record.replay, folder)}`),
   ].join('\n')
@@ -49,14 +55,18 @@ function headline({ verdict }: RunRecord): string {
  */
 function whatBroke(record: RunRecord, history: History): readonly string[] {
   const diagnosis = diagnosisOf(record, history)
-  if (diagnosis === undefined)
-    return reasonsOf(record)
+  const findings = findingLines(record, LOG_LINES.full, leadFinding(record)).map(visibleLine)
+  if (diagnosis === undefined) {
+    const reasons = otherReasons(record)
       .slice(0, REASONS_MAX)
       .map((reason) => visibleLine(`- ${reason}`))
+    return [...findings, ...reasons, ...remediesFor(record).map((remedy) => `hint: ${remedy}`)]
+  }
   const { checkers, anomaly } = diagnosis.lead
   return [
     visibleLine(`Broken: ${checkers.join(' and ')}, by a ${anomaly.name}`),
     ...diagnosisRows(diagnosis).map(({ label, text }) => visibleLine(`${capitalized(label)}: ${text}`)),
     ...witnessLines(record, history, anomaly).map(visibleLine),
+    ...findings,
   ]
 }

@@ -4,6 +4,7 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
+import { spelledOut } from '../../harness/core/plain-words.ts'
 import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import { headlineResults, leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -25,13 +26,7 @@ import { downSentences, endOf, faultSentences, hasDropped, withDataLoss } from '
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { patternGuess } from './event-patterns.ts'
-import {
-  consumerSentences,
-  crashSentences,
-  insideSentences,
-  monitorSentences,
-  spelledOut,
-} from './evidence-sentences.ts'
+import { consumerSentences, crashSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
 import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
 import { generalStep, safeSettingsStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'

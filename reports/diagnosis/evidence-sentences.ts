@@ -2,6 +2,7 @@
 
 import { isOfRaftMonitor } from '../../checkers/meanings.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import { spelledOut } from '../../harness/core/plain-words.ts'
 import type { PromiseRow } from '../../harness/core/results/declared.ts'
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -59,14 +60,6 @@ export function crashSentences({ results }: RunRecord, lead: Anomaly): readonly 
 export function monitorSentences({ results }: RunRecord): readonly string[] {
   const first = results.flatMap(({ anomalies }) => anomalies).find(isOfRaftMonitor)
   return first === undefined ? [] : [`A check inside the nodes also found: ${spelledOut(first.sentence)}.`]
-}
-
-/** Spells out the notation (term, index), because the report's first screen has no legend for it. */
-export function spelledOut(sentence: string): string {
-  return sentence.replaceAll(
-    /(?:the entry )?\((\d+), (\d+)\)(?: (\S+=\w+|no-op|configuration))?/g,
-    (_, term, index, what) => `log entry ${index} of term ${term}${what ? ` (${what})` : ''}`,
-  )
 }
 
 function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: EntryCopies, entry: string): string {

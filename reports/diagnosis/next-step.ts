@@ -8,12 +8,11 @@ import { listed } from '../format.ts'
 import { isWorthShrinking } from '../plan-steps.ts'
 import { patternGuess } from './event-patterns.ts'
 
-/** Returns the change that makes the blamed settings safe, if they have safe values. A value such as 'no queue.x-expires' means a removal. */
+/** Returns the change that makes the blamed settings safe, if they have safe values. */
 export function safeSettingsStep(blamed: readonly PromiseRow[]): string | undefined {
-  const all = [...new Set(blamed.flatMap(({ instead }) => instead ?? []))]
-  if (all.length === 0) return undefined
-  const set = listed(all.filter((each) => !each.startsWith('no ')))
-  const removed = listed(all.flatMap((each) => (each.startsWith('no ') ? each.slice('no '.length) : [])))
+  const set = listed([...new Set(blamed.flatMap(({ instead, removes }) => (removes ? [] : (instead ?? []))))])
+  const removed = listed([...new Set(blamed.flatMap(({ removes }) => removes ?? []))])
+  if (set === '' && removed === '') return undefined
   const change = set === '' ? `Remove ${removed}` : `Set ${set}${removed && `, remove ${removed}`}`
   return `${change}, and run the test again.`
 }

@@ -6,7 +6,6 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
-import { inPlainWords, withPlainFaults } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
@@ -14,6 +13,7 @@ import { clientRows } from '../client-rows.ts'
 import { chosenSettings } from '../declared.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { syncCaveats } from '../disk-sentences.ts'
+import { leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
 import { type FaultView, faultsText } from '../fault-view.ts'
@@ -27,7 +27,6 @@ import {
   effortText,
   expectationText,
   guaranteesOf,
-  reasonsOf,
   runFacts,
   shrinkCommand,
   skippedChecks,
@@ -35,7 +34,7 @@ import {
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
-import { clipped } from '../visible.ts'
+import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import {
   bulletList,
   card,
@@ -50,6 +49,7 @@ import {
 } from './blocks.ts'
 import { cause, causePicture } from './cause.ts'
 import { confirmationList } from './confirmation.ts'
+import { findingBlocks } from './doubts.ts'
 import { backlogFigure } from './effects.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
@@ -87,7 +87,9 @@ export function banner(
   { folder, hasPlanFile, command }: Location,
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
-  const headline = diagnosis?.headline ?? HEADLINE[record.verdict]
+  const finding = leadFinding(record)
+  const headline =
+    diagnosis?.headline ?? (finding ? clipped(finding.sentence, LONGEST_SENTENCE) : HEADLINE[record.verdict])
   const settings = chosenSettings(record.scenario, record.declared).map((setting) => [
     ' ',
     tag('setting', clipped(setting, 60)),
@@ -107,10 +109,16 @@ export function banner(
   const first = verdictCard(record.verdict, headline, subtitle, [
     totalFigures(totalsOf(record)),
     diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, diagnosis),
-    diagnosis === undefined && [skipped(record), reasons(record), warnings(record), outageSentences(record)],
+    diagnosis === undefined && [
+      findingBlocks(record),
+      skipped(record),
+      reasons(record),
+      warnings(record),
+      outageSentences(record),
+    ],
     safetySummary(record),
     isAboutRisks ? [risks(record, typed), picture] : [picture, risks(record, typed, diagnosis?.next)],
-    [expectation(record), diagnosis && warnings(record), clientPrograms(record)],
+    [expectation(record), diagnosis && [findingBlocks(record), warnings(record)], clientPrograms(record)],
   ])
   const second = ownLines(
     diagnosis !== undefined && [skipped(record), reasons(record)],
@@ -150,11 +158,13 @@ function planFile(record: RunRecord, command: string): Content {
 
 function meaning(record: RunRecord): string {
   if (record.verdict === 'invalid') return 'The system broke a guarantee.'
+  if (leadFinding(record))
+    return 'The verdict is unknown: this run shows no violation, but it cannot pass with this finding.'
   if (record.verdict === 'unknown' && isPlanInDoubt(record))
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'
   const judged = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable').length
-  const faults = withPlainFaults(faultsText(record, MOST_KINDS))
+  const faults = faultsText(record, MOST_KINDS)
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`
   const effort = effortText(record)
   const tried = effort === undefined ? [] : [`How hard it tried: ${effort}.`]
@@ -196,7 +206,11 @@ function expectation(record: RunRecord): Content {
 }
 
 function skipped(record: RunRecord): Content {
-  return skippedChecks(record).map((text) => html`<p class="lead"><b>Not judged:</b> ${clipped(text, 600)}.</p>`)
+  const rows = [...skippedChecks(record).map((text) => ({ label: 'not judged', text })), ...notCheckedRows(record)]
+  return rows.map(
+    ({ label, text }) =>
+      html`<p class="lead"><b>${capitalized(label)}:</b> ${clipped(text, 600)}${!text.endsWith('.') && '.'}</p>`,
+  )
 }
 
 function warnings(record: RunRecord): Content {
@@ -206,13 +220,11 @@ function warnings(record: RunRecord): Content {
 
 function reasons(record: RunRecord): Content {
   const more =
-    record.verdict === 'unknown'
-      ? [...record.leftOut.map((what) => `Left out: ${inPlainWords(what)}`), ...hints(record)]
-      : []
-  const all = [...reasonsOf(record), ...more]
+    record.verdict === 'unknown' ? [...record.leftOut.map((what) => `Left out: ${what}`), ...hints(record)] : []
+  const all = [...otherReasons(record), ...more]
   if (all.length === 0) return undefined
   const rest = all.length - MOST_REASONS
-  const title = record.verdict === 'unknown' ? 'Why there is no verdict' : 'Notes'
+  const title = record.verdict === 'unknown' && leadFinding(record) === undefined ? 'Why there is no verdict' : 'Notes'
   const items = all.slice(0, MOST_REASONS).map((reason) => clipped(reason, LONGEST_ROW))
   if (rest > 0) items.push(`And ${count(rest)} more in record.json.`)
   return html`<h2 class="lead">${title}</h2>${bulletList(items, 'reasons')}`

@@ -4,7 +4,6 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
-import { inPlainWords } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { nodesCalled } from '../nodes-called.ts'
 import { clipped } from '../visible.ts'
@@ -23,7 +22,7 @@ const MOST_NODES = 50
 
 export function leftOut({ leftOut: notes }: RunRecord): Content {
   if (notes.length === 0) return undefined
-  const items = notes.slice(0, 100).map((text) => clipped(inPlainWords(text), 600))
+  const items = notes.slice(0, 100).map((text) => clipped(text, 600))
   return card('left-out', 'Left out', bulletList(items, 'reasons'))
 }
 

@@ -5,7 +5,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
-import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
+import { withPlainNotation } from '../../harness/core/plain-words.ts'
 import { idleCutWarnings } from '../../harness/core/results/idle-cuts.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
@@ -16,6 +16,7 @@ import { pointsSummary, worstPointRow } from '../crash-points.ts'
 import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
+import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { errorExample, errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
@@ -39,7 +40,6 @@ import {
   leaderChangesText,
   outcomeOf,
   outcomeText,
-  reasonsOf,
   runFacts,
   shrinkCommand,
   skippedChecks,
@@ -47,6 +47,7 @@ import {
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
 import { safetyRows } from '../safety-sentences.ts'
+import { LOG_LINES } from '../server-log.ts'
 import { stageTimes, totalTime } from '../timings.ts'
 import { totalsText } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
@@ -120,7 +121,13 @@ function riskRows(record: RunRecord, remedy: string | undefined, paint: Paint): 
 }
 
 function shortLines(all: readonly Row[], room: number, paint: Paint): readonly string[] {
-  const plain = all.map((each) => ({ ...each, text: withPlainNotation(each.text) }))
+  const plain = all.map((each) => {
+    const text = withPlainNotation(each.text)
+    // A label that is too wide for its column begins the text instead.
+    return each.label.length < LABEL_WIDTH
+      ? { ...each, text }
+      : { ...each, label: 'note', text: `${each.label}: ${text}` }
+  })
   return fitRows(plain, WIDTH - LABEL_WIDTH - 2, room).flatMap(({ label, lines }) =>
     lines.map((text, i) => row(i === 0 ? label : '', text, paint)),
   )
@@ -134,6 +141,7 @@ function verboseLines(
 ): readonly string[] {
   return [
     ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
+    ...shortLines(findingRows(record, LOG_LINES.full, leadFinding(record)), 0, paint),
     ...reasonLines(record, paint),
     ...confirmationRows(record).flatMap(([label, text]) => rows(label, text, paint)),
     ...(diagnosis === undefined ? figureLines(record, paint) : []),
@@ -144,6 +152,7 @@ function verboseLines(
     ),
     ...[excusedExits(record)].filter(Boolean).flatMap((text) => rows('excused', text, paint)),
     ...diskRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
+    ...shortLines(notCheckedRows(record), 0, paint),
     ...livenessLines(record, paint),
     ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),
     ...wallTimeLines(record, paint),
@@ -242,9 +251,10 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
     expected === undefined || record.expectationMet === undefined ? word : `${word}, ${met}`,
   )
   const totals = rows('totals', totalsText(totalsOf(record)), paint)
-  if (diagnosis === undefined) return [`${verdict}  ${facts}`, ...totals]
+  const happened = diagnosis?.headline ?? leadFinding(record)?.sentence
+  if (happened === undefined) return [`${verdict}  ${facts}`, ...totals]
   const below = wrapped(facts, WIDTH - 2).map((part) => `  ${part}`)
-  return [`${verdict}  ${paint('bold', line(diagnosis.headline, LONGEST_SENTENCE))}`, ...below, ...totals]
+  return [`${verdict}  ${paint('bold', line(happened, LONGEST_SENTENCE))}`, ...below, ...totals]
 }
 
 function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, paint: Paint): readonly string[] {
@@ -260,9 +270,10 @@ function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, 
 }
 
 function reasonLines(record: RunRecord, paint: Paint): string[] {
-  const reasons = reasonsOf(record)
+  const reasons = otherReasons(record)
   if (reasons.length === 0) return []
-  const heading = record.verdict === 'unknown' ? 'Why there is no verdict:' : 'Notes:'
+  const heading =
+    record.verdict === 'unknown' && leadFinding(record) === undefined ? 'Why there is no verdict:' : 'Notes:'
   const shown = reasons.slice(0, MOST_REASONS)
   const rest = reasons.length - shown.length
   return [
@@ -286,7 +297,7 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
     ...(effort === undefined ? [] : [row('coverage', effort, paint)]),
     ...errorLines(record, paint),
     ...(changes === undefined ? [] : rows('leader', changes, paint)),
-    ...(record.leftOut.length === 0 ? [] : rows('left out', inPlainWords(record.leftOut.join('; ')), paint)),
+    ...(record.leftOut.length === 0 ? [] : rows('left out', record.leftOut.join('; '), paint)),
   ]
 }
 

@@ -4,15 +4,14 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
-import { inPlainWords, withPlainFaults } from '../../harness/core/plain-words.ts'
 import { brokenIn } from '../../harness/core/results/expectation.ts'
 import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { isCovered } from '../../harness/core/results/suite-result.ts'
-import { withSubject } from '../check-subjects.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { type Diagnosis, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
+import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
@@ -31,10 +30,10 @@ import {
   effortText,
   leaderChangesText,
   outcomeText,
-  reasonsOf,
   skippedChecks,
   stoppedLines,
 } from '../run-sentences.ts'
+import { LOG_LINES } from '../server-log.ts'
 import { hints } from './hints.ts'
 import { witnessLabel } from './witness.ts'
 
@@ -48,17 +47,20 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
   const { twin: rechecks = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
-  const reasons = withoutConsequences(reasonsOf(record)).map(withSubject).join('; ')
-  const isUnknown = record.verdict === 'unknown'
+  const reasons = otherReasons(record, true).join('; ')
+  const finding = leadFinding(record)
+  const isUnexplained = record.verdict === 'unknown' && finding === undefined
   const rows: readonly Row[] = [
     ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
-    { label: isUnknown ? 'why' : 'note', text: reasons },
+    ...findingRows(record, LOG_LINES.short, finding),
+    { label: isUnexplained ? 'why' : 'note', text: reasons },
     ...effectRows(record),
     ...eventBridgeRows(record),
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
     ...outageRows(record, diagnosis?.lead.anomaly.name).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     ...skippedChecks(record, false).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
+    ...notCheckedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
     { label: 'excused', text: excusedExits(record), isOptional: diagnosis !== undefined },
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
@@ -66,12 +68,6 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
   ]
   return rows.filter(({ text }) => text !== '')
-}
-
-/** If the cluster did not recover, this drops the reasons which only say that operations stopped succeeding. */
-function withoutConsequences(reasons: readonly string[]): readonly string[] {
-  if (!reasons.some((reason) => reason.startsWith('recovery: '))) return reasons
-  return reasons.filter((reason) => !/^(stats|nemesis): no operation [^;]*$/.test(reason))
 }
 
 function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): readonly Row[] {
@@ -108,7 +104,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     durationNs,
     leftOut,
   } = record
-  const faults = withPlainFaults(faultsText(record, MOST_KINDS))
+  const faults = faultsText(record, MOST_KINDS)
   const leadership = leadershipRows(record)
   return [
     { label: 'checked', text: checkedText(record) },
@@ -126,6 +122,6 @@ function figureRows(record: RunRecord): readonly Row[] {
       text: leadership.length > 0 ? '' : (leaderChangesText(record) ?? ''),
       isOptional: true,
     },
-    { label: 'left out', text: inPlainWords(leftOut.join('; ')) },
+    { label: 'left out', text: leftOut.join('; ') },
   ]
 }

@@ -28,6 +28,7 @@ import { parametersSection, shippedPlansSection } from './plan-sections.ts'
 import { rightsPage } from './rights-page.ts'
 import { shapeText } from './shape-text.ts'
 import { settingsTable, systemsPage } from './systems-page.ts'
+import { unknownPage } from './unknown-page.ts'
 
 const NOTE = '<!-- Printed from the registries by `npm run docs`; changes here are overwritten. -->\n\n'
 
@@ -44,6 +45,7 @@ export function referencePages(): ReadonlyMap<string, string> {
     'options.md': optionsPage(),
     'rights.md': rightsPage(SYSTEMS),
     'systems.md': systemsPage(SYSTEMS),
+    'unknown.md': unknownPage(),
     'workloads.md': workloadsPage(),
   })
   return new Map(pages.map(([name, text]) => [name, `${NOTE}${text.trimEnd()}\n`]))

@@ -1,6 +1,6 @@
 /** Consul as a store of registers and lists and as a lock service, in containers. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
-import { setting } from '../../harness/contracts/options.ts'
+import { explained, setting } from '../../harness/contracts/options.ts'
 import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { openClient } from './client.ts'
 import { CLIENT_PORT, container } from './container.ts'
@@ -17,9 +17,11 @@ export const consul: ContainerSystem = {
   functions: ['read', 'write', 'cas', 'read-list', 'append', 'leads', 'act', 'commit'],
   options: {
     reads: {
-      summary:
-        'consistent: the leader asks a quorum before it answers; default: the leader answers without asking a quorum; ' +
-        'stale: any server answers from its own copy',
+      ...explained(
+        ['consistent', 'the leader asks a quorum before it answers'],
+        ['default', 'the leader answers without asking a quorum'],
+        ['stale', 'any server answers from its own copy'],
+      ),
       values: ['consistent', 'default', 'stale'],
       default: 'consistent',
     },

@@ -1,4 +1,6 @@
 /** Turns a leader election algorithm into a simulated system. */
+
+import { explained } from '../../harness/contracts/options.ts'
 import type { SimSystem } from '../../harness/contracts/sim-system.ts'
 import type { OutcomeRow, PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { SIM_QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
@@ -29,7 +31,10 @@ export function electionSystem(algorithm: Algorithm): SimSystem {
     functions: ['leads', 'act', ...(facts.guardsCommits ? ['commit'] : [])],
     options: {
       bug: {
-        summary: ['a deliberate defect', ...bugs.map((bug) => `${bug}: ${defects[bug]?.mistake}`)].join('; '),
+        ...explained(
+          'a deliberate defect',
+          ...Object.entries(defects).map(([bug, { mistake }]) => [bug, mistake] as const),
+        ),
         values: ['none', ...bugs],
         default: 'none',
       },

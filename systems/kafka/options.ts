@@ -1,50 +1,64 @@
 /** Defines the Kafka settings that `--set name=value` accepts. */
-import type { OptionTable } from '../../harness/contracts/options.ts'
+import { explained, type OptionTable } from '../../harness/contracts/options.ts'
 
 export const options = {
   acks: {
-    summary:
-      'all: a send waits for all replicas in sync (acks=-1); 1: a send waits for the leader alone; 0: a send ' +
-      'does not wait, so the verdict is unknown unless something is found',
+    ...explained(
+      ['all', 'a send waits for all replicas in sync (acks=-1)'],
+      ['1', 'a send waits for the leader alone'],
+      ['0', 'a send does not wait, so the verdict is unknown unless something is found'],
+    ),
     values: ['all', '1', '0'],
     default: 'all',
   },
   replication: {
-    summary: 'replicas of each log (default.replication.factor); up-to-3: three, or as many as there are nodes',
+    ...explained('replicas of each log (default.replication.factor)', [
+      'up-to-3',
+      'three, or as many as there are nodes',
+    ]),
     values: ['up-to-3', '1', '2', '3', '5'],
     default: 'up-to-3',
   },
   'min-insync-replicas': {
-    summary: 'replicas that must be in sync for a send with acks=all (min.insync.replicas); majority: of the replicas',
+    ...explained('replicas that must be in sync for a send with acks=all (min.insync.replicas)', [
+      'majority',
+      'of the replicas',
+    ]),
     values: ['majority', '1', '2', '3'],
     default: 'majority',
   },
   'unclean-election': {
-    summary: 'on: a replica that was not in sync may lead (unclean.leader.election.enable)',
+    ...explained(['on', 'a replica that was not in sync may lead (unclean.leader.election.enable)']),
     values: ['off', 'on'],
     default: 'off',
   },
   flush: {
-    summary:
-      "never: the kernel decides when records reach the disk, which is Kafka's default; each-second: a log is synced after " +
-      '1 s (log.flush.interval.ms); each-record: at every append (log.flush.interval.messages)',
+    ...explained(
+      ['never', "the kernel decides when records reach the disk, which is Kafka's default"],
+      ['each-second', 'a log is synced after 1 s (log.flush.interval.ms)'],
+      ['each-record', 'at every append (log.flush.interval.messages)'],
+    ),
     values: ['never', 'each-second', 'each-record'],
     default: 'never',
   },
   'eligible-leaders': {
-    summary:
-      'whether a replica that is no longer in sync but has every committed record may lead (KIP-966); default: as in a new cluster of the version',
+    ...explained('whether a replica that is no longer in sync but has every committed record may lead (KIP-966)', [
+      'default',
+      'as in a new cluster of the version',
+    ]),
     values: ['default', 'off'],
     default: 'default',
   },
   idempotent: {
-    summary:
-      'on: sends carry a producer id and sequence numbers, and the client library sends again by itself as it sees fit',
+    ...explained([
+      'on',
+      'sends carry a producer id and sequence numbers, and the client library sends again by itself as it sees fit',
+    ]),
     values: ['off', 'on'],
     default: 'off',
   },
   retries: {
-    summary: 'on: the client library repeats a send that failed or got no answer in time',
+    ...explained(['on', 'the client library repeats a send that failed or got no answer in time']),
     values: ['off', 'on'],
     default: 'off',
   },
@@ -54,9 +68,11 @@ export const options = {
     default: 'committed',
   },
   failover: {
-    summary:
-      'fast: a node that does not answer is fenced after 2 s, and out of the replicas in sync after 4 s; slow: 9 s and 30 s, as Kafka has it; ' +
-      'untuned: the controllers and the sockets keep their default timeouts too',
+    ...explained(
+      ['fast', 'a node that does not answer is fenced after 2 s, and out of the replicas in sync after 4 s'],
+      ['slow', '9 s and 30 s, as Kafka has it'],
+      ['untuned', 'the controllers and the sockets keep their default timeouts too'],
+    ),
     values: ['fast', 'slow', 'untuned'],
     default: 'fast',
   },
@@ -67,7 +83,11 @@ export const options = {
     default: 'finalize',
   },
   checkpoints: {
-    summary: 'how often a node stores its high watermarks; usual: every 5 s, as Kafka has it; often: every 100 ms',
+    ...explained(
+      'how often a node stores its high watermarks',
+      ['usual', 'every 5 s, as Kafka has it'],
+      ['often', 'every 100 ms'],
+    ),
     values: ['usual', 'often'],
     default: 'usual',
   },
@@ -89,13 +109,18 @@ export const options = {
     default: 'requests',
   },
   'group-protocol': {
-    summary: 'how subscribers share the logs (group.protocol); consumer: the protocol of KIP-848, from Kafka 4.0 on',
+    ...explained('how subscribers share the logs (group.protocol)', [
+      'consumer',
+      'the protocol of KIP-848, from Kafka 4.0 on',
+    ]),
     values: ['classic', 'consumer'],
     default: 'classic',
   },
   'record-key': {
-    summary:
-      'the key of the records of workloads with transactions; zero: four zero bytes, like the key of an abort marker',
+    ...explained('the key of the records of workloads with transactions', [
+      'zero',
+      'four zero bytes, like the key of an abort marker',
+    ]),
     values: ['none', 'zero'],
     default: 'none',
   },

@@ -1,6 +1,6 @@
 /** MariaDB runs as a single server with InnoDB tables. */
 import type { ContainerSystem, NodeAddress } from '../../harness/contracts/container-system.ts'
-import { setting } from '../../harness/contracts/options.ts'
+import { explained, setting } from '../../harness/contracts/options.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
 import { ACCESS, byIndex } from '../sql/access.ts'
 import type { SqlParts } from '../sql/checked-client.ts'
@@ -35,9 +35,12 @@ export const mariadb: ContainerSystem = {
     access: ACCESS,
     'snapshot-isolation': { summary: 'innodb_snapshot_isolation of the server', values: ['off', 'on'], default: 'off' },
     'flush-at-commit': {
-      summary:
-        'innodb_flush_log_at_trx_commit; 1: each commit syncs the log; 2: each commit writes the log, which is synced once a ' +
-        'second; 0: the log is written and synced once a second',
+      ...explained(
+        'innodb_flush_log_at_trx_commit',
+        ['1', 'each commit syncs the log'],
+        ['2', 'each commit writes the log, which is synced once a second'],
+        ['0', 'the log is written and synced once a second'],
+      ),
       values: ['1', '2', '0'],
       default: '1',
     },

@@ -1,5 +1,6 @@
 /** Patroni elects the primary of three PostgreSQL servers, using a lease in a single etcd node. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
+import { explained } from '../../harness/contracts/options.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { highestClaimant, isStore, storeAndThree } from '../coordination/cluster.ts'
 import { askOnce, type Call, httpConnection } from '../coordination/http.ts'
@@ -17,7 +18,10 @@ export const patroni: ContainerSystem = {
   ...storeAndThree('database'),
   options: {
     replication: {
-      summary: 'async: a commit waits for no standby; sync: a commit waits for one standby (synchronous_mode_strict)',
+      ...explained(
+        ['async', 'a commit waits for no standby'],
+        ['sync', 'a commit waits for one standby (synchronous_mode_strict)'],
+      ),
       values: ['async', 'sync'],
       default: 'async',
     },

@@ -1,6 +1,6 @@
 /** Defines the PostgreSQL settings that `--set name=value` accepts. */
-import type { OptionTable } from '../../harness/contracts/options.ts'
-import { ACCESS } from '../sql/access.ts'
+import { explained, type OptionTable } from '../../harness/contracts/options.ts'
+import { ACCESS, ACCESS_PARTS } from '../sql/access.ts'
 
 export const options = {
   isolation: {
@@ -10,9 +10,11 @@ export const options = {
   },
   access: {
     ...ACCESS,
-    summary:
-      `${ACCESS.summary}; upsert: every second read is a conditional upsert that changes nothing; whole-table: ` +
-      'each key has a fresh table, and reads scan its whole index',
+    ...explained(
+      ...ACCESS_PARTS,
+      ['upsert', 'every second read is a conditional upsert that changes nothing'],
+      ['whole-table', 'each key has a fresh table, and reads scan its whole index'],
+    ),
     values: [...ACCESS.values, 'upsert', 'whole-table'],
   },
   'replica-reads': {
@@ -20,26 +22,28 @@ export const options = {
     values: ['none', 'repeatable-read'],
     default: 'none',
   },
-  batch: { summary: 'on: one message carries a whole transaction', values: ['off', 'on'], default: 'off' },
+  batch: { ...explained(['on', 'one message carries a whole transaction']), values: ['off', 'on'], default: 'off' },
   hold: {
-    summary:
-      'how long a transaction that begins with a read waits before its first write; pg-locks: while it queries ' +
-      'pg_locks five times; until-released: for directed scenarios',
+    ...explained(
+      'how long a transaction that begins with a read waits before its first write',
+      ['pg-locks', 'while it queries pg_locks five times'],
+      ['until-released', 'for directed scenarios'],
+    ),
     values: ['none', '100ms', '1s', '5s', 'pg-locks', 'until-released'],
     default: 'none',
   },
   backends: {
-    summary: 'few: 20 connections and hardly any workers, 27 backends in place of 136 in PostgreSQL 18',
+    ...explained(['few', '20 connections and hardly any workers, 27 backends in place of 136 in PostgreSQL 18']),
     values: ['usual', 'few'],
     default: 'usual',
   },
   fsync: {
-    summary: 'off: the server never syncs; harmless to a killed process, not to a power loss',
+    ...explained(['off', 'the server never syncs'], 'harmless to a killed process, not to a power loss'),
     values: ['on', 'off'],
     default: 'on',
   },
   'synchronous-commit': {
-    summary: 'off: a commit is acknowledged before its log is written; even a kill then loses commits',
+    ...explained(['off', 'a commit is acknowledged before its log is written'], 'even a kill then loses commits'),
     values: ['on', 'off'],
     default: 'on',
   },

@@ -1,38 +1,50 @@
 /** Defines the RabbitMQ settings that `--set name=value` accepts. */
-import type { OptionTable } from '../../harness/contracts/options.ts'
+import { explained, type OptionTable } from '../../harness/contracts/options.ts'
 
 export const options = {
   'queue-type': {
-    summary:
-      'quorum: replicated by Raft on every node; classic: on one node alone; stream: a log, replicated on every node, for the workload `log` alone',
+    ...explained(
+      ['quorum', 'replicated by Raft on every node'],
+      ['classic', 'on one node alone'],
+      ['stream', 'a log, replicated on every node, for the workload `log` alone'],
+    ),
     values: ['quorum', 'classic', 'stream'],
     default: 'quorum',
   },
   confirms: {
-    summary: 'off: a publisher does not ask for confirms, so that it never knows what became of a message',
+    ...explained(['off', 'a publisher does not ask for confirms, so that it never knows what became of a message']),
     values: ['on', 'off'],
     default: 'on',
   },
   ack: {
-    summary: 'auto: the broker forgets a message once it is sent to a consumer, whether it gets there or not',
+    ...explained(['auto', 'the broker forgets a message once it is sent to a consumer, whether it gets there or not']),
     values: ['manual', 'auto'],
     default: 'manual',
   },
   messages: {
-    summary: 'transient: a classic queue loses them when its node ends; quorum queues keep them all the same',
+    ...explained(
+      ['transient', 'a classic queue loses them when its node ends'],
+      'quorum queues keep them all the same',
+    ),
     values: ['persistent', 'transient'],
     default: 'persistent',
   },
   metadata: {
-    summary:
-      'what keeps queues, exchanges and bindings: mnesia, or khepri, on Raft (khepri_db); by-version: mnesia up to 4.1; khepri from 4.2; 4.3 has no other',
+    ...explained(
+      'what keeps queues, exchanges and bindings: mnesia, or khepri, on Raft (khepri_db)',
+      ['by-version', 'mnesia up to 4.1'],
+      'khepri from 4.2',
+      '4.3 has no other',
+    ),
     values: ['by-version', 'mnesia', 'khepri'],
     default: 'by-version',
   },
   'partition-handling': {
-    summary:
-      'what a node does that lost the others (cluster_partition_handling), on which quorum queues do not depend; ' +
-      'by-version: pause_minority with mnesia; khepri has none',
+    ...explained(
+      'what a node does that lost the others (cluster_partition_handling), on which quorum queues do not depend',
+      ['by-version', 'pause_minority with mnesia'],
+      'khepri has none',
+    ),
     values: ['by-version', 'pause_minority', 'autoheal', 'ignore'],
     default: 'by-version',
   },
@@ -48,14 +60,20 @@ export const options = {
     default: '1',
   },
   'delivery-limit': {
-    summary:
-      'how often a quorum queue delivers a message again before it drops it (x-delivery-limit); none: -1; 20: the default of 4.x; default: no argument',
+    ...explained(
+      'how often a quorum queue delivers a message again before it drops it (x-delivery-limit)',
+      ['none', '-1'],
+      ['20', 'the default of 4.x'],
+      ['default', 'no argument'],
+    ),
     values: ['none', '1', '2', '5', '20', 'default'],
     default: 'none',
   },
   'dead-letter': {
-    summary:
-      'on: what a quorum queue would drop goes to a second quorum queue, at least once (x-dead-letter-strategy), and is drained from there',
+    ...explained([
+      'on',
+      'what a quorum queue would drop goes to a second quorum queue, at least once (x-dead-letter-strategy), and is drained from there',
+    ]),
     values: ['off', 'on'],
     default: 'off',
   },

@@ -209,6 +209,7 @@ export function risks(inForce: Settings): readonly PromiseRow[] {
       guarantee: `confirmed messages are delivered${hasLetters ? ', or drained as dead letters' : ''} (no loss)`,
       settings: [`queue.${key}=${queue[key]}`],
       instead: isLength ? 'queue.x-overflow=reject-publish' : unlimited,
+      ...(!isLength && key !== 'x-delivery-limit' && { removes: `queue.${key}` }),
       ...(key !== 'x-delivery-limit' && { explains: { byBroker: true } }),
       exposedBy: limitExposure(key, Number(queue[key])),
       faults: [],

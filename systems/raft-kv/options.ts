@@ -2,7 +2,13 @@
  * Defines the settings of raft-kv. They select variants of the algorithm that the Raft papers leave open, and a
  * deliberate bug.
  */
-import { LONG_RUN_OPERATIONS, type OptionTable, type Settings, setting } from '../../harness/contracts/options.ts'
+import {
+  explained,
+  LONG_RUN_OPERATIONS,
+  type OptionTable,
+  type Settings,
+  setting,
+} from '../../harness/contracts/options.ts'
 import { ELECTION_TIMEOUT_US_MIN } from './timing.ts'
 import { WATCH_BUGS } from './watch/bugs.ts'
 import { WATCH_RULES, type WatchRules } from './watch/rules.ts'
@@ -12,24 +18,29 @@ export const NO_BUG = 'none'
 export function raftKvOptions(bugs: readonly string[]): OptionTable {
   return {
     reads: {
-      summary:
-        'linearizable: by ReadIndex; lease: by the clock, where check-quorum is on; serializable: from the node asked, however old',
+      ...explained(
+        ['linearizable', 'by ReadIndex'],
+        ['lease', 'by the clock, where check-quorum is on'],
+        ['serializable', 'from the node asked, however old'],
+      ),
       values: ['linearizable', 'lease', 'serializable'],
       default: 'linearizable',
     },
     'pre-vote': {
-      summary: 'on: a candidate first asks whether it would be elected (dissertation 9.6)',
+      ...explained(['on', 'a candidate first asks whether it would be elected (dissertation 9.6)']),
       values: ['on', 'off'],
       default: 'on',
     },
     'check-quorum': {
-      summary:
-        'on: a leader that hears no majority steps down, and nobody deposes one that is heard (dissertation 4.2.3)',
+      ...explained([
+        'on',
+        'a leader that hears no majority steps down, and nobody deposes one that is heard (dissertation 4.2.3)',
+      ]),
       values: ['on', 'off'],
       default: 'on',
     },
     elections: {
-      summary: 'slow: election timeouts of 3 to 6 s instead of 1 to 2',
+      ...explained(['slow', 'election timeouts of 3 to 6 s instead of 1 to 2']),
       values: ['default', 'slow'],
       default: 'default',
     },
@@ -46,12 +57,15 @@ export function raftKvOptions(bugs: readonly string[]): OptionTable {
       defaultOfLongRuns: '1000',
     },
     members: {
-      summary: 'all: every node is a voter; three: the first three are, the others wait to be added',
+      ...explained(['all', 'every node is a voter'], ['three', 'the first three are, the others wait to be added']),
       values: ['all', 'three'],
       default: 'all',
     },
     retries: {
-      summary: 'on: a node sends a command again that may be lost; sessions see to it that it is applied once',
+      ...explained(
+        ['on', 'a node sends a command again that may be lost'],
+        'sessions see to it that it is applied once',
+      ),
       values: ['on', 'off'],
       default: 'on',
     },

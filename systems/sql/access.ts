@@ -1,7 +1,7 @@
 /**
  * Defines access paths, which translate a workload's statement into SQL. Those in this file work on every SQL system.
  */
-import type { SettingOption } from '../../harness/contracts/options.ts'
+import { explained, type SettingOption } from '../../harness/contracts/options.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Rows, Send } from './connection.ts'
 import { select, tableOf, textOf, upsert } from './tables.ts'
@@ -16,8 +16,10 @@ export type Access = {
   query(statement: Statement): Query
 }
 
+export const ACCESS_PARTS = ['the index that reads use', ['mixed', 'both in turn']] as const
+
 export const ACCESS = {
-  summary: 'the index that reads use; mixed: both in turn',
+  ...explained(...ACCESS_PARTS),
   values: ['primary-key', 'secondary', 'mixed'],
   default: 'primary-key',
 } as const satisfies SettingOption

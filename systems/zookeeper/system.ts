@@ -1,6 +1,6 @@
 /** ZooKeeper as a store of registers and lists and as a lock service, in containers. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
-import { setting } from '../../harness/contracts/options.ts'
+import { explained, setting } from '../../harness/contracts/options.ts'
 import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { openClient, type Reads } from './client.ts'
 import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
@@ -16,14 +16,19 @@ export const zookeeper: ContainerSystem = {
   functions: ['read', 'write', 'cas', 'read-list', 'append', 'leads', 'act', 'commit'],
   options: {
     reads: {
-      summary:
-        'quorum: each read follows a write that changes nothing; sync: each read follows a sync; local: the node answers from its own copy',
+      ...explained(
+        ['quorum', 'each read follows a write that changes nothing'],
+        ['sync', 'each read follows a sync'],
+        ['local', 'the node answers from its own copy'],
+      ),
       values: ['quorum', 'sync', 'local'],
       default: 'quorum',
     },
     'force-sync': {
-      summary:
-        'no: a server never syncs its transaction log (forceSync); harmless to a killed process, not to a power loss',
+      ...explained(
+        ['no', 'a server never syncs its transaction log (forceSync)'],
+        'harmless to a killed process, not to a power loss',
+      ),
       values: ['yes', 'no'],
       default: 'yes',
     },

@@ -32,6 +32,7 @@ describe('an invalid verdict', () => {
     expect(unknownIfRecheckDisagrees(totalQueue, RED, SOUND, RUN)).toEqual({
       ...RED,
       verdict: 'unknown',
+      doubts: [expect.objectContaining({ code: 'checker-failed' })],
       anomalies: [],
       reason:
         'it found lost (message 1 was lost; ops 0, 4), but the recheck does not: one of the two is wrong, please report it',

@@ -98,7 +98,7 @@ describe('the verdict of the checker stats is unknown', () => {
       'when a requested fault was applied but not measured',
       FAULTY,
       [...ALL, ['fault', 'kill', 'verified'], ['fault', 'partition', 'applied'], ['fault', 'partition', 'impugned']],
-      "the fault 'partition' was never in force (1 applied, 1 impugned)",
+      "the fault 'partition' was never in force (1 applied, 1 not confirmed)",
     ],
     [
       'when every fault was skipped',

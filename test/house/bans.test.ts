@@ -5,6 +5,17 @@ import { ROOT, sourceFiles } from '../support/source-files.ts'
 
 /** Each ban has a pattern of forbidden code, and lists in `but` the only paths that may contain it. */
 const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly but: readonly string[] }[] = [
+  // `undecided()` and `concluded()` demand a code for each doubt. The other paths merge verdicts, or add their doubts beside them.
+  {
+    what: 'unknown verdicts without a code',
+    pattern: /\bverdict(:| =) (.*[^?][?:] )?'unknown'/,
+    but: [
+      'harness/core/verdict.ts',
+      'harness/run/directed/attempt-totals.ts',
+      'checkers/isolation/judge.ts',
+      'reports/',
+    ],
+  },
   // Only the listed paths may read real clocks. They set up runs, manage real clusters or enforce client deadlines.
   {
     what: 'wall and monotonic clocks',

@@ -57,7 +57,7 @@ describe('the explanation of the cause in a report', () => {
   })
 
   it('asks for each safe value once, even one with a comma or a full stop', () => {
-    const rows = ['peers=a, b. c', 'no ttl', 'no ttl'].map((instead) => ({ instead }))
+    const rows = [{ instead: 'peers=a, b. c' }, ...Array(2).fill({ instead: 'no ttl', removes: 'ttl' })]
     expect(safeSettingsStep(rows)).toBe('Set peers=a, b. c, remove ttl, and run the test again.')
   })
 

@@ -111,7 +111,7 @@ export function unknownRun(): SampleRun {
   ]
   const reasons = [
     'kill was asked for and never in force: 1 planned, 1 skipped',
-    'partition was asked for and never in force: 1 planned, 1 impugned',
+    'partition was asked for and never in force: 1 planned, 1 not confirmed',
   ]
   return { record: recordOf(sample, { verdict: 'unknown', reasons, results, faults }), history: sample.history }
 }

@@ -55,5 +55,6 @@ export function entryText({ term, index }: EntryId, description = ''): string {
 
 /** Formats a time in microseconds as seconds, such as '12.345678 s'. */
 export function timeText(timeUs: number): string {
-  return `${(Math.abs(timeUs) / 1e6).toFixed(6)} s${timeUs < 0 ? ' before the run began' : ''}`
+  const time = `${(Math.abs(timeUs) / 1e6).toFixed(6)} s`
+  return timeUs < 0 ? `cluster start-up, ${time} before the run began` : time
 }

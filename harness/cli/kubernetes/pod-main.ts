@@ -13,7 +13,6 @@ import { dataOf } from '../../campaign/pool-message.ts'
 import { UsageError } from '../../core/errors.ts'
 import { shardText } from '../../core/results/suite-result.ts'
 import type { Observer } from '../../execute/observer.ts'
-import { VIOLATION_SEEN } from '../../run/drive/progress.ts'
 import { endProcess } from '../../runtime/host/cleanup.ts'
 import type { JournalEntry } from '../../suite/journal.ts'
 import { runShard } from '../../suite/run-suite.ts'
@@ -90,7 +89,7 @@ async function run({ path, options, schedule, earlier, identity }: PodOrder): Pr
   await sendFiles([directory])
 }
 
-/** Reports that a run begins, and that its progress shows a violation, since the pod may not live until the verdict. */
+/** Reports that a run begins, and that it has seen a violation, since the pod may not live until the verdict. */
 function followed(runInJob: ReturnType<typeof runnerInJobs>): typeof runInJob {
   return async (task, observer) => {
     const underWay = { cell: task.cell, seed: task.seed, isViolated: false }
@@ -103,11 +102,7 @@ function followed(runInJob: ReturnType<typeof runnerInJobs>): typeof runInJob {
         own.push(folder)
         observer.onBegun?.(folder)
       },
-      onProgress(text) {
-        if (!underWay.isViolated && text().includes(VIOLATION_SEEN))
-          void send({ underWay: Object.assign(underWay, { isViolated: true }) })
-        observer.onProgress?.(text)
-      },
+      onViolation: () => void send({ underWay: { ...underWay, isViolated: true } }),
     })
     own.push(...(made.forms ?? []).flatMap(({ shown }) => shown?.folder ?? []))
     return made

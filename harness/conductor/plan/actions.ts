@@ -173,12 +173,18 @@ export function* inject(
     text: text ?? (action.do === 'cut' ? cutText(action, sides) : actionText(action)),
     family,
     writtenAs: verbOf(due.step.action.do === 'fault' || due.step.action.do === 'cut' ? due.step.action : action),
+    ...(stage.isRehearsal && action.do === 'fault' && { named: hit.filter((node) => isNamed(node, action.nodes)) }),
     label,
     applied,
     plannedNs: due.dueNs,
     waitedNs,
     flapNs: action.flapNs,
   })
+}
+
+function isNamed(node: string, choice: NodeChoice = []): boolean {
+  if (typeof choice === 'string') return choice === node || choice === 'all'
+  return !('role' in choice) && choice.some((each) => isNamed(node, each))
 }
 
 function verbOf(action: FaultAction): string {

@@ -28,6 +28,7 @@ export type Injection = {
   readonly family: FaultFamily
   /** The fault type as the plan spells it, which `heal` looks up. It may differ from `family`: a `partition` can be injected as `cut`. */
   readonly writtenAs?: string
+  readonly named?: readonly string[]
   readonly label: FaultLabel
   readonly applied: AppliedFault
   readonly plannedNs: number
@@ -133,6 +134,7 @@ export class PlanFaults {
         did: 'inject',
         text,
         nodes: hit,
+        ...(fault.named && { named: fault.named }),
         fault: label.fault,
         plannedNs,
         ...waited,

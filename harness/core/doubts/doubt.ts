@@ -25,7 +25,7 @@ export type Doubt = {
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
   /** The last lines that a server logged, if they explain the doubt. */
-  readonly log?: { readonly node: string; readonly lines: readonly string[] }
+  readonly log?: { readonly node?: string; readonly lines: readonly string[] }
 }
 
 export function because(code: DoubtCode, sentence: string, advice?: string): Doubt {

@@ -11,8 +11,8 @@ export const MISSED_FAULTS = {
     remedy: 'See why the fault was left out, and name other faults in --nemesis.',
   },
   'fault-unconfirmed': {
-    meaning: 'Ordeal injected a fault, but its measurement did not confirm it.',
-    remedy: 'See in history.jsonl what was measured instead.',
+    meaning: 'Ordeal tried a fault, but it was skipped, or no measurement confirmed it.',
+    remedy: 'See in history.jsonl what was measured instead, and check the machine with `ordeal doctor`.',
   },
   'fault-harmless': {
     meaning: 'A fault was in force, but it touched nothing that the system uses.',
@@ -61,12 +61,12 @@ export const IDLE_CLIENTS = {
 
 export const UNSEEN_END = {
   'no-final-read': {
-    meaning: 'The final reads are missing or incomplete, so a loss could have gone unseen.',
+    meaning: 'The final reads are missing or incomplete, so they neither prove nor rule out a loss.',
     remedy: 'Look for the cause in the last operations of the history.',
   },
   'loss-undecided': {
-    meaning: 'Something that was acknowledged is missing, but nothing proves that it is lost.',
-    remedy: 'Treat it as a possible loss. Only a complete and current read after the last fault can decide it.',
+    meaning: 'The last reads miss an acknowledged write, but they may be stale.',
+    remedy: 'Treat it as a possible loss. To decide it, run again with reads that must be current.',
   },
   'delivery-pending': {
     meaning: 'Messages, events or their effects stood still, or were still on their way at the end.',

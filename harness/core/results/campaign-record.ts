@@ -1,5 +1,6 @@
 /** Defines the result of a campaign, which runs one simulated case for each seed, in seed order. */
 
+import type { Doubt } from '../doubts/doubt.ts'
 import type { Verdict } from '../verdict.ts'
 import type { FoundAnomaly } from './case-result.ts'
 import type { OpCounts } from './record.ts'
@@ -12,6 +13,7 @@ export type FailingSeed = {
   readonly anomaly?: FoundAnomaly
   /** The reason for the verdict, if it is unknown. */
   readonly reason?: string
+  readonly doubts?: readonly Doubt[]
   /** The folder of this seed's run, if the run was kept. */
   readonly folder?: string
   /** The explanation from the run's report, if the run was kept. */

@@ -23,6 +23,8 @@ export type PromiseRow = {
   readonly promised: 'promised' | 'not promised' | 'unspecified'
   /** For a guarantee that the settings give up, the assignment that keeps it, such as 'acks=all'. */
   readonly instead?: string
+  /** The name of a setting that has no safe value, so that `instead` asks for its removal. */
+  readonly removes?: string
   /** A row with this and `instead` is a risk: results warn of its settings, and `--nemesis risks` tries them. */
   readonly exposedBy?: Exposure
   /** If set, only this workload tests the guarantee, so reports of other workloads never blame an anomaly on its absence. */

@@ -1,4 +1,6 @@
 /** Defines the result of `ordeal elections`, which is stored as elections.json. */
+
+import type { Doubt } from '../doubts/doubt.ts'
 import type { ElectionFacts, LeadershipFigures } from '../election.ts'
 import type { Verdict } from '../verdict.ts'
 
@@ -24,6 +26,7 @@ export type ElectionRow = {
   readonly allowed: readonly Example[]
   /** The reason given by the first run whose verdict is unknown. */
   readonly reason?: string
+  readonly doubts?: readonly Doubt[]
   /**
    * The full text of the error that ended the run. It is the only place that has the log lines of a node that did not
    * start.

@@ -3,6 +3,7 @@
  * charts, and can never change it.
  */
 
+import type { Doubt } from '../doubts/doubt.ts'
 import type { EventBridgeRecord } from '../eventbridge.ts'
 import type { AppliedDetail } from '../faults/applied-detail.ts'
 import type { OwnFamilies } from '../faults/conduct.ts'
@@ -92,6 +93,8 @@ export type RunRecord = {
   readonly verdict: Verdict
   /** Sentences that explain an unknown verdict or give other caveats about the run. */
   readonly reasons: readonly string[]
+  /** Everything that the run left undecided, each with its code. The records of earlier releases lack this. */
+  readonly doubts?: readonly Doubt[]
   readonly results: readonly CheckResult[]
   readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }
   readonly faults: readonly FaultSummary[]

@@ -4,6 +4,7 @@
  */
 
 import type { Configuration } from '../configuration.ts'
+import type { Doubt } from '../doubts/doubt.ts'
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
@@ -104,6 +105,8 @@ export type ScriptRecord = Retrying & {
   readonly outcome: ScenarioOutcome
   /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string
+  /** Why the verdict is unknown, if it is. The records of earlier releases lack this. */
+  readonly doubts?: readonly Doubt[]
   /** The likely mistakes in the script, such as a step without `yield*`. They do not change the verdict. */
   readonly warnings?: readonly string[]
   /**

@@ -10,6 +10,8 @@ export type StepRecord = {
   /** A short description, such as 'kill leader', 'heal partition' or 'a new leader'. */
   readonly text: string
   readonly nodes: readonly string[]
+  /** In a dry run, those of `nodes` that the step is sure to hit, because it names them or all. */
+  readonly named?: readonly string[]
   /** The number of the fault in the history. A trigger has none. */
   readonly fault?: number
   /** The time that the plan asked for. For a trigger, it is the time of the event. */

@@ -4,10 +4,11 @@ import { shortenedFinding } from '../../../checkers/history-file.ts'
 import { ordersOf } from '../../../checkers/linearizability/orders.ts'
 import { meaningOf } from '../../../checkers/meanings.ts'
 import type { CheckedFile, Finding } from '../../../reports/checked-file.ts'
+import { findingsIn, otherReasons } from '../../../reports/doubt-sentences.ts'
 import { asSentence, listed } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
 import { invocationOf, operationLabel, operationsOf } from '../../../reports/operation-view.ts'
-import { distinctAnomalies, guaranteesOf, reasonsOf } from '../../../reports/run-sentences.ts'
+import { distinctAnomalies, guaranteesOf } from '../../../reports/run-sentences.ts'
 import { witnessLines } from '../../../reports/text/witness.ts'
 import { History, NO_PAIR } from '../../core/history/history.ts'
 import { HistoryParser } from '../../core/history/history-file.ts'
@@ -49,7 +50,8 @@ export function byCheckers({ source, options, budget }: Check): CheckedFile & { 
     checked: `${listed(applied.map(({ checker }) => checker)) || 'no guarantee'}${model === undefined ? '' : ` against the model ${model}`}`,
     counts: record.counts.all,
     totals: applied.length === 0 ? undefined : totalsOf(record),
-    reasons: reasonsOf(record).map(asSentence),
+    reasons: [...findingsIn(record).map(({ sentence }) => sentence), ...otherReasons(record)].map(asSentence),
+    doubts: record.doubts,
     findings,
     notes: [
       ...(findings.some(({ name }) => name === 'garbage-read')

@@ -12,11 +12,14 @@ import { capitalized } from '../../../reports/format.ts'
 import { anomalyText, type DrawnTransaction, levelText, relationText } from '../../../reports/isolation-sentences.ts'
 import { clipped } from '../../../reports/visible.ts'
 import type { Budget } from '../../contracts/checker.ts'
+import { because } from '../../core/doubts/doubt.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { elleName, guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import type { Verdict } from '../../core/verdict.ts'
 import { type Check, type CheckOptions, signalAfter } from './check-options.ts'
 import { readTransactions, type TransactionFile } from './read-transactions.ts'
+
+const NO_LEVEL = because('nothing-checked', 'no isolation level was named', 'Name one with --isolation')
 
 /** The text for an anomaly without a cycle names at most this many transactions. */
 const TRANSACTIONS_NAMED = 12
@@ -79,6 +82,7 @@ function judged({ source, options, budget, onVerdict }: Check, guarantee: Guaran
     ...head,
     verdict,
     reasons: isSurvey(judgement) ? levelList(judgement) : strongestLevels(judgement),
+    doubts: judgement.doubts ?? (isSurvey(judgement) ? [NO_LEVEL] : undefined),
     findings: anomalies.map((anomaly) => findingOf(file, anomaly, verdict, level)),
     notes,
     reading: file.hasSessions ? undefined : 'transactions',

@@ -12,6 +12,7 @@ import {
 import { LINEARIZABILITY_ANOMALIES } from '../../../checkers/linearizability/declared.ts'
 import { type CheckedFile, type Finding, nameAt, type Order } from '../../../reports/checked-file.ts'
 import { counted } from '../../../reports/format.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { UsageError } from '../../core/errors.ts'
 import { integer } from '../../core/option-values.ts'
 import { type Totals, totalsOf } from '../../core/results/totals.ts'
@@ -61,6 +62,7 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
     counts: countsOf(read),
     totals: totalsIn(read, checked, findings),
     reasons: reasonsOf(checked),
+    doubts: checked.verdict === 'undecided' ? [doubtOf(checked)] : undefined,
     findings,
     notes: [violation?.note ?? [], notesOnReading(read), `The search took ${counted(checked.steps, 'step')}.`].flat(),
     reading: checked.keys > 0 ? 'keyed' : 'plain',
@@ -98,8 +100,15 @@ function reasonsOf(checked: CheckedHistory): readonly string[] {
   if (checked.verdict === 'violation') return []
   if (checked.verdict === 'linearizable')
     return [`An order that explains everything was found${checked.validated ? ', and replayed' : ''}.`]
-  const spent = `${keyText(checked)}the search reached its limit; ${RAN_OUT[checked.budget]} gives it more`
-  return [`No verdict: ${checked.reason ?? spent}.`]
+  return [`No verdict: ${doubtOf(checked).sentence}.`]
+}
+
+function doubtOf(checked: CheckedHistory & { readonly verdict: 'undecided' }): Doubt {
+  if (checked.reason !== undefined) return because('too-few-operations', checked.reason)
+  return because(
+    'search-limit',
+    `${keyText(checked)}the search reached its limit; ${RAN_OUT[checked.budget]} gives it more`,
+  )
 }
 
 function findingOf(named: RegisterAnomaly | undefined, violation: Violation): Finding {

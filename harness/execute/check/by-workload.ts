@@ -107,6 +107,7 @@ function resultOf(
     counts,
     totals,
     reasons: judged.reason === undefined ? [] : [`No verdict: ${judged.reason}.`],
+    doubts: judged.doubts,
     findings: judged.anomalies.map((each) => ({
       ...each,
       proof: each.operations,

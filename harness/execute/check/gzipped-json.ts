@@ -14,7 +14,12 @@ export async function withFieldsOfModel(json: string, source: HistorySource, opt
       checkFile({ given: source.path, source, options, budget, isByModelAlone: true, onVerdict: () => {} }),
     )
     const alone = JSON.parse(fileJson(checked))
-    const summary = record.summary ?? { ...alone.summary, verdict: record.verdict, reasons: record.reasons }
+    const summary = record.summary ?? {
+      ...alone.summary,
+      verdict: record.verdict,
+      reasons: record.reasons,
+      doubts: record.doubts,
+    }
     return `${JSON.stringify({ ...record, ...alone, summary })}\n`
   } catch (error) {
     // No model can judge this file alone, so it has no such fields.

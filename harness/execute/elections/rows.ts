@@ -4,6 +4,7 @@
  */
 import { overallVerdict } from '../../../checkers/compose.ts'
 import { added } from '../../../checkers/figures.ts'
+import { doubtsOf } from '../../core/doubts/doubt.ts'
 import { figuresOf, type LeadershipFigures } from '../../core/election.ts'
 import { replayCommand } from '../../core/replay-command.ts'
 import type { ElectionRow, Example } from '../../core/results/election-table.ts'
@@ -24,7 +25,7 @@ export function rowOfRun(scenario: Scenario, faults: string, results: readonly C
     ...(figures && { figures }),
     violations: results.flatMap(({ anomalies }) => anomalies.map(example)),
     allowed: results.flatMap(({ allowed = [] }) => allowed.map(example)),
-    ...(doubt && { reason: `seed ${seed}: ${doubt.reason}` }),
+    ...(doubt && { reason: `seed ${seed}: ${doubt.reason}`, doubts: doubtsOf({ results }) }),
     command,
   }
 }

@@ -9,6 +9,7 @@ import { contradictionsInLogs } from '../../../checkers/raft/raft-log.ts'
 import { recheckResults } from '../../../checkers/recheck.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
+import { because, type Doubt, doubtsOf } from '../../core/doubts/doubt.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
@@ -140,6 +141,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(details.isHopeless && { isHopeless: true }),
     ...(isFromOutside(judged) && { evidence: gradeOf(notes, facts) }),
     verdict,
+    ...(verdict === 'unknown' && { doubts: [...scriptDoubts(outcome, facts, stopped), ...doubtsOf({ results })] }),
     totals,
     ...(violations && { violations }),
     ...(details.closing?.divergence && { divergence: details.closing.divergence }),
@@ -158,6 +160,13 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     timings,
     replay,
   }
+}
+
+function scriptDoubts(outcome: ScenarioOutcome, facts: readonly Fact[], stopped: string | undefined): readonly Doubt[] {
+  if (outcome === 'held') return []
+  if (stopped !== undefined) return [because('not-reached', stopped)]
+  const open = facts.find(({ status }) => status !== 'proved')?.sentence ?? 'the scenario stated too few facts'
+  return [because(outcome === 'not reached' ? 'not-reached' : 'missing-evidence', open)]
 }
 
 function gradeOf({ moments }: ScriptNotes, facts: readonly Fact[]): NonNullable<ScriptRecord['evidence']> {

@@ -3,7 +3,6 @@
 import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
-import { withPlainFaults } from '../../core/plain-words.ts'
 import type { Overtime } from './overtime.ts'
 
 export type RunStatus = {
@@ -89,16 +88,14 @@ export class Progress {
 
 const NS_PER_S = 1e9
 
-export const VIOLATION_SEEN = ' · violation seen'
-
 /** Formats a status, such as 'main 12 s, 48 s left · 5210 ok, 3 fail, 12 unknown · in force: kill n1'. */
 export function statusText(status: RunStatus): string {
   const { phase, timeNs, mainNs, ok, fail, info, inForce, doing, waitsFor, isViolated } = status
   if (phase === 'starting' || phase === 'checking') return phase
   const left = phase === 'main' && Number.isFinite(mainNs) ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
-  const faults = inForce.length === 0 ? '' : ` · in force: ${withPlainFaults(inForce.join(', '))}`
+  const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
   const activity = waitsFor === undefined ? doing : `waiting for ${waitsFor}`
-  const seen = isViolated ? VIOLATION_SEEN : ''
+  const seen = isViolated ? ' · violation seen' : ''
   return `${phase} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`
 }
 

@@ -3,7 +3,8 @@
  * It reads no files and no clock.
  */
 
-import { because } from '../../core/doubts/doubt.ts'
+import { because, doubtsOf } from '../../core/doubts/doubt.ts'
+import { notReady } from '../../core/doubts/not-ready.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { CLOSING_CHECKER } from '../../core/results/closing.ts'
@@ -111,6 +112,8 @@ function isCounted({ verdict, isMonitor }: CheckResult): boolean {
 
 export function makeRecord({ scenario, verdict, results, ...circumstances }: Findings, history: History): RunRecord {
   const counting = results.filter(isCounted)
+  const doubts =
+    counting.length === 0 ? [because('nothing-checked', 'no checker applied')] : doubtsOf({ results: counting })
   const summary = summarize(history)
   const errors = errorClasses(history)
   const injected = summary.faults.flatMap(({ type, phases }) => (phases.applied === undefined ? [] : type))
@@ -133,6 +136,7 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
         ? results.flatMap(({ checker, reason, isMonitor }) => (isMonitor ? [] : `${checker} does not apply: ${reason}`))
         : []),
     ],
+    ...(doubts.length > 0 && { doubts }),
     results,
     ...(scenario.expect === undefined ? {} : { expectationMet: meets(scenario.expect, verdict, results) }),
   }
@@ -149,7 +153,7 @@ export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
  * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
  */
 export function notLive(reason: string): CheckResult {
-  return undecided(RECOVERY, because('not-recovered', `not live after the final heal: ${reason}`))
+  return { ...undecided(RECOVERY, notReady(reason)), reason: `not live after the final heal: ${reason}` }
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {

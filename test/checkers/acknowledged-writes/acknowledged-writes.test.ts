@@ -28,8 +28,8 @@ describe('a lost write', () => {
       F:                   |-r1@5-| |-r1@5-|`
     expect(found(picture)).toEqual(['invalid', 'lost-write 2,3,7,8'])
     expect(check(picture).anomalies[0]?.sentence).toBe(
-      'the register: revision 7 was acknowledged to process 0 on n0 (1.200 s to 1.900 s), but process 5 on n5 ' +
-        '(3.000 s to 3.700 s), which began after that, saw revision 5 (the last of 2 that missed it); ' +
+      'the register: revision 7 was acknowledged to process 0 (calling n0 from 1.200 s to 1.900 s), but process 5 ' +
+        '(calling n5 from 3.000 s to 3.700 s), which began after that, saw revision 5 (the last of 2 that missed it); ' +
         'nothing that began later saw it or a later one',
     )
     expect(check(picture).stats).toMatchObject({ acknowledged: 2, observed: 2, observedAfterwards: 2, lost: 1 })

@@ -99,7 +99,7 @@ describe('an undelivered event whose publishing node may not have had the bindin
 it('the sentence for a missed event says by when the publishing node had the binding', () => {
   const history = pubsubHistory(['0@n2 s q fanout', '0@n1 e1 fanout', '0@n1 e9 fanout', '0@n1 d q 1 / 0 0'])
   expect(pubsub.check(history, BY_MAJORITY, DEFAULT_BUDGET).anomalies[0]?.sentence).toBe(
-    "event 9 (fanout x) was confirmed to process 0 on n1 (4.000 s to 5.000 s) when queue 'q' was bound to it (n1 had " +
+    "event 9 (fanout x) was confirmed to process 0 (calling n1 from 4.000 s to 5.000 s) when queue 'q' was bound to it (n1 had " +
       'the binding by 3.000 s), but never came out of that, and at the end the queue is empty',
   )
 })

@@ -23,7 +23,7 @@ describe('an event', () => {
     const rows = ['0 s q fanout', '0 e1 fanout', '0 e2 fanout', '1 c q 1', '0 d q / 0 0']
     expect(found(...rows)).toEqual(['invalid', 'missed q 4,5,8,9'])
     expect(check(...rows).anomalies[0]?.sentence).toBe(
-      "event 2 (fanout x) was confirmed to process 0 on n0 (4.000 s to 5.000 s) when queue 'q' was bound to it, but never " +
+      "event 2 (fanout x) was confirmed to process 0 (calling n0 from 4.000 s to 5.000 s) when queue 'q' was bound to it, but never " +
         'came out of that, and at the end the queue is empty',
     )
   })

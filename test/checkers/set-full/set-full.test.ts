@@ -23,8 +23,8 @@ describe('an element of a set', () => {
       B:                |-r1-| |-r1-|`
     expect(found(picture)).toEqual(['invalid', 'lost-element 2,3,6,7'])
     expect(check(picture).anomalies[0]?.sentence).toBe(
-      'the set: 2 was added by process 0 on n0 (1.000 s to 1.500 s), but 2 reads that began after that did not show it, ' +
-        'the last by process 1 on n1 (2.500 s to 3.000 s); no read that began later did',
+      'the set: 2 was added by process 0 (calling n0 from 1.000 s to 1.500 s), but 2 reads that began after that did not show it, ' +
+        'the last by process 1 (calling n1 from 2.500 s to 3.000 s); no read that began later did',
     )
   })
 
@@ -33,7 +33,7 @@ describe('an element of a set', () => {
       A: |-a1-| |-a2~
       B:               |-r1,2-| |-r1-|`
     expect(found(picture)).toEqual(['invalid', 'lost-element 3,4,5,6'])
-    expect(check(picture).anomalies[0]?.sentence).toContain('2 was read by process 1 on n1')
+    expect(check(picture).anomalies[0]?.sentence).toContain('2 was read by process 1 (calling n1')
   })
 
   it('is reported as lost only for the set that lost it', () => {

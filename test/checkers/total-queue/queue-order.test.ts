@@ -16,7 +16,7 @@ it('queue-order reports a message that arrived after a later one of the same pub
     ['out-of-order 0,1,2,3,4,5'],
   ])
   expect(anomalies[0]?.sentence).toBe(
-    'process 1 on n1 (4.000 s to 5.000 s) received message 1 after message 2, which the same publisher, process 0, sent later',
+    'process 1 (calling n1 from 4.000 s to 5.000 s) received message 1 after message 2, which the same publisher, process 0, sent later',
   )
 })
 

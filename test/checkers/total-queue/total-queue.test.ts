@@ -21,7 +21,7 @@ describe('a published message', () => {
     const rows = ['0 p1', '0 p2', '0 c 1', '0 d / 0 0']
     expect(found(...rows)).toEqual(['invalid', 'lost 2,3,6,7'])
     expect(check(...rows).anomalies[0]?.sentence).toContain(
-      'message 2 was confirmed to its publisher, process 0 on n0 (2.000 s to 3.000 s), but no consumer ever received it, and at the end ' +
+      'message 2 was confirmed to its publisher, process 0 (calling n0 from 2.000 s to 3.000 s), but no consumer ever received it, and at the end ' +
         'the queue is empty',
     )
   })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { noSuchPort, PORT_NAMES } from '../../../harness/contracts/ports.ts'
 import { abilityOf } from '../../../harness/core/plain-words.ts'
+import { withLaterFields } from '../../../harness/run/store/earlier-records.ts'
 import { readHistoryFile } from '../../../harness/run/store/reader.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -23,7 +24,7 @@ describe('internal words do not reach the terminal', () => {
     expect(stdout + stderr).not.toMatch(INTERNAL)
   })
 
-  it('in the report of a run, whose record keeps them', async () => {
+  it('in the report of a run, even if the record of an earlier release has them', async () => {
     const out = temporaryFolder()
     const { stdout } = await ordealHere([
       'run',
@@ -37,9 +38,13 @@ describe('internal words do not reach the terminal', () => {
       out,
     ])
     const stored = JSON.parse(readFileSync(join(out, 'latest/record.json'), 'utf8'))
-    expect(stored.leftOut).toEqual(["cpu: simulated nodes have no port 'cpu'"])
     expect(stdout).toContain('cpu: simulated nodes do not support CPU limits')
-    const record = { ...stored, reasons: ["the fault 'kill' was never in force (1 applied, 1 impugned)"] }
+    const record = withLaterFields({
+      ...stored,
+      doubts: undefined,
+      leftOut: ["cpu: simulated nodes have no port 'cpu'"],
+      reasons: ["the fault 'kill' was never in force (1 applied, 1 impugned)"],
+    })
     const { history } = readHistoryFile(join(out, 'latest/history.jsonl'))
     for (const verbose of [false, true]) {
       const text = textReport(record, history, { colour: false, verbose })

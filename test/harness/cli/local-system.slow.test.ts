@@ -69,7 +69,7 @@ describe('a system of local processes', needs(LINUX), () => {
     )
     const { exitCode, stdout, stderr } = await run('--nemesis', 'kill:worker,partition', '--time', '5s')
     expect(exitCode, stdout + stderr).toBe(5)
-    expect(record().leftOut).toContain("partition: local processes have no port 'links'")
+    expect(record().leftOut).toContain('partition: local processes do not support cutting links')
     expect(new Set(record().faults.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']))
   })
 

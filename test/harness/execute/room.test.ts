@@ -83,7 +83,8 @@ it.each([
   setFree(() => free)
   const room = await roomOf({ system: 'kafka', time: '1h' })
   room.watchLogs({ loggedBytes: () => [2e8, share * 2 ** 30] })
-  expect(room.cutAt({ bytes: 1e6, operations: 3e3, timeMs: 60_000 * minutes })?.shortage).toEqual(shortage)
+  const cut = room.cutAt({ bytes: 1e6, operations: 3e3, timeMs: 60_000 * minutes })
+  expect(cut && `${cut.shortage}. ${cut.advice}`).toEqual(shortage)
 })
 
 describe('a disk that fills up during a run', () => {

@@ -29,8 +29,8 @@ describe('fault families of a run', () => {
   it('exclude faults that select packets by sender if all traffic passes through a proxy', () => {
     const behindProxy = { ...asked('packet', 'rate'), settings: resolveSettings(etcd.options, { peers: 'proxied' }) }
     expect(possibleFamilies(behindProxy, etcd).leftOut).toEqual([
-      "packet: containers with a proxy between them have no port 'quality'",
-      "rate: containers with a proxy between them have no port 'rate'",
+      'packet: containers with a proxy between them do not support losing or delaying packets',
+      'rate: containers with a proxy between them do not support bandwidth limits',
     ])
   })
 
@@ -42,7 +42,9 @@ describe('fault families of a run', () => {
 
   it('include monotonic-clock faults in containers only for systems that tolerate them', () => {
     const { bearsMonotonicSkew: _, ...others } = etcd
-    expect(possibleFamilies(asked('clock'), others).leftOut).toEqual(["clock: containers have no port 'clock'"])
+    expect(possibleFamilies(asked('clock'), others).leftOut).toEqual([
+      'clock: containers do not support skewing monotonic clocks',
+    ])
     expect(possibleFamilies(asked('clock'), etcd).leftOut).toEqual([])
   })
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { BUILT_IN_CHECKERS } from '../../../checkers/index.ts'
-import { withPlainFaults, withPlainNotation } from '../../../harness/core/plain-words.ts'
+import { plainFault, withPlainNotation } from '../../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { subjectsOf } from '../../../reports/check-subjects.ts'
 import { pointLines } from '../../../reports/text/crash-points.ts'
@@ -54,15 +54,6 @@ describe('the short report on a terminal', () => {
     expect(textReport({ ...record, results }, history, SHORT)).toContain(headline)
   })
 
-  it('quotes only the line that says why a server died, and not its stack trace', () => {
-    const { record, history } = unknownRun()
-    const log = ['starting', 'panic: bad page', ...Array(17).fill('\truntime/proc.go:435')]
-    const death = 'recovery: not live after the final heal: node n1 ended with exit code 2 while recovering'
-    const text = textReport({ ...record, reasons: [[death, ...log].join('\n  ')] }, history, SHORT)
-    expect(text.replaceAll(/\s+/g, ' ')).toContain('while recovering, and its log says: panic: bad page')
-    expect(text).not.toContain('proc.go')
-  })
-
   it('keeps the damage of a crash point whose services have long names', () => {
     const stalled = { from: 'payment-service', to: 'order-service' }
     const point = { number: 1, stalled, killed: stalled.to, outcome: 'reached', recoveredNs: 1, lost: [1], twice: [2] }
@@ -93,36 +84,22 @@ describe('the words of the terminal', () => {
 
   it('give the reasons for an unknown verdict without the names of checkers', () => {
     const { record, history } = unknownRun()
-    const reasons = [
-      'stats: no read succeeded',
-      'recovery: not live after the final heal: n2 is dead',
-      'log: it is empty',
-    ]
-    expect(textReport({ ...record, reasons }, history, SHORT).replaceAll(/\s+/g, ' ')).toContain(
-      'why no read succeeded; the cluster did not recover after the faults ended: n2 is dead; the records that consumers read: it is empty',
+    const results = Object.entries({ stats: 'no read succeeded', log: 'it is empty' }).map(([checker, reason]) => ({
+      ...record.results[0],
+      checker,
+      reason,
+    }))
+    expect(textReport({ ...record, reasons: [], results }, history, SHORT).replaceAll(/\s+/g, ' ')).toContain(
+      'why no read succeeded; the records that consumers read: it is empty',
     )
   })
 
-  it('do not repeat that operations failed if the cluster did not recover', () => {
-    const { record, history } = unknownRun()
-    const stalled = 'stats: no operation of the final phase succeeded'
-    const textWith = (...reasons) => textReport({ ...record, reasons }, history, SHORT)
-    expect(textWith(stalled)).toContain('no operation')
-    expect(textWith(stalled, 'recovery: not live after the final heal: n2 is dead')).not.toContain('no operation')
+  it('spell out log entries, but no other pairs of numbers', () => {
+    expect(withPlainNotation('n1 lost the entry (1, 3) of (4, 5)')).toBe('n1 lost log entry 3 of term 1 of (4, 5)')
   })
 
-  it('say what the times after a process mean', () => {
-    expect(withPlainNotation('sent by process 15 on n1 (0.243 s to 0.390 s)')).toBe(
-      'sent by process 15 (calling n1 from 0.243 s to 0.390 s)',
-    )
-  })
-
-  it('spell out log entries, times before the run and faults of wall clocks', () => {
-    expect(withPlainNotation('n1 lost the entry (1, 3) at 0.25 s before the run began')).toBe(
-      'n1 lost the entry at log index 3 (term 1) at cluster start-up, 0.25 s before the run began',
-    )
-    expect(withPlainFaults('power once, power-cut twice')).toBe('power loss once, power-cut twice')
-    expect(withPlainFaults('wall-jump n1, clock-jump n2')).toBe('wall-clock jump n1, clock-jump n2')
+  it('say what a fault does', () => {
+    expect(['power', 'power-cut', 'wall-jump'].map(plainFault)).toEqual(['power loss', 'power-cut', 'wall-clock jump'])
   })
 })
 
@@ -204,12 +181,5 @@ describe('the verbose report on a terminal', () => {
     const text = textReport(record, history, PLAIN)
     expect(text.split('\n')[0]).toContain('✗ INVALID, as expected')
     expect(text).not.toContain('Hints:')
-  })
-
-  it('says which function never succeeded', () => {
-    const { record, history } = unknownRun()
-    const byFunction = { ...record.counts.byFunction, cas: { ok: 0, fail: 12, info: 0 } }
-    const text = textReport({ ...record, counts: { ...record.counts, byFunction } }, history, PLAIN)
-    expect(text).toContain('Never succeeded: cas.')
   })
 })

@@ -21,7 +21,7 @@ function ofKey({ operations }, key) {
 
 /** Finds the operation that a text such as 'process 4 on n2 (1.203 s to 1.215 s)' means. */
 function who(operations, text) {
-  const [, process, node] = /^process (\d+) .*on (n\d+) \(/.exec(text)
+  const [, process, node] = /^process (\d+) .*(?:on|calling) (n\d+) /.exec(text)
   const [start, end] = timesIn(text)
   return operations.filter(
     (op) =>

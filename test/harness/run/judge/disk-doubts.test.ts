@@ -6,7 +6,9 @@ import { lostMessageRun } from '../../../support/sample-lives.ts'
 describe('disk faults have tested nothing', () => {
   const faults = ['disk', 'disk', 'full-disk', 'power'].map((type, fault) => ({ fault, type }))
   const doubts = (isWritten, ...hits) =>
-    diskDoubts({ folders: ['/wrong'], isWritten, hits: new Map(hits.entries()) }, faults)
+    diskDoubts({ folders: ['/wrong'], isWritten, hits: new Map(hits.entries()) }, faults).map(
+      ({ sentence }) => sentence,
+    )
 
   it('if no node wrote to a data folder', () => {
     expect(doubts(false)).toEqual([expect.stringContaining('/wrong')])
@@ -31,5 +33,7 @@ it('a run whose disk has died is unknown whatever its history shows, also when i
 
 it('a power loss tested nothing if only nodes that kept their power wrote to their disks', () => {
   const use = { folders: ['/data'], isWritten: true, hits: new Map(), idleVictims: ['web'] }
-  expect(diskDoubts(use, [])).toEqual([expect.stringContaining('no node that lost power (web) wrote')])
+  expect(diskDoubts(use, []).map(({ sentence }) => sentence)).toEqual([
+    expect.stringContaining('no node that lost power (web) wrote'),
+  ])
 })
