@@ -57,7 +57,8 @@ export function cause(record: RunRecord, diagnosis: Diagnosis): Markup {
 
 export function causePicture(record: RunRecord, history: History, diagnosis: Diagnosis, colour: BandColour): Content {
   const { lead, faults, contradiction, copies } = diagnosis
-  if (lead.anomaly.isolation !== undefined) return transactionsPicture(history, lead.anomaly)
+  const transactions = transactionsPicture(history, lead.anomaly)
+  if (transactions !== undefined) return transactions
   if (lead.anomaly.watch !== undefined) return watchTable(lead.anomaly)
   const life = lifeSection(record, history, lead.anomaly, 'the cause', faults, colour)
   if (life.text !== '') return life

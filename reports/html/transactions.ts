@@ -4,6 +4,7 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
+import { TRANSACTION } from '../../harness/core/history/op.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly, CycleEdge } from '../../harness/core/verdict.ts'
@@ -30,12 +31,14 @@ const MOST_STATEMENTS = 32
 const OUTCOMES = { ok: 'committed', fail: 'aborted', info: 'outcome unknown' } as const
 
 /** Returns undefined if the anomaly is not about transactions. */
-export function transactionsPicture(history: History, { ops, isolation }: Anomaly): Markup | undefined {
-  if (isolation === undefined) return undefined
+export function transactionsPicture(history: History, { ops, isolation, key }: Anomaly): Markup | undefined {
+  if (isolation === undefined && (key === undefined || !history.columns.functions.includes(TRANSACTION)))
+    return undefined
   const { operations } = operationsOf(history, ops)
+  if (isolation === undefined && operations[0]?.f !== TRANSACTION) return undefined
   const decimals = decimalsFor(operations)
   const transactions = operations.map((operation) => transactionOf(history, operation, decimals))
-  return witnessFigure(isolation, transactions, 'in record.json')
+  return witnessFigure(isolation ?? { cycle: [], isMinimal: true, keys: [Number(key)] }, transactions, 'in record.json')
 }
 
 function transactionOf(history: History, operation: OperationView, decimals: number): DrawnTransaction {
