@@ -110,6 +110,26 @@ describeWithEngine('cluster()', () => {
     expect(await networksNamed(etcd.network)).toEqual([])
   })
 
+  it('finds that etcd takes no write at the end, and leaves its revision alone', async () => {
+    const etcd = await oneNode('etcd', { recoveryTime: '200ms' })
+    const call = (path, body) =>
+      fetch(`${etcd.url}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) }).then((reply) => reply.json())
+    const failure = () => etcd.check().catch(({ message }) => message)
+    expect(await failure()).not.toContain('took no write')
+    const { header } = await call('kv/range', { key: btoa('any') })
+    expect(header.revision).toBe('1')
+    const alarm = { alarm: 'NOSPACE', memberID: header.member_id }
+    await call('maintenance/alarm', { ...alarm, action: 'ACTIVATE' })
+    expect(await failure()).toMatch(/n1 took no write/i)
+    await call('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' })
+
+    // A cluster that locks ordeal out is not broken.
+    await call('auth/user/add', { name: 'root', password: 'root' })
+    await call('auth/user/grant', { user: 'root', role: 'root' })
+    expect(await call('auth/enable', {})).toHaveProperty('header')
+    expect(await failure()).not.toContain('took no write')
+  })
+
   it('finds the leader of a topic, and reads all its partitions', async () => {
     const kafka = await oneNode('kafka')
     const client = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING })
