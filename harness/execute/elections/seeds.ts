@@ -1,3 +1,4 @@
+/** Simulates elections under mixed faults, and writes no files. The `ordeal run` command of each seed repeats the same run. */
 import { composeWithClosing } from '../../../checkers/with-closing.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
 import { systemNamed } from '../../../systems/index.ts'
