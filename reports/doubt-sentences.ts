@@ -23,21 +23,39 @@ export function leadFinding(record: Judged): Doubt | undefined {
   return record.verdict === 'unknown' ? findingsIn(record)[0] : undefined
 }
 
-/** Describes each finding, with at most `logLines` of its server's log. The sentence of `headline` is not repeated. */
-export function findingRows(record: Pick<Judged, 'results'>, logLines: number, headline?: Doubt): readonly Row[] {
-  const findings = findingsIn(record)
-  const rows = findings.flatMap((finding, i) => {
-    const { code, sentence, lastError = '', log } = finding
-    const remedy = remedyOf(finding) ?? ''
-    const label = log?.node === undefined ? 'its log' : `${log.node} log`
-    return [
-      { label: 'finding', text: finding === headline ? code : `${code}: ${sentence}` },
-      { label: 'last error', text: lastError },
-      ...logExcerpt(log?.lines ?? [], logLines).map((text, line) => ({ label: line === 0 ? label : '', text })),
-      { label: 'next', text: findings.slice(i + 1).some((later) => remedyOf(later) === remedy) ? '' : remedy },
-    ]
+/** The findings of one code, with everything said once. */
+type FindingGroup = {
+  readonly code: DoubtCode
+  /** The text that follows the code. It is empty if the headline has said it all. */
+  readonly rest: string
+  readonly errors: readonly string[]
+  readonly logs: readonly NonNullable<Doubt['log']>[]
+  readonly remedy: string
+}
+
+export function findingGroups(record: Pick<Judged, 'results'>, headline?: Doubt): readonly FindingGroup[] {
+  return [...Map.groupBy(findingsIn(record), ({ code }) => code)].map(([code, same]) => {
+    const sentences = same.flatMap((each) => (each === headline ? [] : each.sentence)).join('; ')
+    return {
+      code,
+      rest: sentences && `${same[0] === headline ? '; also,' : ':'} ${sentences}`,
+      errors: [...new Set(same.flatMap(({ lastError }) => lastError ?? []))],
+      logs: same.flatMap(({ log }) => (log?.lines.length ? log : [])),
+      remedy: [...new Set(same.map(remedyOf))].join(' '),
+    }
   })
-  return rows.filter(({ text }) => text !== '')
+}
+
+/** Describes the findings, with at most `logLines` of each server's log. */
+export function findingRows(record: Pick<Judged, 'results'>, logLines: number, headline?: Doubt): readonly Row[] {
+  return findingGroups(record, headline).flatMap(({ code, rest, errors, logs, remedy }) => [
+    { label: 'finding', text: code + rest },
+    ...errors.map((text) => ({ label: 'last error', text })),
+    ...logs.flatMap(({ node = 'its', lines }) =>
+      logExcerpt(lines, logLines).map((text, i) => ({ label: i === 0 ? `${node} log` : '', text })),
+    ),
+    { label: 'next', text: remedy },
+  ])
 }
 
 /** Like `findingRows`, for a report that has no column of labels. */
@@ -79,10 +97,10 @@ export function remediesFor(
 
 /** Says in one paragraph why a run is unknown, and what to do. */
 export function whyUnknown(record: Judged): string {
-  const findings = findingsIn(record).flatMap(({ code, sentence, lastError, log }) => [
-    `${sentence} (${code})`,
-    ...(lastError === undefined ? [] : [`the last error was: ${lastError}`]),
-    ...logExcerpt(log?.lines ?? [], 1).map((line) => `its log says: ${line}`),
+  const findings = findingGroups(record).flatMap(({ code, rest, errors, logs }) => [
+    code + rest,
+    ...errors.map((error) => `the last error was: ${error}`),
+    ...logs.map(({ node = 'the server', lines }) => `${node} logged: ${logExcerpt(lines, 1)[0]}`),
   ])
   const remedies = new Set([...findingsIn(record).map(remedyOf), ...remediesFor(record)])
   return [[...findings, ...otherReasons(record)].join('; '), [...remedies].join(' ')].filter(Boolean).join('. ')

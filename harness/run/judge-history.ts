@@ -75,7 +75,18 @@ export function factsFor(subject: Subject, seen: Seen): RunFacts {
     return { ...runFacts(scenario, workload, notRecovered, declared), ...known }
   }
   const observed = seen.observations?.map(({ facts }) => facts) ?? []
-  return Object.assign(factsOfRun(subject, circumstances.notRecovered, seen.readBack), known, ...observed)
+  const impossibleFaults = impossibleIn(subject, seen)
+  return Object.assign(
+    factsOfRun(subject, circumstances.notRecovered, seen.readBack),
+    known,
+    { impossibleFaults },
+    ...observed,
+  )
+}
+
+function impossibleIn({ scenario }: Subject, { families }: SeenLive): readonly string[] {
+  const requested = new Set(scenario.nemeses.map(({ family }) => family))
+  return [...requested].filter((name) => !families.some(({ type }) => type === name))
 }
 
 /** Adds what no checker can find in the history. A stored run has all this in its record. */
@@ -100,8 +111,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
     ...(seen.planLog === undefined ? [] : [seen.planLog.result()]),
     ...observed.flatMap(({ results = [] }) => results),
   ]
-  const requested = new Set(scenario.nemeses.map(({ family }) => family))
-  const impossibleFaults = [...requested].filter((name) => !families.some(({ type }) => type === name))
+  const impossibleFaults = impossibleIn(subject, seen)
   const exits = seen.servers?.exits ?? []
   const missed = isStopped ? [] : missedFaults({ ...seen, scenario }, ended.faults).notChecked
   const warnings = idleCutWarnings(ended.faults)

@@ -75,9 +75,16 @@ it('a finding is the headline of an unknown run, but not of an invalid one', () 
   expect(REPORTS.html(record, history)).toContain(`<h1 id="verdict">${SENTENCE}</h1>`)
   expect(indexRow(['1'], record).found).toBe(SENTENCE)
   expect(failureOfRun(record, history).cause).toMatch(
-    /^n2 took no write.*not-recovered.*space exceeded.*quota.*--recovery-time/,
+    /^not-recovered: n2 took no write.*space exceeded.*quota.*--recovery-time/,
   )
   expect(REPORTS.short(...judged(SICK, invalidRun())).split('\n')[0]).not.toContain(SENTENCE)
+})
+
+it('findings of one code share their name, error and remedy, and an exit comes before them', () => {
+  const more = [{ ...FINDING, sentence: 'n2 served no read' }, because('unexpected-exit', 'n2 exited')]
+  const text = flat(REPORTS.short(...judged([undecided('closing', FINDING, ...more)])))
+  expect(text).toMatch(/^\? UNKNOWN n2 exited .*took no write.*served no read/)
+  expect(text.match(/not-recovered|space exceeded|--recovery-time/g)).toHaveLength(3)
 })
 
 it('the record of an earlier release gets its finding, with the line that explains a stack trace', () => {

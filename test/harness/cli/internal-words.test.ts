@@ -38,6 +38,7 @@ describe('internal words do not reach the terminal', () => {
       out,
     ])
     const stored = JSON.parse(readFileSync(join(out, 'latest/record.json'), 'utf8'))
+    expect(stored.doubts.map(({ code }) => code)).toContain('fault-impossible')
     expect(stdout).toContain('cpu: simulated nodes do not support CPU limits')
     const record = withLaterFields({
       ...stored,
