@@ -169,7 +169,9 @@ export function tested(record: RunRecord): Markup {
   const nemeses = scenario.nemeses.map(({ family, target, role = target }) =>
     role === undefined ? family : `${family} ${role}`,
   )
-  const longer = scenario.untilPlansEnd ? ' at least, and until shortly after the last step' : ''
+  const isLate = scenario.nemeses.length > 0 && (record.faults.at(-1)?.phases.planned ?? 0) > scenario.timeMs * 1e6
+  const overtime = isLate ? ', and more for the faults that had not come by then' : ''
+  const longer = scenario.untilPlansEnd ? ' at least, and until shortly after the last step' : overtime
   const facts: readonly (readonly [string, Content])[] = [
     [
       'System',

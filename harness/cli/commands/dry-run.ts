@@ -130,7 +130,9 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
       ? ['Triggers fire here as early as they can, so a run is later.']
       : []),
     ...(scenario.pace === 'adaptive' && scenario.nemeses.length > 0
-      ? ['Random faults may wait for a failover or a recovery, which postpones the later ones.']
+      ? [
+          'Random faults may wait for a failover or a recovery, which postpones the later ones. A real run goes on until each kind has come.',
+        ]
       : []),
     ...omissionSummary(scenario.configuration?.omitted),
     ...leftOut.map((reason) => `left out: ${inPlainWords(reason)}`),

@@ -4,11 +4,8 @@ import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/**
- * At least this many fault types must be measured to be in force. In such a short run, there is no time to measure some
- * of them.
- */
-const IN_FORCE_LEAST = 8
+/** A run may go on for three minutes until each fault has come. */
+const TIMEOUT_MS = 480_000
 
 describeWithEngine('ordeal run --nemesis all', () => {
   it.each([
@@ -17,7 +14,7 @@ describeWithEngine('ordeal run --nemesis all', () => {
     ['rabbitmq', 'queue', ['--version', '4.2.5', '--get-images', 'build']],
     ['kafka', 'log', []],
   ])(
-    'injects many kinds of faults into %s under the workload %s and finds no anomaly',
+    'injects every kind of fault into %s under the workload %s and finds no anomaly',
     async (system, workload, image) => {
       const args = ['--system', system, '--workload', workload, '--nemesis', 'all', '--time', '45s', '--seed', '1']
       const { exitCode, stdout, stderr } = await ordeal([
@@ -29,11 +26,12 @@ describeWithEngine('ordeal run --nemesis all', () => {
         '--json',
       ])
       expect(stdout, stderr).not.toBe('')
-      const { results, faults } = JSON.parse(stdout) as RunRecord
+      const { results, faults, scenario } = JSON.parse(stdout) as RunRecord
       expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([])
       expect([0, 5], stderr).toContain(exitCode)
       const inForce = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
-      expect(inForce.size).toBeGreaterThanOrEqual(IN_FORCE_LEAST)
+      expect(inForce).toEqual(new Set(scenario.nemeses.map(({ family }) => family)))
     },
+    TIMEOUT_MS,
   )
 })
