@@ -31,6 +31,7 @@ const OWN_PROCESS = [
   'test/harness/plugins/one-name.slow.test.ts',
   'test/harness/plugins/roles.test.ts',
   'test/harness/run/exits/whole-runs.test.ts',
+  'test/harness/run/closing/entries.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.
   'test/harness/cli/received-folders.slow.test.ts',

@@ -1,0 +1,115 @@
+/** The main phase of these runs lasts 3 s. A node is killed at 2 s, and its restart at 2.4 s begins the store's behaviour. */
+import { describe, expect, it } from 'vitest'
+import { isProbe, isProbeKey } from '../../../../harness/core/probes.ts'
+import { source } from '../../../../harness/generator/source.ts'
+import { downFor, dropsWrites, isAmong, readOnly } from '../../../support/sick-store/behaviours.ts'
+import { inSimulator, onServers } from '../../../support/sick-store/runs.ts'
+
+const END_MS = 3_000
+const DURABILITY = { set: ['check=durability'] }
+const VALID = { verdict: 'valid', doubts: [], anomalies: [], hasFired: true }
+
+function unknown(code, sentence) {
+  return { verdict: 'unknown', hasFired: true, doubts: [{ code, sentence: expect.stringMatching(sentence) }] }
+}
+
+describe.each([
+  ['in the simulator', inSimulator],
+  ['on servers', onServers],
+])('the closing phase %s', (_, run) => {
+  it('lets followers refuse writes, even if another node leads at the end', async () => {
+    const refuses = ({ isWrite, node, nowMs }) => isWrite && node !== (nowMs < 2_200 ? 'n1' : 'n3')
+    expect(await run('list', { fromMs: 0, refuses })).toMatchObject(VALID)
+  })
+
+  it('does not take reads for writes, and quotes the last error', async () => {
+    const outcome = await run('bank', readOnly)
+    expect(outcome).toMatchObject(unknown('not-recovered', /^n1, n2 and n3 took no write in the 4.\d s after the last/))
+    expect(outcome.doubts[0].lastError).toBe('the store refuses')
+  })
+
+  it('demands each kind of request', async () => {
+    const outcome = await run('register', { refuses: ({ f }) => f === 'cas' })
+    expect(outcome).toMatchObject(unknown('not-recovered', /^n1, n2 and n3 carried out no 'cas'/))
+  })
+
+  it('demands that failures are about as rare as at first', async () => {
+    const outcome = await run('set', { refuses: (call) => call.isWrite && isAmong(0.4, call) })
+    expect(outcome).toMatchObject(unknown('not-recovered', /'append' requests still failed .* but 0 of \d+ at first$/))
+  })
+
+  it('demands a write and a read if nothing preceded the first fault', async () => {
+    const runWith = (behaviour) => run('list', { ...behaviour, fromMs: 2_500 }, { killAtMs: 0 })
+    expect(await runWith(downFor(1_000))).toMatchObject(VALID)
+    expect(await runWith(readOnly)).toMatchObject(unknown('not-recovered', /took no write/))
+    expect((await runWith({ refuses: ({ isWrite }) => !isWrite })).codes).toContain('not-recovered')
+  })
+
+  it('notices a node that breaks without a fault', async () => {
+    const refuses = ({ isWrite, node }) => isWrite && node === 'n2'
+    const outcome = await run('list', { fromMs: 4_000, refuses }, { nemesis: 'none', time: '8s' })
+    expect(outcome).toMatchObject(unknown('not-recovered', /^n2 took no write for .* with no fault in force$/))
+  })
+
+  it('waits for as long as --recovery-time says', async () => {
+    const refuses = ({ isWrite, nowMs }) => isWrite && nowMs < END_MS + 3_000
+    const within = (recoveryTime) => run('list', { refuses }, { recoveryTime })
+    expect(await within('2s')).toMatchObject(unknown('not-recovered', /took no write/))
+    expect(await within('6s')).toMatchObject(VALID)
+  })
+
+  it('does not take the successes of probes for those of the workload', async () => {
+    const refuses = ({ key }) => !isProbeKey(key)
+    const { doubts, record, history } = await run('list', { fromMs: 1_000, refuses }, { fields: { probes: true } })
+    expect([...history.ops()].some(({ type, process }) => type === 'ok' && isProbe(process))).toBe(true)
+    expect(doubts.map(({ sentence }) => sentence)).toContainEqual(
+      expect.stringMatching(/^n1, n2 and n3 took no write in the .* after the last fault$/),
+    )
+    expect(record.effort.okUnderFaults).toBe(0)
+  })
+
+  it('drains a full queue before it demands a write', async () => {
+    const refuses = ({ isWrite, data, key }) => isWrite && data.list(key).length >= 50
+    const draw = (value) => ({ request: { f: 'enqueue', key: 'k0', value }, state: value + 1 })
+    const changes = { generator: ({ random }) => source({ random, state: 1, draw }) }
+    const options = { changes, killAtMs: 500, rate: '25', recoveryTime: '20s' }
+    expect(await run('at-least-once-queue', { fromMs: 0, refuses }, options)).toMatchObject(VALID)
+  })
+
+  describe('where reads may be stale', () => {
+    const frozenFor = (ms) => ({
+      dataFor: ({ f, node, nowMs, onset }) => f === 'read' && node === 'n2' && nowMs < onset.nowMs + ms && onset.data,
+    })
+
+    it('names a node that never catches up', async () => {
+      const outcome = await run('plain-register', frozenFor(Infinity), DURABILITY)
+      expect(outcome).toMatchObject(unknown('replica-behind', /^n2 still differed from n1 and n3/))
+    })
+
+    it('waits for a node that is late', async () => {
+      const options = { ...DURABILITY, recoveryTime: '20s' }
+      expect(await run('plain-register', frozenFor(10_000), options)).toMatchObject(VALID)
+    })
+  })
+
+  describe('hides no loss by its writes', () => {
+    const draw = (value) => ({ request: { f: 'write', key: 'k0', value }, state: value + 1 })
+    const overwriting = { closing: undefined, generator: ({ random }) => source({ random, state: 1, draw }) }
+    /** The last writes go to a copy, which vanishes with the main phase. */
+    const rollsBack = { fromMs: END_MS - 150, dataFor: ({ nowMs, onset }) => nowMs < END_MS && onset.data }
+
+    it.each([
+      ['with check=durability', 'plain-register', DURABILITY, 'lost-write'],
+      ['in transactions at a weak level', 'rw-register', { set: ['check=read-committed'] }, 'lost-write'],
+      ["in a user's workload that overwrites one key", 'plain-register', { changes: overwriting }, 'stale-read'],
+    ])('%s', async (_, workload, options, anomaly) => {
+      const { verdict, anomalies } = await run(workload, rollsBack, options)
+      expect([verdict, ...new Set(anomalies)]).toEqual(['invalid', anomaly])
+    })
+  })
+
+  it('finds that acknowledged writes are dropped after the last heal', async () => {
+    const { verdict, anomalies } = await run('set', { ...dropsWrites, fromMs: END_MS + 5 })
+    expect([verdict, ...new Set(anomalies)]).toEqual(['invalid', 'lost-element'])
+  })
+})
