@@ -95,8 +95,12 @@ describe.each([
   describe('hides no loss by its writes', () => {
     const draw = (value) => ({ request: { f: 'write', key: 'k0', value }, state: value + 1 })
     const overwriting = { closing: undefined, generator: ({ random }) => source({ random, state: 1, draw }) }
-    /** The last writes go to a copy, which vanishes with the main phase. */
-    const rollsBack = { fromMs: END_MS - 150, dataFor: ({ nowMs, onset }) => nowMs < END_MS && onset.data }
+    /** The last writes go to a copy, which vanishes with the main phase. A slow node then prolongs the closing writes. */
+    const rollsBack = {
+      fromMs: END_MS - 100,
+      dataFor: ({ nowMs, onset }) => nowMs < END_MS && onset.data,
+      refuses: ({ node, nowMs }) => node === 'n3' && nowMs > END_MS && nowMs < END_MS + 1_500,
+    }
 
     it.each([
       ['with check=durability', 'plain-register', DURABILITY, 'lost-write'],
