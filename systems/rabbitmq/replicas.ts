@@ -21,7 +21,9 @@ export async function replicas(
       const member = erlangName(node)
       if (!names.includes(member)) return []
       const index = reports.find((report) => report['Node Name'] === member)?.['Last Applied']
-      const problem = online.includes(member) ? undefined : `its member of ${queue} is offline`
+      // `online` only says that the member's node runs. A member that never started there has an empty index.
+      const problem =
+        online.includes(member) && typeof index !== 'string' ? undefined : `its member of ${queue} is offline`
       return { node, log: `queue ${queue}`, ...(typeof index === 'number' && { appliedIndex: index }), problem }
     })
   }
