@@ -1,4 +1,5 @@
 /** The totals with which every result opens. They come from the `totals` that the checkers declare. */
+import { doubtsOf, isFinding } from '../doubts/doubt.ts'
 import type { CheckResult, Damage } from '../verdict.ts'
 import { earlierTotals, sum } from './earlier-totals.ts'
 import type { RunRecord } from './record.ts'
@@ -43,7 +44,10 @@ export function totalsOf(record: Judged): Totals {
   const { noun, verb, acknowledged, unread = 0, isLowerBound } = { ...WRITES, ...counted }
   const found = results.flatMap(({ anomalies }) => anomalies)
   const isIncomplete = result?.verdict !== 'not-applicable' && result?.reason !== undefined
-  const isDoubted = verdict === 'unknown' || isIncomplete || found.some(({ name }) => UNEXPLAINED.includes(name))
+  // A finding alone leaves the counts certain, since every check was decided.
+  const doubts = doubtsOf(record)
+  const isOpen = verdict === 'unknown' && !(doubts.length > 0 && doubts.every(isFinding))
+  const isDoubted = isOpen || isIncomplete || found.some(({ name }) => UNEXPLAINED.includes(name))
   const countOf = (damage: keyof typeof PROOFS, isComplete = true): Count | undefined => {
     // A checker without a verdict has proved no loss, whatever it counted.
     const count = damage === 'lost' && counted.lost && result?.verdict === 'unknown' ? 0 : counted[damage]

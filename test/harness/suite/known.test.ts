@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { LOSS_UNDECIDED } from '../../../checkers/proof-of-loss.ts'
 import { because, doubting } from '../../../harness/core/doubts/doubt.ts'
 import { expectationOf } from '../../../harness/core/option-values.ts'
+import { totalsOf } from '../../../harness/core/results/totals.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
 import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
 import { parseBaseline } from '../../../harness/suite/baseline-file.ts'
@@ -84,6 +85,14 @@ describe('a finding', () => {
       expect.stringMatching(/'search-limit'.*cannot/),
       expect.stringContaining("mean 'replica-behind'"),
     ])
+  })
+
+  it.each([
+    ['dead', true],
+    ['deadAndUnread', false],
+  ])('leaves the count of losses exact only if no other doubt remains (%s)', (name, isExact) => {
+    const results = [{ ...RESULTS.valid, totals: { acknowledged: 5, lost: 0 } }, RESULTS[name]]
+    expect(totalsOf({ verdict: 'unknown', results, counts: { byFunction: {} } }).lost).toEqual({ count: 0, isExact })
   })
 
   it('can be expected by its code', () => {
