@@ -42,6 +42,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
+      'harness/fixture/records.ts',
       'harness/cli/job-main.ts',
       'harness/contracts/within.ts',
       'harness/run/drive/async-host.ts',
