@@ -94,7 +94,7 @@ export function outageNotes(record: RunRecord): readonly string[] {
   return [
     ...(hasStart ? [`a client may still have been starting during the outage at ${seconds(long.fromNs, 1)}`] : []),
     ...(node === undefined ? [] : [nodeNote(record, node)]),
-    ...(isProven || (shared.length === 0 && node === undefined) ? [] : exitNotes(record)),
+    ...(isProven || (long === undefined && record.scenario.maxOutageMs === undefined) ? [] : exitNotes(record)),
     ...suspensionNotes(record),
     ...shortenedNotes(record),
   ]

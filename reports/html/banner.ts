@@ -16,6 +16,7 @@ import { syncCaveats } from '../disk-sentences.ts'
 import { leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
+import { excusedRows } from '../exit-sentences.ts'
 import { type FaultView, faultsText } from '../fault-view.ts'
 import { capitalized, count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
@@ -206,7 +207,11 @@ function expectation(record: RunRecord): Content {
 }
 
 function skipped(record: RunRecord): Content {
-  const rows = [...skippedChecks(record).map((text) => ({ label: 'not judged', text })), ...notCheckedRows(record)]
+  const rows = [
+    ...skippedChecks(record).map((text) => ({ label: 'not judged', text })),
+    ...notCheckedRows(record),
+    ...excusedRows(record),
+  ]
   return rows.map(
     ({ label, text }) =>
       html`<p class="lead"><b>${capitalized(label)}:</b> ${clipped(text, 600)}${!text.endsWith('.') && '.'}</p>`,

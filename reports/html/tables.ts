@@ -9,7 +9,6 @@ import { type OpCounts, PLAN_CHECKER, type RunRecord } from '../../harness/core/
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { ownSettings } from '../declared.ts'
-import { excusedExits } from '../exit-sentences.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
 import { planNames } from '../plan-steps.ts'
@@ -46,9 +45,7 @@ export function results(record: RunRecord): Markup {
     record.results.length === 0
       ? html`<p class="soft">No checker ran.</p>`
       : scrollable('Results of the checks', table(RESULT_COLUMNS, [...record.results, liveness(record)]), 'stacked')
-  const excused = excusedExits(record)
-  const exits = excused !== '' && html`<p>These exits were excused: ${excused}.</p>`
-  return card('checks', 'Checks', ownLines(html`${body}${exits}`))
+  return card('checks', 'Checks', ownLines(body))
 }
 
 function foundCell({ checker, verdict, reason, anomalies }: CheckResult): Content {

@@ -20,7 +20,7 @@ import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt
 import { effectRows } from '../effect-figures.ts'
 import { errorExample, errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
-import { excusedExits } from '../exit-sentences.ts'
+import { excusedRows } from '../exit-sentences.ts'
 import { faultRows } from '../fault-rows.ts'
 import { faultTotals, whyNoFaults } from '../fault-view.ts'
 import { count, counted, seconds, wrapped } from '../format.ts'
@@ -150,7 +150,7 @@ function verboseLines(
     ...[...effectRows(record), ...eventBridgeRows(record), ...leadershipRows(record)].flatMap(({ label, text }) =>
       rows(label, text, paint),
     ),
-    ...[excusedExits(record)].filter(Boolean).flatMap((text) => rows('excused', text, paint)),
+    ...shortLines(excusedRows(record), 0, paint),
     ...diskRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
     ...shortLines(notCheckedRows(record), 0, paint),
     ...livenessLines(record, paint),

@@ -15,7 +15,7 @@ import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt
 import { effectRows } from '../effect-figures.ts'
 import { errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
-import { excusedExits } from '../exit-sentences.ts'
+import { excusedRows } from '../exit-sentences.ts'
 import { faultsText, whyNoFaults } from '../fault-view.ts'
 import { count, seconds } from '../format.ts'
 import { levelSentences } from '../isolation-sentences.ts'
@@ -62,7 +62,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...skippedChecks(record, false).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
     ...notCheckedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
-    { label: 'excused', text: excusedExits(record), isOptional: diagnosis !== undefined },
+    ...excusedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
