@@ -150,6 +150,7 @@ const KNOWN: readonly (readonly [start: string, text: string])[] = [
   ['nemeses.json', 'where fault families of a user’s own came from, with the hash of each file'],
   ['nemeses/', 'these files as they were'],
   ['history.jsonl', 'every operation in order, one JSON object a line'],
+  ['closing.jsonl', 'the operations of the closing phase, which continue that history'],
   ['record.json', 'the verdict with everything that reports say'],
   ['result.json', 'the result of the case, with a hash of all events'],
   ['event-prints.txt', 'hashes of the events, to find where two runs differ'],

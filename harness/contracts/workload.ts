@@ -115,8 +115,8 @@ export type Workload = {
    */
   finalGenerator(context: WorkloadContext): Generator
   /**
-   * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its writes then hide no
-   * loss, and that its final phase can run twice. Any other workload has its keys read before it resumes.
+   * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its final phase can
+   * run twice, so that a simulated run can also check the answers of the closing phase.
    */
   readonly closing?: WorkloadClosing
   /**

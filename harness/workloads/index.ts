@@ -45,6 +45,13 @@ export const WORKLOADS: readonly Workload[] = [
   failingConsumers,
 ]
 
+/** Plugins join `WORKLOADS` later. */
+const SHIPPED = new Set(WORKLOADS.map(({ name }) => name))
+
+export function isShippedWorkload(name: string): boolean {
+  return SHIPPED.has(name)
+}
+
 /** A stored test of the user's own code names one of these. They can be checked again, but not run. */
 const RECORDED = [ownMessages, ownRegisters, ownCode]
 

@@ -12,6 +12,7 @@ import { CLOSING_CHECKER, type ClosingRecord } from '../../core/results/closing.
 import { type CheckResult, undecided } from '../../core/verdict.ts'
 import { clients } from '../../generator/route.ts'
 import { sleep } from '../../generator/sleep.ts'
+import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
 import { ReadWatch } from './read-watch.ts'
 import type { ResumedLoad } from './resumed-load.ts'
@@ -48,7 +49,7 @@ export class Closing {
   #outcomes = { ok: 0, fail: 0, info: 0, invoke: 0 }
   #ops = 0
   #served: ClosingRecord['served']
-  #doubts: readonly Doubt[] = []
+  #failure: Doubt | undefined
   #notChecked: readonly string[] = []
 
   constructor(subject: Subject, nodes: readonly string[], parts: ClosingParts) {
@@ -97,13 +98,15 @@ export class Closing {
     }
     this.#stage = 'serving'
     const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
-    if (this.#subject.workload.closing === undefined) yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
+    if (!isShippedWorkload(this.#subject.workload.name)) yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
-    const { doubts, notChecked } = this.#service.conclude(endNs)
-    ;[this.#doubts, this.#notChecked] = [doubts, notChecked]
-    if (doubts.length === 0) this.#served = { fromNs: beganNs, toNs: endNs }
+    this.#failure = this.#service.failure(endNs)
+    if (this.#failure === undefined) {
+      this.#served = { fromNs: beganNs, toNs: endNs }
+      this.#notChecked = this.#service.notChecked
+    }
     this.#stage = 'catching up'
-    if (doubts.length === 0 && patienceNs > 0) yield single({ worker: 'nemesis', f: 'catch-up', value: null })
+    if (this.#served) yield single({ worker: 'nemesis', f: 'catch-up', value: null })
     this.#stage = 'waiting'
   }
 
@@ -115,7 +118,8 @@ export class Closing {
   }
 
   conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
-    const doubts = [...this.#doubts, this.#reads.doubt].filter((doubt) => doubt !== undefined)
+    const failure = this.#served ? this.#reads.silence(this.#service.readers.demand) : this.#failure
+    const doubts = [failure, this.#reads.doubt, this.#service.untested].filter((doubt) => doubt !== undefined)
     return {
       record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },
       results: doubts.length === 0 ? [] : [undecided(CLOSING_CHECKER, ...doubts)],
@@ -123,7 +127,7 @@ export class Closing {
     }
   }
 
-  /** A workload that promises nothing may overwrite a lost write, so its keys are read before it resumes. */
+  /** The shipped workloads resume on fresh keys. A user's may overwrite a lost write, so its keys are read first. */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
     const rules = { functions: this.#subject.workload.schema }
     const changesNothing = (op: OpRequest) => serviceOf(op, rules) === 'read' && !TAKES.test(op.f)
@@ -142,13 +146,15 @@ export class Closing {
     for (let round = 0; ; round++) {
       // A full queue rightly refuses messages, so a system that has failed twice is drained before each further round.
       const fromNs = yield takeWhile((op) => round >= 2 && TAKES.test(op.f), finalReads())
-      const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, untilNs - fromNs)
+      const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, fromNs < untilNs ? untilNs - fromNs : Infinity)
       const continues = (spentNs: number) =>
         spentNs < leastNs || (spentNs < RARE_NS && !service.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
       service.round = round
       const toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
       service.round = undefined
-      if (toNs >= untilNs || service.isBack(round >= ROUNDS_NS.length)) return toNs
+      if (service.isBack(round >= ROUNDS_NS.length)) return toNs
+      // The system may have come back during this round, so mere failures count only in a round that began after the patience.
+      if ((service.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
     }
   }
 }

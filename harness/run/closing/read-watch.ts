@@ -15,6 +15,8 @@ import { ANY_NODE, type ServiceWatch } from './service-watch.ts'
 import { type Stages, single } from './stages.ts'
 
 const PAUSE_NS = 500_000_000
+/** Fewer failures may be bad luck. */
+const SILENT_AFTER = 5
 
 /** Only a checksum of each node's answer is kept, because a long run has many large ones. */
 type Reading = {
@@ -26,6 +28,8 @@ export class ReadWatch {
   doubt: Doubt | undefined
   readonly #workload: Workload
   readonly #nodes: readonly string[]
+  /** The number of final requests that each node has failed, or 0 once it has answered one. */
+  readonly #failures = new Map<string, number>()
   readonly #readings = new Map<string, Reading>()
 
   /** Worker w calls `nodes[w]`. */
@@ -36,6 +40,8 @@ export class ReadWatch {
 
   /** The caller passes each completion of the final reads. */
   note({ type, f, key, value, node = ANY_NODE }: ClientOp, worker: number): void {
+    const failures = this.#failures.get(node)
+    this.#failures.set(node, type === 'ok' || failures === 0 ? 0 : (failures ?? 0) + 1)
     const read = this.#workload.closing?.compares
     if (type !== 'ok' || key === undefined || f !== read?.f) return
     const reading = this.#readings.get(key) ?? { request: { f, key, value: read.value ?? null }, answers: new Map() }
@@ -46,7 +52,7 @@ export class ReadWatch {
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
   *complete({ nodes, demand }: ServiceWatch['readers'], beganNs: number, patienceNs: number): Stages {
     for (const reading of this.#readings.values()) {
-      const isDone = () => reading.answers.size >= demand && groupsOf(reading).length === 1
+      const isDone = () => reading.answers.size >= Math.min(demand, nodes.length) && groupsOf(reading).length === 1
       // The leader may have changed, so later tries also ask the nodes that did not serve.
       for (let asked = nodes; !isDone(); asked = this.#nodes) {
         const before = JSON.stringify([...reading.answers])
@@ -58,6 +64,13 @@ export class ReadWatch {
         if (before === JSON.stringify([...reading.answers])) yield sleep(PAUSE_NS)
       }
     }
+  }
+
+  /** Reports the nodes that answered nothing, unless enough others did. That also covers the reads that cannot be repeated. */
+  silence(demand: number): Doubt | undefined {
+    const silent = [...this.#failures].flatMap(([node, failures]) => (failures >= SILENT_AFTER ? node : [])).sort()
+    if (silent.length === 0 || this.#failures.size - silent.length >= demand || this.doubt) return undefined
+    return because('not-recovered', `${listed(silent)} served none of the final reads`)
   }
 
   /** A consumer has a position, so the worker that last read the key continues. */

@@ -6,14 +6,14 @@ import type { Outage } from '../../core/outages/outage.ts'
 export type Outcome = 'served' | 'failed' | 'idle'
 type Tally = Record<Outcome, number>
 /** A node's outcomes in the latest round in which it was asked. `inVain` counts its requests of all rounds since it last served one. */
-type Standing = Tally & { readonly round: number; inVain: number; error?: OpError | undefined }
+type Standing = Tally & { readonly round: number; inVain: number; hasServed?: true; error?: OpError | undefined }
 
 /** If no request failed at first, this share may fail at the end, since a busy machine causes a timeout now and then. */
 const STRAY_FAILURES = 0.02
 /** A difference of fewer standard deviations may be chance. */
 const DEVIATIONS = 2.5
-/** A node that only gives idle answers must give this many before it counts as refusing. */
-const IDLE_MIN = 20
+/** This many requests in vain show that a node refuses, and has not merely had bad luck. */
+const IN_VAIN = 20
 
 export class RequestKind {
   readonly f: string
@@ -28,6 +28,9 @@ export class RequestKind {
   readonly #now = new Map<string, Standing>()
   /** For each error code, the number of requests that had been served when it first came. */
   readonly #servedBefore = new Map<string | undefined, number>()
+  /** The error code of each node's last failure, and the codes after which a node has served again. */
+  readonly #lastCodes = new Map<string, string | undefined>()
+  readonly #passing = new Set<string | undefined>()
 
   constructor(f: string, of: Outage['of']) {
     this.f = f
@@ -35,9 +38,15 @@ export class RequestKind {
   }
 
   note(node: string, outcome: Outcome, timeNs: number, error: OpError | undefined): void {
-    if (outcome === 'served') this.served += 1
-    if (outcome === 'served' || !this.servedNs.has(node)) this.servedNs.set(node, outcome === 'served' ? timeNs : -1)
-    if (outcome === 'failed' && !this.#servedBefore.has(error?.code)) this.#servedBefore.set(error?.code, this.served)
+    if (!this.servedNs.has(node)) this.servedNs.set(node, -1)
+    if (outcome === 'served') {
+      this.served += 1
+      this.servedNs.set(node, timeNs)
+      if (this.#lastCodes.has(node)) this.#passing.add(this.#lastCodes.get(node))
+    } else if (outcome === 'failed') {
+      this.#lastCodes.set(node, error?.code)
+      if (!this.#servedBefore.has(error?.code)) this.#servedBefore.set(error?.code, this.served)
+    }
   }
 
   noteAtFirst(node: string, outcome: Outcome): void {
@@ -48,9 +57,11 @@ export class RequestKind {
 
   noteInRound(round: number, node: string, outcome: Outcome, error: OpError | undefined): void {
     const earlier = this.#now.get(node)
-    const standing: Standing = earlier?.round === round ? earlier : { ...sum([]), round, inVain: earlier?.inVain ?? 0 }
+    const standing: Standing =
+      earlier?.round === round ? earlier : { inVain: 0, ...earlier, ...sum([]), round, error: undefined }
     standing[outcome] += 1
     standing.inVain = outcome === 'served' ? 0 : standing.inVain + 1
+    if (outcome === 'served') standing.hasServed = true
     if (outcome === 'failed') standing.error = error
     this.#now.set(node, standing)
   }
@@ -70,8 +81,20 @@ export class RequestKind {
     return this.#nodes(({ served }) => served === 0)
   }
 
+  /** A rare kind of request gets few tries. Even one counts against a node that has served in no round, unless its error is a usual one. */
   get refusing(): readonly string[] {
-    return this.#nodes(({ served, failed, inVain }) => served === 0 && (failed > 0 || inVain >= IDLE_MIN))
+    const all = [...this.#now.values()]
+    const inVain = all.reduce((count, each) => count + each.inVain, 0)
+    if (this.serving.length === 0 && (inVain >= IN_VAIN || sum(all).failed > 0)) return this.askedInVain
+    const isUsual = (code?: string) => this.#passing.has(code) && (this.#servedBefore.get(code) ?? 0) < IN_VAIN
+    return this.#nodes(
+      ({ served, failed, inVain, hasServed, error }) =>
+        served === 0 && (inVain >= IN_VAIN || (failed > 0 && !hasServed && !isUsual(error?.code))),
+    )
+  }
+
+  isOnlyIdleOn(nodes: readonly string[]): boolean {
+    return nodes.every((node) => this.#now.get(node)?.failed === 0)
   }
 
   lastErrorOn(nodes: readonly string[]): OpError | undefined {

@@ -11,10 +11,11 @@ import { type Outcome, RequestKind } from './request-kind.ts'
 
 /** The beginning ends this long after the first write at the latest, because a system may also break without a fault. */
 const BEGINNING_NS = 3e9
-/** A node that has failed this many requests in a row by the end of the beginning no longer serves. It may have been the first leader. */
-const DEPOSED_AFTER = 10
 /** The name that stands for all nodes if the clients follow the leader. */
 export const ANY_NODE = 'the system'
+
+/** The times of a node's first and last success in the beginning. */
+type Span = { readonly fromNs: number; readonly toNs: number }
 
 export class ServiceWatch {
   /** The number of the round of the closing phase whose requests are under way. */
@@ -22,8 +23,7 @@ export class ServiceWatch {
   readonly #workload: Workload
   readonly #isMember: (node: string) => boolean
   readonly #kinds = { write: new Map<string, RequestKind>(), read: new Map<string, RequestKind>() }
-  /** The nodes that served in the beginning, each with the number of requests that it failed afterwards. */
-  readonly #atFirst = { write: new Map<string, number>(), read: new Map<string, number>() }
+  readonly #atFirst = { write: new Map<string, Span>(), read: new Map<string, Span>() }
   #beginningEndsNs = Infinity
   #lastFaultNs: number | undefined
 
@@ -71,35 +71,40 @@ export class ServiceWatch {
     })
   }
 
-  /** The nodes that serve reads now, and how many of them must. */
-  get readers(): { readonly nodes: readonly string[]; readonly demand: number } {
-    const nodes = [...new Set([...this.#kinds.read.values()].flatMap(({ serving }) => serving))]
-    return { nodes, demand: Math.min(nodes.length, this.#atFirst.read.size) }
+  /** True if a node that should serve is known not to. */
+  get hasRefusals(): boolean {
+    return this.#demanded.some((kind) => this.#isRefused(kind))
   }
 
-  /** Returns what does not work at the end of the last round, and what the rounds could not show. */
-  conclude(endNs: number): { readonly doubts: readonly Doubt[]; readonly notChecked: readonly string[] } {
-    const [doubts, notChecked]: [Doubt[], string[]] = [[], []]
-    for (const kind of this.#demanded) {
-      const { f, rise, refusing, serving } = kind
-      const doubt = (sentence: string, nodes: readonly string[]) => {
-        const lastError = kind.lastErrorOn(nodes)?.message
-        if (doubts.every((other) => other.sentence !== sentence))
-          doubts.push({ code: 'not-recovered', sentence, ...(lastError && { lastError }) })
-      }
-      if (this.#lacksNodes(kind) && refusing.length > 0) doubt(this.#refusal(kind, endNs), refusing)
-      else if (kind.of === 'write' && !kind.wasTested && !(this.#workload.schema[f]?.optional && kind.first.size === 0))
-        doubts.push(because('no-success', `no '${f}' wrote anything before the last heal, so the faults tested none`))
-      else if (rise?.isCertain) {
-        const [now, first] = [rise.now, rise.first].map(({ served, failed }) => `${failed} of ${served + failed}`)
-        const before = rise.first.served > 0 ? `, but ${first} at first` : ''
-        doubt(`${now} '${f}' requests still failed at the end, with no fault in force${before}`, serving)
-      } else if (rise !== undefined)
-        notChecked.push(`whether '${f}' fails as rarely as at first, because too few requests came at first`)
-      else if (this.#lacksNodes(kind))
-        notChecked.push(`whether '${f}' works again on as many nodes as at first, because too few requests tried it`)
-    }
-    return { doubts, notChecked }
+  /** The nodes that serve reads now, and how many should. */
+  get readers(): { readonly nodes: readonly string[]; readonly demand: number } {
+    const kinds = [...this.#kinds.read.values()]
+    const nodes = [...new Set(kinds.flatMap(({ serving }) => serving))]
+    return { nodes, demand: Math.max(0, ...kinds.map((kind) => this.#demand(kind))) }
+  }
+
+  /** Returns the plainest sign that the system does not work at the end of the last round. Further signs mostly follow from it. */
+  failure(endNs: number): Doubt | undefined {
+    const refused = this.#demanded.find((kind) => this.#isRefused(kind))
+    const kind = refused ?? this.#demanded.find(({ rise }) => rise?.isCertain)
+    if (kind === undefined) return undefined
+    const lastError = kind.lastErrorOn(refused ? kind.refusing : kind.serving)?.message
+    const sentence = refused ? this.#refusal(kind, endNs) : riseOf(kind)
+    return { code: 'not-recovered', sentence, ...(lastError && { lastError }) }
+  }
+
+  /** Writes that work only in the closing phase must not make up for a main phase that tested none. */
+  get untested(): Doubt | undefined {
+    const isOwed = ({ f, first }: RequestKind) => first.size > 0 || !this.#workload.schema[f]?.optional
+    const kind = [...this.#kinds.write.values()].find((each) => each.served > 0 && !each.wasTested && isOwed(each))
+    return kind && because('no-success', `no '${kind.f}' is known to have written anything before the last heal`)
+  }
+
+  get notChecked(): readonly string[] {
+    const open = this.#demanded.filter((kind) => kind.rise !== undefined || this.#lacksNodes(kind))
+    return [
+      ...new Set(open.map(({ f }) => `whether '${f}' works as well as at first, because too few requests tried it`)),
+    ]
   }
 
   #noteAtFirst(kind: RequestKind, node: string, outcome: Outcome, timeNs: number): void {
@@ -110,9 +115,7 @@ export class ServiceWatch {
     }
     kind.noteAtFirst(node, outcome)
     const serving = this.#atFirst[kind.of]
-    const failures = serving.get(node)
-    if (outcome === 'served') serving.set(node, 0)
-    else if (outcome === 'failed' && failures !== undefined) serving.set(node, failures + 1)
+    if (outcome === 'served') serving.set(node, { fromNs: serving.get(node)?.fromNs ?? timeNs, toNs: timeNs })
   }
 
   get #all(): readonly RequestKind[] {
@@ -126,14 +129,29 @@ export class ServiceWatch {
 
   /**
    * Returns how many nodes must serve this kind. They are counted and not named, because the leader may have changed. A short beginning
-   * does not try everything everywhere, so a node that took one kind of write is expected to take the others, unless it refused them.
+   * does not try everything everywhere, so a node that wrote then is expected to serve every kind that it has ever served, unless it
+   * refused that kind then.
    */
   #demand({ of, first, servedNs }: RequestKind): number {
-    const able = [...this.#atFirst[of]].filter(([node, failures]) => {
+    const alike = this.#servingAtFirst(of).filter((node) => servedNs.has(node))
+    const writers = this.#servingAtFirst('write').filter((node) => !first.has(node) && (servedNs.get(node) ?? -1) >= 0)
+    const able = [...alike, ...writers].filter((node) => {
       const { served = 0, failed = 0 } = first.get(node) ?? {}
-      return failures < DEPOSED_AFTER && this.#isMember(node) && servedNs.has(node) && (served > 0 || failed === 0)
+      return (served > 0 || failed === 0) && this.#isMember(node)
     })
-    return Math.max(1, able.length)
+    return Math.max(1, new Set(able).size)
+  }
+
+  /** If a node refused until another had stopped serving, it has replaced that one as the leader, and only one of them counts. */
+  #servingAtFirst(of: RequestKind['of']): readonly string[] {
+    const spans = [...this.#atFirst[of]]
+    const hasFailed = (node: string) => this.#all.some(({ first }) => first.get(node)?.failed)
+    const wasReplaced = ({ toNs }: Span) => spans.some(([node, { fromNs }]) => fromNs > toNs && hasFailed(node))
+    return spans.flatMap(([node, span]) => (wasReplaced(span) ? [] : node))
+  }
+
+  #isRefused(kind: RequestKind): boolean {
+    return this.#lacksNodes(kind) && kind.refusing.length > 0
   }
 
   #lacksNodes(kind: RequestKind): boolean {
@@ -142,19 +160,25 @@ export class ServiceWatch {
 
   #refusal(kind: RequestKind, endNs: number): string {
     const { f, of, refusing } = kind
+    const isServed = ({ serving }: RequestKind) => serving.some((node) => refusing.includes(node))
     const alike = [...this.#kinds[of].values()]
-    const isOnlyKind = alike.some(({ serving }) => serving.some((node) => refusing.includes(node)))
-    const times = (isOnlyKind ? [kind] : alike).flatMap(({ servedNs }) =>
-      refusing.map((node) => servedNs.get(node) ?? 0),
-    )
+    const [kinds, what] = kind.isOnlyIdleOn(refusing)
+      ? [[kind], `gave only negative or empty answers to '${f}'`]
+      : alike.some(isServed)
+        ? [[kind], `served no '${f}'`]
+        : [alike, of === 'write' ? 'took no write' : 'served no read']
+    const times = kinds.flatMap(({ servedNs }) => refusing.map((node) => servedNs.get(node) ?? 0))
     const sinceNs = Math.max(this.#lastFaultNs ?? 0, ...times)
     const seconds = (endNs - sinceNs) / 1e9
     const span = `${seconds < 10 ? Math.floor(10 * seconds) / 10 : Math.floor(seconds)} s`
-    const what = isOnlyKind ? `carried out no '${f}'` : of === 'write' ? 'took no write' : 'served no read'
-    const when =
-      sinceNs === this.#lastFaultNs
-        ? `in the ${span} after the last fault`
-        : `for ${span} at the end, with no fault in force`
-    return `${listed(refusing)} ${what} ${when}`
+    return sinceNs === this.#lastFaultNs
+      ? `${listed(refusing)} ${what} in the ${span} after the last fault`
+      : `${listed(refusing)} ${what} for ${span} at the end, with no fault in force`
   }
+}
+
+function riseOf({ f, rise }: RequestKind): string {
+  const [now, first] = [rise?.now, rise?.first].map((each) => each && `${each.failed} of ${each.served + each.failed}`)
+  const before = rise?.first.served ? `, compared with ${first} at first` : ''
+  return `${now} '${f}' requests still failed at the end${before}`
 }

@@ -96,6 +96,8 @@ function observe(state: State, event: GeneratorEvent): State {
 /** After a transaction or a commit that failed, the client polls the same records again. */
 function after(work: Member, { type, f, value }: GeneratorEvent): Member {
   if (type === 'info' || (type === 'ok' && f === 'crash')) return undefined
+  // The final reads also use transactions and polls, which make nobody a member.
+  if (work === undefined && f !== 'subscribe') return undefined
   if (f === 'txn') return (value as readonly Json[][]).at(-1)?.[0] === 'abandon' ? 'restarted' : 'idle'
   if (f === 'commit') return 'idle'
   if (type === 'fail') return work

@@ -13,7 +13,7 @@ import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
-import { drainUntilEmpty, heldMessages } from '../queue/drain-until-empty.ts'
+import { drainUntilEmpty, hasDeliveries, heldMessages } from '../queue/drain-until-empty.ts'
 import { drawConsumption, TAKE_ONE } from '../queue/queue.ts'
 import { PUBSUB_SCHEMA } from './schema.ts'
 
@@ -71,7 +71,7 @@ export const pubsub: Workload = {
     { f: 'emit', value: { event, exchange: 'topic', route: 'order.eu.created' } },
     ...queues(SUBSCRIPTIONS).map((key) => ({ f: 'consume', value: TAKE_ONE, key })),
   ],
-  closing: {},
+  closing: { isServed: { consume: hasDeliveries } },
   checkers: ['pubsub', 'stats'],
 }
 

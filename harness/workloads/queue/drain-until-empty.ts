@@ -70,6 +70,10 @@ export function heldMessages(value: Json): string | undefined {
   return `${held} ${held === 1 ? 'message' : 'messages'} that the broker still holds for a consumer`
 }
 
+export function hasDeliveries(value: Json): boolean {
+  return report(value).deliveries > 0
+}
+
 function report(value: Json): { readonly deliveries: number; readonly isEmpty: boolean } {
   const { deliveries = [], deadLetters = [], ready, held } = (value ?? {}) as Drained
   const count = deliveries.length + deadLetters.length

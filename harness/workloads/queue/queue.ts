@@ -18,7 +18,7 @@ import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
 import { nextMessages } from '../next-messages.ts'
 import { keyName } from '../numbered-keys.ts'
-import { drainUntilEmpty, heldMessages } from './drain-until-empty.ts'
+import { drainUntilEmpty, hasDeliveries, heldMessages } from './drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './schema.ts'
 
 const QUEUE = keyName(0)
@@ -56,7 +56,7 @@ export const queue: Workload = {
     { f: 'publish', value: number, key: QUEUE },
     { f: 'consume', value: TAKE_ONE, key: QUEUE },
   ],
-  closing: {},
+  closing: { isServed: { consume: hasDeliveries } },
   checkers: ['total-queue', 'queue-order', 'stats'],
 }
 

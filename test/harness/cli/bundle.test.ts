@@ -24,6 +24,7 @@ describe('ordeal bundle', () => {
     const { files, readme } = await bundled(folder, `${folder}.tar.gz`)
     expect(files).toEqual([
       'README.txt',
+      'closing.jsonl',
       'code-signature.txt',
       'history.jsonl',
       'junit.xml',

@@ -22,6 +22,26 @@ describe.each([
     expect(await run('list', { fromMs: 0, refuses })).toMatchObject(VALID)
   })
 
+  it('counts one writer if the leader changed before the first fault', async () => {
+    const refuses = ({ isWrite, node, nowMs }) => isWrite && node !== (nowMs < 1_500 ? 'n1' : 'n3')
+    expect(await run('list', { fromMs: 0, refuses })).toMatchObject(VALID)
+  })
+
+  it('does not take a node that broke before the first fault for a deposed leader', async () => {
+    const refuses = ({ isWrite, node }) => isWrite && node === 'n2'
+    expect(await run('list', { fromMs: 500, refuses })).toMatchObject(unknown('not-recovered', /^n2 took no write/))
+  })
+
+  it('accepts a system that comes back just before the patience ends', async () => {
+    const refuses = ({ isWrite, nowMs }) => isWrite && nowMs < END_MS + 7_000
+    expect(await run('list', { refuses }, { recoveryTime: '8s' })).toMatchObject(VALID)
+  })
+
+  it('does not let closing writes make up for a main phase without any', async () => {
+    const refuses = ({ isWrite, nowMs }) => isWrite && nowMs < END_MS
+    expect(await run('list', { fromMs: 0, refuses }, { killAtMs: 0 })).toMatchObject(unknown('no-success', /last heal/))
+  })
+
   it('does not take reads for writes, and quotes the last error', async () => {
     const outcome = await run('bank', readOnly)
     expect(outcome).toMatchObject(unknown('not-recovered', /^n1, n2 and n3 took no write in the 4.\d s after the last/))
@@ -30,12 +50,12 @@ describe.each([
 
   it('demands each kind of request', async () => {
     const outcome = await run('register', { refuses: ({ f }) => f === 'cas' })
-    expect(outcome).toMatchObject(unknown('not-recovered', /^n1, n2 and n3 carried out no 'cas'/))
+    expect(outcome).toMatchObject(unknown('not-recovered', /^n1, n2 and n3 served no 'cas'/))
   })
 
   it('demands that failures are about as rare as at first', async () => {
     const outcome = await run('set', { refuses: (call) => call.isWrite && isAmong(0.4, call) })
-    expect(outcome).toMatchObject(unknown('not-recovered', /'append' requests still failed .* but 0 of \d+ at first$/))
+    expect(outcome).toMatchObject(unknown('not-recovered', /'append' requests still failed .* with 0 of \d+ at first$/))
   })
 
   it('demands a write and a read if nothing preceded the first fault', async () => {
@@ -94,7 +114,7 @@ describe.each([
 
   describe('hides no loss by its writes', () => {
     const draw = (value) => ({ request: { f: 'write', key: 'k0', value }, state: value + 1 })
-    const overwriting = { closing: undefined, generator: ({ random }) => source({ random, state: 1, draw }) }
+    const overwriting = { name: 'overwriting', generator: ({ random }) => source({ random, state: 1, draw }) }
     /** The last writes go to a copy, which vanishes with the main phase. A slow node then prolongs the closing writes. */
     const rollsBack = {
       fromMs: END_MS - 100,

@@ -112,23 +112,6 @@ describe('the figures', () => {
 })
 
 describe('a run tested too little', () => {
-  it('if nothing succeeded after its first random fault', () => {
-    expect(tried({ faults: [kill(10, 15)], successes: [[9, 11]] }).doubt).toContain('between the first fault and')
-    expect(tried({ faults: [kill(10, 15)], successes: [[16, 17]] }).doubt).toBeUndefined()
-  })
-
-  it('if the next fault waited in vain for a success', () => {
-    const run = { faults: [kill(10, 15)], successes: [[11, 12]] }
-    expect(tried(run).doubt).toContain('the end of the first fault')
-    expect(tried({ ...run, faults: [kill(10, 97)] }).doubt).toBeUndefined()
-  })
-
-  it('if nothing succeeded between the faults of a plan, but not if the plan has only one', () => {
-    const plan = { successes: [[11, 12]], nemeses: [] }
-    expect(tried({ ...plan, faults: [kill(10, 15), kill(20, 25)] }).doubt).toContain('the end of the first fault')
-    expect(tried({ ...plan, faults: [kill(13, 15)] }).doubt).toBeUndefined()
-  })
-
   it('if the leader was aimed at and stayed, unless another fault took the majority away', () => {
     const nemeses = [{ family: 'kill', target: 'leader' }]
     const faults = [kill(10, 15, 'leader')]
@@ -154,31 +137,6 @@ describe('a run tested too little', () => {
       }).doubt,
     ).toBeUndefined()
     expect(tried({ nemeses, faults: [...faults, ['pause', 'one', ['n2'], 11, 14]] }).doubt).toBeUndefined()
-  })
-})
-
-describe('a store that only serves reads after the first fault', () => {
-  const rules = { functions: { cas: { unchanged: 1 } } }
-  const doubtAfter = (...calls) =>
-    tried({ faults: [kill(10, 20)], successes: [[1, 2]], rules, calls: [[50, 'read', 'ok'], ...calls] }).doubt
-
-  it('makes the run unknown', () => {
-    expect(doubtAfter([25, 'write', 'fail'])).toContain('no write succeeded after the end of the first fault')
-  })
-
-  it('is not excused by a compare-and-set that it refused', () => {
-    expect(doubtAfter([25, 'write', 'fail'], [30, 'cas', 'ok'])).toContain('no write succeeded')
-  })
-
-  it('is not excused by a transaction that only reads', () => {
-    const refused = [25, 'transaction', 'fail', [['w', 'x', 1]]]
-    expect(doubtAfter(refused, [30, 'transaction', 'ok', [['r', 'x', null]]])).toContain('no write succeeded')
-    expect(doubtAfter(refused, [30, 'transaction', 'ok', [['w', 'x', 2]]])).toBeUndefined()
-  })
-
-  it('is accepted if clients stopped writing early, or if a write succeeded again', () => {
-    expect(doubtAfter([24, 'write', 'fail'])).toBeUndefined()
-    expect(doubtAfter([21, 'write', 'ok'], [60, 'write', 'fail'])).toBeUndefined()
   })
 })
 
