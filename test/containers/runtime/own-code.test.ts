@@ -111,7 +111,7 @@ describeWithEngine('cluster()', () => {
   })
 
   it('finds that etcd takes no write at the end, and leaves its revision alone', async () => {
-    const etcd = await oneNode('etcd', { recoveryTime: '200ms' })
+    const etcd = await oneNode('etcd', { recoveryTime: '2s' })
     const call = (path, body) =>
       fetch(`${etcd.url}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) }).then((reply) => reply.json())
     const failure = () => etcd.check().catch(({ message }) => message)
