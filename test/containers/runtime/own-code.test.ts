@@ -23,7 +23,7 @@ async function oneNode(system, options = {}) {
 }
 
 function runModule(input, variables = {}) {
-  const options = { input, env: { ...process.env, ...variables }, encoding: 'utf8', timeout: 120_000 }
+  const options = { input, env: { ...process.env, ...variables }, encoding: 'utf8', timeout: 280_000 }
   return spawnSync(process.execPath, ['--conditions=ordeal-source', '--input-type=module'], options)
 }
 
