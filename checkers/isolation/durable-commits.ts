@@ -17,6 +17,7 @@ import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp, TRANSACTION } from '../../harness/core/history/op.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
+import { listed } from '../../harness/core/listed.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
@@ -126,7 +127,7 @@ function fatesOf(history: History, transactions: readonly Transaction[], run: Ru
       const last = new Map(reads.map((read) => [read.node, read]))
       // Only the final reads wait for a late replica, so what an earlier read lacks proves nothing.
       for (const [node, read] of last) if (read.start < final && !isWhole(read)) last.delete(node)
-      const lacking = [...last.values()].filter((read) => read.start > final && !isWhole(read))
+      const lacking = [...last.values()].filter((read) => !isWhole(read))
       const fate = { key, committed, lacking, missing: [], unreadAt: serving.filter((node) => !last.has(node)) }
       if (last.size === 0) return [{ ...fate, state: 'unread' }]
       if (lacking.length < last.size || reads.some((read) => read.start > final && isWhole(read)))
@@ -192,12 +193,12 @@ function anomalyOf({ columns }: History, { key, committed, missing: [write], lac
 function doubtsAbout(fates: readonly Fate[]): readonly Doubt[] {
   if (fates.length === 0) return [because('too-few-operations', 'no transaction committed a write')]
   const keys = (some: readonly Fate[]) => `${some.length} of ${fates.length} keys, such as key ${some[0]?.key}`
-  const named = (nodes: readonly string[]) => [...new Set(nodes)].sort().join(' and ')
+  const named = (nodes: readonly string[]) => (nodes.length === 0 ? 'the cluster' : listed([...new Set(nodes)].sort()))
   const behind = fates.filter(({ state, lacking }) => state === 'kept' && lacking.length > 0)
   const undecided = fates.filter(({ state }) => state === 'undecided')
   const unread = fates.filter(({ state, unreadAt }) => state === 'unread' || unreadAt.length > 0)
   const late = named(behind.flatMap(({ lacking }) => lacking.map(({ node }) => node)))
-  const silent = named(unread.flatMap(({ unreadAt }) => unreadAt)) || 'the cluster'
+  const silent = named(unread.flatMap(({ unreadAt }) => unreadAt))
   return [
     behind.length > 0 &&
       because('replica-behind', `in the end, ${late} still lacked committed writes to ${keys(behind)}`),

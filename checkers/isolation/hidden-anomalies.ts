@@ -15,15 +15,16 @@ const STEPS_PER_NEIGHBOUR = 2_000
 /** The limit on the transactions that all rounds check together. */
 const TRANSACTIONS_MAX = 1_000_000
 
-/** The final reads begin after the index `final`. `doubt` says why there may be still more anomalies. */
+/** The final reads begin after the index `final`. Without it, losses are left to another checker. `doubt` says why there may be still more anomalies. */
 export function hiddenInTransactions(
   history: History,
   asked: Guarantee,
-  final: number,
+  final: number | undefined,
 ): { readonly found: readonly Anomaly[]; readonly doubt?: string | Doubt } {
   const verdictOf = (part: History, guarantee: Guarantee) =>
     checkIsolation(part, { ...guarantee, ...DEFAULT_BUDGET }).verdict
   if (verdictOf(history, { ...asked, sessionOrder: false, realTime: false }) === 'kept') {
+    if (final === undefined) return { found: [] }
     // Only the order in time is wrong. A lost write looks like that too, but it would also spoil the final reads.
     const onlyFinalReads = withoutReads(history, (txn) => Number(history[txn]?.start) < final)
     return { found: [], ...(verdictOf(onlyFinalReads, asked) !== 'kept' && { doubt: LOSS_UNDECIDED }) }

@@ -62,7 +62,8 @@ export const isolation: Checker = {
     const { found, doubt } = hiddenInTransactions(
       transactions,
       guaranteeNamed(run.isolation ?? 'serializable'),
-      finalPhaseStart(history) ?? Infinity,
+      // After a closing phase, `durable-commits` decides about losses.
+      run.hasClosingPhase ? undefined : (finalPhaseStart(history) ?? Infinity),
     )
     return { anomalies: found.map((anomaly) => anomalyOf(anomaly, operations)), doubt }
   },

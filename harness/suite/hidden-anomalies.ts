@@ -17,7 +17,9 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
   const facts = factsOfRun(run, whyNotRecovered(record), record.declared?.inForce?.readBack)
-  return withHiddenAnomalies(record, facts, () => history)
+  // The closing phase settles the question of losses only if one of the workload's checkers has counted them.
+  const isCounted = record.closing !== undefined && record.results.some(({ totals }) => totals?.lost !== undefined)
+  return withHiddenAnomalies(record, { ...facts, hasClosingPhase: isCounted || undefined }, () => history)
 }
 
 export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt): FormAttempts {

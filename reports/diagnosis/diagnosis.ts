@@ -4,6 +4,7 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
+import { TRANSACTION } from '../../harness/core/history/op.ts'
 import { spelledOut } from '../../harness/core/plain-words.ts'
 import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import { headlineResults, leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
@@ -89,7 +90,9 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     withDataLoss(record, views, guessed(), lead.anomaly.name, pair ?? operations)
   // A checker's own cause without any operation, such as a crash, has nothing to do with the settings.
   const isApart = lead.anomaly.cause !== undefined && operations.length === 0
-  const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations)
+  // A weak isolation level does not explain a lost commit.
+  const needsFault = operations[0]?.f === TRANSACTION
+  const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations, needsFault)
   const evidence = [
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),

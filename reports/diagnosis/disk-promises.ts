@@ -62,7 +62,7 @@ export function unpromised(
   explaining: readonly FaultView[],
   anomaly: string,
   witness: readonly OperationView[],
-  isPromisedLevel = false,
+  needsFault = false,
 ): Unpromised {
   const lastNs = endOf(anomaly, witness)
   const earlier = record.faults.filter(
@@ -73,7 +73,7 @@ export function unpromised(
   )
   const faults = familiesOf(record, [...explaining.map(({ summary }) => summary), ...earlier])
   // If the promised isolation level was violated, it is no explanation that the settings give up a stronger level.
-  const violation = { anomaly, ...faults, needsFault: isPromisedLevel }
+  const violation = { anomaly, ...faults, needsFault }
   const sentences = settingSentences(record.scenario, violation, record.declared)
   const rows = blamedRows(record.scenario, violation, record.declared)
   const ofDisk = diskPromises(record, violation).find(({ row }) => !row || row.guarantee !== rows[0]?.guarantee)

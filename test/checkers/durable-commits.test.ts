@@ -1,14 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../checkers/compose.ts'
+import { isolation } from '../../checkers/isolation/isolation.ts'
 import { recheckCommits } from '../../checkers/isolation/recheck-commits.ts'
 import { Conductor } from '../../harness/conductor/conductor.ts'
 import { Random } from '../../harness/core/random.ts'
+import { totalsOf } from '../../harness/core/results/totals.ts'
 import { limit } from '../../harness/generator/limit.ts'
 import { clients } from '../../harness/generator/route.ts'
 import { nemesisOp } from '../../harness/run/drive/phases.ts'
 import { historyFrom } from '../../harness/vitest/given-ops.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
+import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
+import { transactionsPicture } from '../../reports/html/transactions.ts'
 import { valueAfter } from '../../systems/statement-values.ts'
+import { recordOf } from '../support/sample-run.ts'
 
 const FACTS = {
   schema: workloadNamed('append').schema,
@@ -85,6 +90,44 @@ describe('durable-commits', () => {
     ['append 1; recovery; r null', 'no-final-read'],
   ])('gives "%s" the doubt %s', (text, code) => {
     expect(judged(historyOf(text)).found).toBe(code)
+  })
+
+  it('relieves the search behind an excused stale read of the question of losses', () => {
+    const history = historyOf('append 1; final; r null; r [1]')
+    const doubtOf = (hasClosingPhase) =>
+      isolation.findHidden(history, { ...FACTS, isolation: 'strict-serializable', hasClosingPhase }).doubt
+    expect([doubtOf(true), doubtOf(undefined)]).toEqual([undefined, expect.anything()])
+  })
+
+  it('marks the lost write and the read that lacks it on the page', () => {
+    const history = historyOf('append 7; final; r null')
+    const { text } = transactionsPicture(history, judged(history).anomalies[0])
+    expect(text.match(/(?<=<mark>)[^<]+/g)).toEqual(['append 7 to key 1', 'read key 1 → null'])
+  })
+
+  it.each([
+    ['r null n2', true],
+    ['r null n2 ok 2', false],
+  ])('rules out a loss beside a late replica, but not beside a missing read (%s)', (read, isExact) => {
+    const results = [judged(historyOf(`append 1; final; r [1] | ${read}`))]
+    expect(totalsOf({ results, verdict: 'unknown', counts: { byFunction: {} } }).lost).toEqual({ count: 0, isExact })
+  })
+
+  it('does not blame a loss on a weak isolation level', () => {
+    const history = historyOf('append 7; final; r null')
+    const base = recordOf({ history })
+    const scenario = {
+      ...base.scenario,
+      system: 'txn-kv',
+      workload: 'append',
+      settings: { isolation: 'snapshot-isolation' },
+    }
+    const { what, why = '' } = diagnosisOf(
+      { ...base, scenario, verdict: 'invalid', results: [judged(history)] },
+      history,
+    )
+    expect(what).toContain('T0 appended 7 to key 1')
+    expect(why).not.toContain('isolation')
   })
 
   it('does not judge a run without a closing phase', () => {

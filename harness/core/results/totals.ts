@@ -43,11 +43,12 @@ export function totalsOf(record: Judged): Totals {
   const lost = result?.lostAtMs ? sum(Object.values(result.lostAtMs)) : result?.totals?.lost
   const { noun, verb, acknowledged, unread = 0, isLowerBound } = { ...WRITES, ...counted }
   const found = results.flatMap(({ anomalies }) => anomalies)
-  const isIncomplete = result?.verdict !== 'not-applicable' && result?.reason !== undefined
-  // A finding alone leaves the counts certain, since every check was decided.
-  const doubts = doubtsOf(record)
-  const isOpen = verdict === 'unknown' && !(doubts.length > 0 && doubts.every(isFinding))
-  const isDoubted = isOpen || isIncomplete || found.some(({ name }) => UNEXPLAINED.includes(name))
+  const isIncomplete =
+    result?.verdict !== 'not-applicable' && result?.reason !== undefined && !hasOnlyFindings([result])
+  const isDoubted =
+    (verdict === 'unknown' && !hasOnlyFindings(results)) ||
+    isIncomplete ||
+    found.some(({ name }) => UNEXPLAINED.includes(name))
   const countOf = (damage: keyof typeof PROOFS, isComplete = true): Count | undefined => {
     // A checker without a verdict has proved no loss, whatever it counted.
     const count = damage === 'lost' && counted.lost && result?.verdict === 'unknown' ? 0 : counted[damage]
@@ -75,6 +76,12 @@ export function totalsOf(record: Judged): Totals {
     duplicated: countOf('duplicated'),
     stale: countOf('stale'),
   }
+}
+
+/** A finding, such as an exit or a late replica, makes a run unknown, but leaves no count open. */
+function hasOnlyFindings(results: readonly CheckResult[]): boolean {
+  const doubts = doubtsOf({ results })
+  return doubts.length > 0 && doubts.every(isFinding)
 }
 
 /** Checkers count different things, so one of them gives all totals: one that found damage, or else the one that counts most. */

@@ -292,6 +292,10 @@ describe('lease-expiry', () => {
       expect(judged(foundAt(209), {}, {}, leaseExpiry).verdict).toBe('valid')
     })
 
+    it('is no violation if it was granted again', () => {
+      expect(judged(foundAt(230, call('grant', 'n1', 1, 220, 100)), {}, {}, leaseExpiry).verdict).toBe('valid')
+    })
+
     it('is allowed after a clock fault', () => {
       const result = judged(foundAt(211, fault(205, 'clock', 'planned')), {}, {}, leaseExpiry)
       expect(result).toMatchObject({ verdict: 'valid', allowed: ['expired-lease-returned'] })
