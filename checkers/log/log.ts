@@ -97,7 +97,7 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
   const { lost, ...damage } = totalDamage(logs)
   const stats = { ...figures, anomalies: Object.fromEntries(names.map((name) => [name, count(name)])), ...damage }
   const { undecided: unread, duplicated } = damage
-  const totals = { noun: 'record', acknowledged: figures['acknowledged'], lost: lost.length, unread, duplicated }
+  const totals = { noun: 'record', acknowledged: figures['acknowledged'] ?? 0, lost: lost.length, unread, duplicated }
   const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
   return { ...common, ...concluded(anomalies, doubt) }
 }

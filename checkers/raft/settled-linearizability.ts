@@ -26,10 +26,10 @@ export const settledLinearizability: Checker = {
   check(history, run, budget) {
     if (run.inside === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const settled = settle(history, run.inside.raft, run.inside.logged)
-    const result = linearizability.check(settled.history, run, budget)
+    // The totals describe what the clients saw, and not the settled history.
+    const { totals: _, ...result } = linearizability.check(settled.history, run, budget)
     return {
       ...result,
-      totals: undefined,
       checker: NAME,
       anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, whiteBox: true })),
       stats: { ...countFates(settled.fates), ...result.stats },

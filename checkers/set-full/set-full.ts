@@ -54,7 +54,7 @@ export const setFull: Checker = {
       }
     }
     const anomalies = found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read')
-    const { acknowledged = 0, neverRead: unread, duplicated, stale } = figures.counts
+    const { acknowledged = 0, neverRead: unread = 0, duplicated = 0, stale = 0 } = figures.counts
     const totals = { acknowledged, lost: lost.flat().length, unread, duplicated, stale }
     const common = { checker: NAME, anomalies, stats: figures.all(), totals, ...lossTimes(history, lost.flat()) }
     if (mayHaveLoss) return { ...common, ...concluded(anomalies, { ...LOSS_UNDECIDED, mayBe: 'lost-element' }) }

@@ -59,7 +59,7 @@ export const totalQueue: Checker = {
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
     const lost = judged.flatMap((each) => each.lost)
-    const { confirmed = 0, sent = 0, 'not delivered': missing = 0, 'delivered more than once': duplicated } = stats
+    const { confirmed = 0, sent = 0, 'not delivered': missing = 0, 'delivered more than once': duplicated = 0 } = stats
     const counts = { acknowledged: confirmed + sent, lost: lost.length, unread: missing - lost.length, duplicated }
     const totals = { noun: 'message', verb: sent > 0 ? 'sent' : 'confirmed', ...counts }
     const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
