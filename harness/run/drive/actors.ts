@@ -96,17 +96,13 @@ export function createActors(
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
   const exits = new ExitLog(parts, nodes, runtime.kind !== 'sim')
+  const listeners = [progress, early, closing, plans, overtime, work]
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {
       append(op)
       if (isFaultChange(op)) [changes, changedNs] = [changes + 1, op.time]
-      progress.note(op)
-      early.note(op)
-      closing.note(op)
       exits.noteOp(op)
-      plans?.note(op)
-      overtime?.note(op)
-      work?.note(op)
+      for (const listener of listeners) listener?.note(op)
     }
   }
   const begin = (ofDriver: Host): void => {

@@ -6,7 +6,7 @@ import { SCENARIO } from '../../../support/simulate.ts'
 
 const S = 1e9
 
-/** Faults are [family, target, nodes, from, to], successes [from, to] and other calls [from, f, outcome, value], in seconds. The final phase begins at 100 s. */
+/** Faults are [family, target, nodes, from, to] and successes [from, to], in seconds. The final phase begins at 100 s. */
 function tried({
   faults,
   successes = [[50, 51]],
@@ -14,7 +14,6 @@ function tried({
   nemeses = [{ family: 'kill' }],
   roles,
   attached,
-  calls = [],
   ...more
 }) {
   const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
@@ -25,9 +24,7 @@ function tried({
       ),
     ),
     ofNemesis(100, 'phase', { phase: 'final' }),
-    ...[...calls, [101, 'read', 'ok']].flatMap(([at, f, outcome, value = 1], i) =>
-      ['invoke', outcome].map((type, n) => ({ time: (at + n) * S, process: 100 + i, type, f, value })),
-    ),
+    ...['invoke', 'ok'].map((type, n) => ({ time: (101 + n) * S, process: 100, type, f: 'read', value: 1 })),
     ...successes.flatMap((times, process) =>
       times.map((at, i) => ({ time: at * S, process, type: i === 0 ? 'invoke' : 'ok', f: 'write', value: 1 })),
     ),
