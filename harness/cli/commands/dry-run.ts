@@ -131,7 +131,7 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
       : []),
     ...(scenario.pace === 'adaptive' && scenario.nemeses.length > 0
       ? [
-          'Random faults may wait for a failover or a recovery, which postpones the later ones. A real run goes on until each kind has come.',
+          'Random faults may wait for a failover or a recovery, which postpones the later ones. A real run continues until each kind has come.',
         ]
       : []),
     ...omissionSummary(scenario.configuration?.omitted),

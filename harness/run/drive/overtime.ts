@@ -9,9 +9,9 @@
 import { RECOVERY_WAIT_NS } from '../../../nemesis/schedule/failovers.ts'
 import { overtimeMs, RECOVERY_MS } from '../../core/defaults.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
-import { fulfils, isPlannedFor, requestText } from '../../core/faults/requests.ts'
 import { isFaultOp, type Op } from '../../core/history/op.ts'
 import type { Schedule } from '../../core/results/record.ts'
+import { fulfils, isPlannedFor, requestText } from '../../core/results/requested-faults.ts'
 import type { NemesisRequest, Scenario } from '../../core/scenario.ts'
 
 /** A first spare may still meet a server that is starting, or an election. */

@@ -1,9 +1,9 @@
 /** Finds the requested faults that a run lacks. The checker `stats` knows only their families, and nothing of plans. */
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { dependsOnLeader } from '../../core/faults/fault.ts'
-import { fulfils, requestText } from '../../core/faults/requests.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import type { FaultSummary } from '../../core/results/record.ts'
+import { fulfils, requestText } from '../../core/results/requested-faults.ts'
 import type { NemesisRequest, Scenario } from '../../core/scenario.ts'
 
 export type Requested = {

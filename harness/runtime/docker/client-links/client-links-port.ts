@@ -14,7 +14,6 @@ import { nodeNamed } from '../node-named.ts'
 import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { CANNOT_DESTROY, canDestroySockets, destroySockets } from '../ports/sockets.ts'
-import type { BadLinks } from '../quality/bad-links.ts'
 import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
@@ -34,6 +33,8 @@ const RULES: readonly ClientRule[] = ['cut', 'stall', 'reset', 'mute']
  * kernel answered.
  */
 const TRY = 'timeout 1 bash -c ": > /dev/tcp/$0/$1"; test $? != 124'
+
+type BadLinks = { isDegraded(link: { readonly from: string; readonly to: string }): boolean }
 
 export class ClientLinksPort {
   readonly #nodes: readonly LinkNode[]

@@ -1,8 +1,8 @@
 /** Compares the faults of a run with those that `--nemesis` asked for. */
 
-import type { FaultSummary } from '../results/record.ts'
+import type { PlannedFault } from '../faults/fault.ts'
 import type { NemesisRequest } from '../scenario.ts'
-import type { PlannedFault } from './fault.ts'
+import type { FaultSummary } from './record.ts'
 
 export function requestText({ family, target, role = target }: NemesisRequest): string {
   return role === undefined ? family : `${family}:${role}`
