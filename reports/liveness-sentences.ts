@@ -14,10 +14,10 @@ export type LivenessRow = {
 
 /** Returns undefined if the system cannot report which node is stuck, or if the run had no faults and no stuck node. */
 export function livenessRow({ liveness, faults, results }: RunRecord): LivenessRow | undefined {
-  // Servers that answer a check of their health may still serve nobody, and then the finding says what happened.
-  if (findingsIn({ results }).length > 0 && liveness?.steps.length === 0) return undefined
   if (liveness === undefined) return undefined
   const { healedNs, steps, backNs } = liveness
+  // Servers that answer a check of their health may still serve nobody, and then the finding says what happened.
+  if (findingsIn({ results }).length > 0 && (backNs !== undefined || steps.length === 0)) return undefined
   const since = (timeNs: number) => seconds(timeNs - healedNs, 1)
   if (steps.length === 0 && backNs !== undefined)
     return faults.length === 0

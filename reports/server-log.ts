@@ -18,10 +18,10 @@ export function tellingLine(lines: readonly string[]): string | undefined {
     ?.trim()
 }
 
-/** Returns the last lines of a log. If the line that says why the server stopped comes earlier, the excerpt begins there. */
+/** Returns the last lines of a log. If the line that says why the server stopped comes earlier, it replaces the first of them. */
 export function logExcerpt(lines: readonly string[], most: number): readonly string[] {
   const telling = tellingLine(lines)
-  const at = lines.findLastIndex((line) => line.trim() === telling)
-  const from = Math.max(0, Math.min(at < 0 ? Infinity : at, lines.length - most))
-  return lines.slice(from, from + most).map((line) => clipped(line, LONGEST_LINE))
+  const last = lines.slice(-most)
+  const isShown = telling === undefined || last.some((line) => line.trim() === telling)
+  return (isShown ? last : [telling, '…', ...last.slice(1)]).map((line) => clipped(line, LONGEST_LINE))
 }

@@ -160,7 +160,7 @@ function planFile(record: RunRecord, command: string): Content {
 function meaning(record: RunRecord): string {
   if (record.verdict === 'invalid') return 'The system broke a guarantee.'
   if (leadFinding(record))
-    return 'The verdict is unknown: this run shows no violation, but it cannot pass with this finding.'
+    return 'The verdict is unknown: this run shows no violation of safety, but something stopped working.'
   if (record.verdict === 'unknown' && isPlanInDoubt(record))
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'

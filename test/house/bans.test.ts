@@ -9,12 +9,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'unknown verdicts without a code',
     pattern: /\bverdict(:| =) (.*[^?][?:] )?'unknown'/,
-    but: [
-      'harness/core/verdict.ts',
-      'harness/run/directed/attempt-totals.ts',
-      'checkers/isolation/judge.ts',
-      'reports/',
-    ],
+    but: ['harness/core/verdict.ts', 'harness/run/directed/attempt-totals.ts', 'checkers/isolation/judge.ts'],
   },
   // Only the listed paths may read real clocks. They set up runs, manage real clusters or enforce client deadlines.
   {

@@ -14,7 +14,7 @@ import { htmlReport } from '../../reports/html/page.ts'
 import { indexRow } from '../../reports/index-row.ts'
 import { junitReport } from '../../reports/junit.ts'
 import { textReport } from '../../reports/text/run.ts'
-import { invalidRun, validRun } from '../support/sample-run.ts'
+import { emptyRun, invalidRun, validRun } from '../support/sample-run.ts'
 
 const SENTENCE = 'n2 took no write in the 60 s after the last fault'
 const FINDING = {
@@ -25,9 +25,11 @@ const FINDING = {
 const CONSEQUENCE = undecided('stats', because('fault-missing', 'the second fault never came'))
 const SICK = [CONSEQUENCE, undecided('closing', FINDING)]
 
-function judged(results, { record, history } = validRun(), more = {}) {
+const VALID = { ...validRun(), history: emptyRun().history }
+
+function judged(results, { record, history } = VALID, more = {}) {
   const seen = { ...circumstancesOf(record), liveness: { healedNs: 1, backNs: 2, steps: [] }, ...more }
-  return [judge(record.scenario, history, [...record.results, ...results], seen), history]
+  return [{ ...judge(record.scenario, history, [...record.results, ...results], seen), faults: record.faults }, history]
 }
 
 const REPORTS = {
@@ -40,8 +42,8 @@ const REPORTS = {
 const flat = (text) => text.replaceAll(/\s+/g, ' ')
 
 describe.each(Object.entries(REPORTS))('the %s report', (name, report) => {
-  it.each([validRun, invalidRun])('shows a finding with its name, error, log and remedy (%#)', (run) => {
-    const text = flat(report(...judged(SICK, run())))
+  it.each([VALID, invalidRun()])('shows a finding with its name, error, log and remedy (%#)', (run) => {
+    const text = flat(report(...judged(SICK, run)))
     for (const part of [SENTENCE, 'not-recovered', FINDING.lastError, 'quota', '--recovery-time'])
       expect(text).toContain(part)
     expect(text).not.toContain('by itself')
@@ -57,7 +59,7 @@ describe.each(Object.entries(REPORTS))('the %s report', (name, report) => {
   })
 
   it('says what a valid run did not check', () => {
-    const run = judged([], validRun(), { notChecked: ['No replica can say whether it caught up.'] })
+    const run = judged([], VALID, { notChecked: ['No replica can say whether it caught up.'] })
     expect(flat(report(...run))).toMatch(/not checked:(<\/b>)? No replica can say/i)
   })
 
@@ -97,7 +99,7 @@ it('the record of an earlier release gets its finding, with the line that explai
     history,
   )
   expect(text).toMatch(/^\? UNKNOWN {2}the cluster did not recover .*exit code 2\n.*panic: bad page/s)
-  expect(text).not.toContain('proc.go')
+  expect(text).not.toContain('goroutine')
 })
 
 const FACTS = { schema: {}, requestedFaults: ['kill'], expectsFinalPhase: false }
