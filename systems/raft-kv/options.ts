@@ -6,6 +6,7 @@ import {
   explained,
   LONG_RUN_OPERATIONS,
   type OptionTable,
+  type SettingOption,
   type Settings,
   setting,
 } from '../../harness/contracts/options.ts'
@@ -15,17 +16,19 @@ import { WATCH_RULES, type WatchRules } from './watch/rules.ts'
 
 export const NO_BUG = 'none'
 
+const READS: SettingOption = {
+  ...explained(
+    ['linearizable', 'by ReadIndex'],
+    ['lease', 'by the clock, where check-quorum is on'],
+    ['serializable', 'from the node asked, however old'],
+  ),
+  values: ['linearizable', 'lease', 'serializable'],
+  default: 'linearizable',
+}
+
 export function raftKvOptions(bugs: readonly string[]): OptionTable {
   return {
-    reads: {
-      ...explained(
-        ['linearizable', 'by ReadIndex'],
-        ['lease', 'by the clock, where check-quorum is on'],
-        ['serializable', 'from the node asked, however old'],
-      ),
-      values: ['linearizable', 'lease', 'serializable'],
-      default: 'linearizable',
-    },
+    reads: READS,
     'pre-vote': {
       ...explained(['on', 'a candidate first asks whether it would be elected (dissertation 9.6)']),
       values: ['on', 'off'],

@@ -9,7 +9,12 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'unknown verdicts without a code',
     pattern: /\bverdict(:| =) (.*[^?][?:] )?'unknown'/,
-    but: ['harness/core/verdict.ts', 'harness/run/directed/attempt-totals.ts', 'checkers/isolation/judge.ts'],
+    but: [
+      'harness/core/verdict.ts',
+      'harness/run/directed/attempt-totals.ts',
+      'checkers/isolation/judge.ts',
+      'reports/html/script/',
+    ],
   },
   // Only the listed paths may read real clocks. They set up runs, manage real clusters or enforce client deadlines.
   {
@@ -142,7 +147,7 @@ describe('the bans on source code', () => {
   })
 
   it.each(BANS)('list no exception for $what that is no longer needed', ({ pattern, but }) => {
-    const files = sourceFiles(['harness', 'systems', 'checkers'])
+    const files = sourceFiles(['harness', 'systems', 'checkers', 'reports'])
     const idle = but.filter((place) => !files.some(({ path, text }) => path.startsWith(place) && pattern.test(text)))
     expect(idle).toEqual([])
   })

@@ -55,7 +55,7 @@ export const IDLE_CLIENTS = {
   },
   'test-incomplete': {
     meaning: 'A test with `cluster()` recorded nothing, never asked for an address, or did not complete `check()`.',
-    remedy: "Connect to the cluster's addresses, record the calls with messages() or register(), and await check().",
+    remedy: "Connect to the cluster's addresses, record the calls with messages() or register(), and wait for check().",
   },
 } as const satisfies Reasons
 

@@ -11,7 +11,7 @@ function isCited(operations, text) {
   const [start, end] = timesIn(text)
   return operations.some(
     (op) =>
-      text.startsWith(`${callText(op)} by process ${op.process} on ${op.node} (`) &&
+      text.startsWith(`${callText(op)} by process ${op.process} (calling ${op.node} from `) &&
       start.is(op.start) &&
       (end?.is(op.end) ?? true),
   )
