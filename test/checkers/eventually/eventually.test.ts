@@ -51,7 +51,7 @@ describe('the checker eventually', () => {
     ['lost-input', '+1 | +9 [9] [9]', 'each=at-least-once', 'nothing had changed for 500ms'],
     ['lost-input', '+1 | +9 [9] [9] [9]', 'within=4s', 'lacks its effect'],
     ['lost-input', '+1 | +9 [1,9]/1 [9]/2 [1,9]/1 [9]/2', 'consumers=2', 'at consumer 2'],
-    ['lost-input', '+1 | +9 [1,9] [9]@n2 [1,9] [9]@n2', '', 'on n2'],
+    ['lost-input', '+1 | +9 [1,9] [9]@n2 [1,9] [9]@n2', '', 'calling n2'],
     ['overdue-effect', '+1 | +9 [] []', 'within=3s', 'input 1 was accepted at 0.100 s'],
     ['overdue-effect', '+1 | +9 [9] [9,1] [9,1]', 'within=2s', 'after the limit of 2s'],
     ['overdue-effect', '+1 | +9 [1] [1] [1]', 'within=2s', 'input 9'],
