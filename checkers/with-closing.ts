@@ -1,10 +1,11 @@
-/** Judges a simulated run both by its seed's history and by that history with the closing phase, so that neither hides a violation. */
-import type { Budget, RunFacts } from '../harness/contracts/checker.ts'
+/** Judges a run whose closing phase is an appendix both with and without it, so that neither hides a violation. */
+import { type Budget, type RunFacts, WHITE_BOX_CHECKERS } from '../harness/contracts/checker.ts'
 import { beforeClosing } from '../harness/core/history/before-closing.ts'
 import type { History } from '../harness/core/history/history.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
 import { runCheckers, runGuarded, unknownIfOnlyStats } from './compose.ts'
 import { BUILT_IN_CHECKERS, checkerNamed } from './index.ts'
+import { brokerLogs } from './raft/brokers/broker-logs.ts'
 import { finalPhaseStart } from './stats.ts'
 
 /** Works like `compose`, and also takes a history that has the closing phase as an appendix. */
@@ -20,6 +21,8 @@ export function composeWithClosing(
   const wasReadAgain = (finalPhaseStart(whole) ?? 0) > before.length
   const results = checkers.map((checker) => {
     const checkBefore = () => runGuarded(checker, before, { ...run, hasClosingPhase: undefined }, budget)
+    // The nodes' logs have the closing writes too.
+    if ([...WHITE_BOX_CHECKERS, brokerLogs.name].includes(checker.name)) return runGuarded(checker, whole, run, budget)
     // A user's checker may rely on a history having only one final phase.
     if (!wasReadAgain || !BUILT_IN_CHECKERS.includes(checker)) return checkBefore()
     const late = runGuarded(checker, whole, run, budget)

@@ -7,6 +7,7 @@ import type { CheckResult, Verdict } from '../harness/core/verdict.ts'
 const HOLDS: Readonly<Record<string, string>> = {
   linearizability: 'every operation takes effect at one moment between its call and its answer; no read is stale',
   'acknowledged-writes': 'an operation that begins after an acknowledged write sees it or a later one',
+  'durable-commits': 'the final reads show no sign that a committed transaction was lost',
   'durable-writes': 'a final read shows each acknowledged write or a newer one; earlier reads were not judged',
   'closing-reads': 'the healed cluster commits a write, and then shows a sample of the acknowledged writes',
   'set-full': 'every element that was added is in every later read, once',

@@ -18,6 +18,7 @@ export function* catchUp(members: readonly string[], withinMs: number): Task<Cau
   for (let tries = 1; ; tries++) {
     const { replicas, failure } = yield* replicasOf(members)
     if (replicas !== undefined) behind = race.behind(replicas).filter(({ node }) => members.includes(node))
+    else behind &&= behind.map(({ node }) => ({ node, problem: `it was behind when last seen, and then ${failure}` }))
     if (behind === undefined && (failure === undefined || tries === TRIES))
       return {
         notChecked: `Ordeal did not check whether the replicas caught up, because ${failure ?? 'this system does not report that'}.`,
@@ -36,7 +37,7 @@ export function* catchUp(members: readonly string[], withinMs: number): Task<Cau
 /** Asks in the most precise way that the system has. The result is empty if it has none. */
 function* replicasOf(members: readonly string[]): Task<Pick<Answer, 'replicas' | 'failure'>> {
   const own = yield { ask: 'replicas' }
-  if (own.failure !== undefined) return { failure: `asking for them failed: ${own.failure}` }
+  if (own.failure !== undefined) return { failure: `asking for the positions failed: ${own.failure}` }
   if (own.replicas !== undefined) return own
   const replicas: Replica[] = []
   for (const node of members) {

@@ -28,7 +28,14 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
   const { settings } = real ?? run
   const promises = real?.promises ?? (system && promisesUnder(system.promises, settings))
   const meanings = Object.entries(settings).flatMap(([name, value]) => {
-    const meaning = system?.options[name]?.meanings?.[value]
+    const { meanings: given, summary = '' } = system?.options[name] ?? {}
+    // Plugins for earlier releases explain their values in the summary, as 'on: ...; off: ...'.
+    const meaning =
+      given?.[value] ??
+      summary
+        .split('; ')
+        .find((part) => part.startsWith(`${value}: `))
+        ?.slice(value.length + 2)
     return meaning === undefined ? [] : [[`${name}=${value}`, meaning]]
   })
   const calls = (f: string) => workload !== undefined && f in workload.schema

@@ -46,7 +46,7 @@ export type WorkloadContext = {
   readonly patienceNs?: number
   /** The isolation level at which transactions will be checked. The default is serializable. */
   readonly isolation?: string | undefined
-  /** How many workers need to make the final reads. A simulated run reads a second time with only one for each node. */
+  /** How many workers need to make the final reads. A second final phase needs only one for each node. */
   readonly readers?: number
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
@@ -116,7 +116,7 @@ export type Workload = {
   finalGenerator(context: WorkloadContext): Generator
   /**
    * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its final phase can
-   * run twice, so that a simulated run can also check the answers of the closing phase.
+   * run twice, so that the checkers can also judge the answers of the closing phase.
    */
   readonly closing?: WorkloadClosing
   /**

@@ -124,11 +124,11 @@ export type RunResult = { readonly record: RunRecord; readonly history: History 
 export async function runScenario(given: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', given, PARTS)
   const { runtime } = given
-  // A program's own checkers expect the history of a simulated seed as it has always been.
-  const check: RunParts['check'] =
-    runtime.kind === 'sim'
-      ? (whole, { hasClosingPhase: _, ...facts }) => given.check(beforeClosing(whole), facts)
-      : given.check
+  // A program's own checkers expect a history without the appendix.
+  const check: RunParts['check'] = (whole, facts) => {
+    const before = beforeClosing(whole)
+    return given.check(before, before === whole ? facts : { ...facts, hasClosingPhase: undefined })
+  }
   const run = beginRun({ ...given, check, system: given.system ?? knownSystem(given.scenario.system) })
   let cluster: AsyncCluster | undefined
   let driven: DrivenRun

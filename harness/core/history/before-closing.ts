@@ -1,4 +1,4 @@
-/** A simulated seed keeps its history, so the closing phase follows it as an appendix, with final reads of its own. */
+/** In a simulated run, and with a user's workload, the closing phase follows the history as an appendix, with final reads of its own. */
 import type { CheckResult } from '../verdict.ts'
 import { computedList } from './computed-list.ts'
 import { History, NEMESIS } from './history.ts'

@@ -92,7 +92,7 @@ export type PhaseOp = {
  * - `liveness` (campaigns only): a majority is healed and must serve its clients while all other nodes are cut off.
  * - `recovery`: all faults are healed, and the workload resumes until the system serves it as at first.
  * - `final`: the clients make their final reads.
- * - `closing` (closing.jsonl only): a simulated run resumes its workload only here, and then has a second final phase.
+ * - `closing` (closing.jsonl only): the workload resumes here instead, and a second final phase may follow.
  */
 export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing'
 

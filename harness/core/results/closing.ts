@@ -8,6 +8,6 @@ export type ClosingRecord = {
   readonly patienceMs: number
   /** The time for which the workload resumed. It is absent unless that ended with a system that served. */
   readonly served?: Period
-  /** The number of ops in history.jsonl and, for a simulated run, closing.jsonl. */
+  /** The number of ops in history.jsonl and closing.jsonl. */
   readonly ops: number
 }

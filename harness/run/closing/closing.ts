@@ -2,16 +2,18 @@
  * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
  * before the first fault. Then the replicas must catch up, and then the final reads must reach every key through every serving node.
  */
-import type { Generator, OpRequest } from '../../contracts/generator.ts'
+import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
 import { type ClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
-import { serviceOf, TAKES } from '../../core/outages/requests.ts'
+import { TAKES } from '../../core/outages/requests.ts'
 import { isProbe } from '../../core/probes.ts'
 import { CLOSING_CHECKER, type ClosingRecord } from '../../core/results/closing.ts'
 import { type CheckResult, undecided } from '../../core/verdict.ts'
 import { clients } from '../../generator/route.ts'
+import { sequence } from '../../generator/sequence.ts'
 import { sleep } from '../../generator/sleep.ts'
+import { timeLimit } from '../../generator/time-limit.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
 import { ReadWatch } from './read-watch.ts'
@@ -41,12 +43,14 @@ export type ClosingParts = {
 
 export class Closing {
   readonly patienceNs: number
+  readonly hasUsersWorkload: boolean
   readonly #subject: Subject
   readonly #parts: ClosingParts
   readonly #service: ServiceWatch
   readonly #reads: ReadWatch
   #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' = 'main'
-  #outcomes = { ok: 0, fail: 0, info: 0, invoke: 0 }
+  /** True once a request has succeeded since the final reads began. */
+  #wasAnswered = false
   #ops = 0
   #served: ClosingRecord['served']
   #failure: Doubt | undefined
@@ -55,6 +59,7 @@ export class Closing {
   constructor(subject: Subject, nodes: readonly string[], parts: ClosingParts) {
     const { scenario, workload, system } = subject
     this.patienceNs = (scenario.recoveryMs ?? RECOVERY_MS) * 1e6
+    this.hasUsersWorkload = !isShippedWorkload(workload.name)
     this.#subject = subject
     this.#parts = parts
     this.#service = new ServiceWatch(workload, parts.isMember)
@@ -66,12 +71,13 @@ export class Closing {
     this.#ops = op.index + 1
     if (isFaultOp(op)) this.#service.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
+    else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
   }
 
   /** The conductor calls this before it asks for the next operation, so that a round is judged with its last answer. */
   readonly onCompletion = (op: ClientOp, worker: number): void => {
     if (isProbe(op.process)) return
-    this.#outcomes[op.type] += 1
+    this.#wasAnswered ||= op.type === 'ok'
     if (this.#stage === 'main' || this.#service.round !== undefined) this.#service.note(op)
     else if (this.#stage === 'reading') this.#reads.note(op, worker)
   }
@@ -93,12 +99,12 @@ export class Closing {
     const { keptClients, isCutShort } = this.#parts
     if (isCutShort() || keptClients?.hasBrokenClient) {
       const why = isCutShort() ? 'the run ended early' : 'a client is broken'
-      this.#notChecked = [`whether the system serves as at first, because ${why}`]
+      this.#notChecked = [`Ordeal did not check whether the system serves as at first, because ${why}.`]
       return
     }
     this.#stage = 'serving'
     const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
-    if (!isShippedWorkload(this.#subject.workload.name)) yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
+    yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
     this.#failure = this.#service.failure(endNs)
     if (this.#failure === undefined) {
@@ -113,7 +119,7 @@ export class Closing {
   *read(finalReads: Generator): Stages<number> {
     this.#stage = 'reading'
     const readNs = yield finalReads
-    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#service.readers, readNs, this.patienceNs)
+    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#service.readers, this.patienceNs)
     return readNs
   }
 
@@ -127,30 +133,30 @@ export class Closing {
     }
   }
 
-  /** The shipped workloads resume on fresh keys. A user's may overwrite a lost write, so its keys are read first. */
+  /** Unlike a shipped workload, a user's may overwrite a lost write. So if its first final reads came too early, they are repeated. */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
-    const rules = { functions: this.#subject.workload.schema }
-    const changesNothing = (op: OpRequest) => serviceOf(op, rules) === 'read' && !TAKES.test(op.f)
-    for (;;) {
-      this.#outcomes = { ok: 0, fail: 0, info: 0, invoke: 0 }
-      const nowNs = yield takeWhile(changesNothing, finalReads())
-      const { ok, fail, info } = this.#outcomes
-      if (ok > 0 || fail + info === 0 || nowNs >= untilNs) return
-      yield sleep(1e9)
-    }
+    const { closing, hasNoReads } = this.#subject.workload
+    if (!this.hasUsersWorkload || closing === undefined || hasNoReads) return
+    while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs) yield finalReads()
   }
 
   *#rounds(load: ResumedLoad, finalReads: () => Generator, untilNs: number): Stages<number> {
     const service = this.#service
     const sampleNs = Math.min(RARE_NS, SAMPLE.share * this.#subject.scenario.timeMs * 1e6)
-    for (let round = 0; ; round++) {
+    const canDrain = Object.keys(this.#subject.workload.schema).some((f) => TAKES.test(f))
+    for (let [round, toNs] = [0, yield sequence()]; ; round++) {
       // A full queue rightly refuses messages, so a system that has failed twice is drained before each further round.
-      const fromNs = yield takeWhile((op) => round >= 2 && TAKES.test(op.f), finalReads())
+      const drain = () =>
+        timeLimit(
+          Math.round((untilNs - toNs) / 2e6) * 1e6,
+          takeWhile(({ f }) => TAKES.test(f), finalReads()),
+        )
+      const fromNs: number = canDrain && round >= 2 ? yield drain() : toNs
       const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, fromNs < untilNs ? untilNs - fromNs : Infinity)
       const continues = (spentNs: number) =>
         spentNs < leastNs || (spentNs < RARE_NS && !service.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
       service.round = round
-      const toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
+      toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
       service.round = undefined
       if (service.isBack(round >= ROUNDS_NS.length)) return toNs
       // The system may have come back during this round, so mere failures count only in a round that began after the patience.

@@ -15,13 +15,11 @@ export type Ending = {
   readonly finalReads: Generator
 }
 
-export function lastPhasesOnServers(ending: Ending): Program['phases'] {
-  const { workload, closing, load, heal } = ending
-  const { serve, read, loading, reading } = stagesOf(ending)
-  const comesLast = workload.closing?.comesLast === true
+export function closingBeforeReads(ending: Ending): Program['phases'] {
+  const { heal, serve, read, loading, reading } = stagesOf(ending)
+  const comesLast = ending.workload.closing?.comesLast === true
   function* recover(): Stages {
-    const recoveredNs = yield heal
-    yield* closing.awaitClients(load)
+    const recoveredNs = yield* heal()
     if (!comesLast) yield* serve(recoveredNs)
   }
   function* finish(): Stages {
@@ -34,11 +32,14 @@ export function lastPhasesOnServers(ending: Ending): Program['phases'] {
   ]
 }
 
-/** A seed keeps the history that it has always had, with its `firstReads`. So the closing phase follows those, and then reads again. */
-export function lastPhasesInSimulator(ending: Ending, firstReads: Generator): Program['phases'] {
-  const { serve, read, loading, reading } = stagesOf(ending)
+/**
+ * A simulated seed keeps the history that it has always had, and a user's workload and checkers expect nothing between the recovery and their
+ * `firstReads`. So here the closing phase follows those reads, and then reads again if the workload allows that.
+ */
+export function closingAsAppendix(ending: Ending, firstReads: Generator): Program['phases'] {
+  const { heal, serve, read, loading, reading } = stagesOf(ending)
   const phases: Program['phases'] = [
-    { phase: 'recovery', generator: ending.heal },
+    { phase: 'recovery', generator: inStages(heal) },
     { phase: 'final', generator: firstReads },
   ]
   if (ending.workload.closing === undefined)
@@ -51,8 +52,13 @@ export function lastPhasesInSimulator(ending: Ending, firstReads: Generator): Pr
 }
 
 /** `loading` and `reading` pass the run's events on. Each must belong to the last phase that uses its generator. */
-function stagesOf({ closing, load, finalReads }: Ending) {
+function stagesOf({ closing, load, heal, finalReads }: Ending) {
   return {
+    *heal(): Stages<number> {
+      const recoveredNs = yield heal
+      yield* closing.awaitClients(load)
+      return recoveredNs
+    },
     serve: (beganNs: number) => closing.serve(load, () => finalReads, beganNs),
     read: () => closing.read(finalReads),
     loading: (event: GeneratorEvent) => load.update(event),

@@ -50,18 +50,21 @@ export class ReadWatch {
   }
 
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
-  *complete({ nodes, demand }: ServiceWatch['readers'], beganNs: number, patienceNs: number): Stages {
+  *complete({ nodes, demand }: ServiceWatch['readers'], patienceNs: number): Stages {
+    let waitedNs = 0
     for (const reading of this.#readings.values()) {
       const isDone = () => reading.answers.size >= Math.min(demand, nodes.length) && groupsOf(reading).length === 1
-      // The leader may have changed, so later tries also ask the nodes that did not serve.
-      for (let asked = nodes; !isDone(); asked = this.#nodes) {
-        const before = JSON.stringify([...reading.answers])
-        const waitedNs = (yield this.#ask(reading, asked)) - beganNs
-        if (!isDone() && waitedNs >= patienceNs) {
+      if (isDone()) continue
+      for (let nowNs = yield this.#ask(reading, nodes), before = ''; !isDone(); ) {
+        if (waitedNs >= patienceNs) {
           this.doubt = doubtAbout(reading, nodes, waitedNs)
           return
         }
-        if (before === JSON.stringify([...reading.answers])) yield sleep(PAUSE_NS)
+        const answers = JSON.stringify([...reading.answers])
+        if (answers === before) yield sleep(PAUSE_NS)
+        // The leader may have changed, so further tries also ask the nodes that did not serve.
+        const askedNs = yield this.#ask(reading, this.#nodes)
+        ;[waitedNs, nowNs, before] = [waitedNs + askedNs - nowNs, askedNs, answers]
       }
     }
   }

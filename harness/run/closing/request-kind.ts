@@ -8,8 +8,8 @@ type Tally = Record<Outcome, number>
 /** A node's outcomes in the latest round in which it was asked. `inVain` counts its requests of all rounds since it last served one. */
 type Standing = Tally & { readonly round: number; inVain: number; hasServed?: true; error?: OpError | undefined }
 
-/** If no request failed at first, this share may fail at the end, since a busy machine causes a timeout now and then. */
-const STRAY_FAILURES = 0.02
+/** If no request failed at first, these shares may fail at the end, since a busy machine causes a timeout now and then. */
+const STRAY_FAILURES = { ofAll: 0.02, ofNode: 0.1 }
 /** A difference of fewer standard deviations may be chance. */
 const DEVIATIONS = 2.5
 /** This many requests in vain show that a node refuses, and has not merely had bad luck. */
@@ -105,15 +105,21 @@ export class RequestKind {
    * Returns both tallies if far more requests fail than at first. Nodes that serve nothing are left out, as they may be followers. A rise
    * is certain if it stands out against the beginning, or against all that was served before this error first came.
    */
-  get rise(): { readonly first: Tally; readonly now: Tally; readonly isCertain: boolean } | undefined {
+  get rise():
+    | { readonly first: Tally; readonly now: Tally; readonly isOfAll: boolean; readonly isCertain: boolean }
+    | undefined {
     const first = sum([...this.first.values()].filter(({ served }) => served > 0))
-    const now = sum([...this.#now.values()].filter(({ served }) => served > 0))
+    const serving = [...this.#now.values()].filter(({ served }) => served > 0)
+    // A node that hangs blocks its clients, so it gets few requests, and its failures would vanish among those of the others.
+    const sick = serving.filter((each) => first.failed === 0 && failedShare(each) > STRAY_FAILURES.ofNode)
+    const isOfAll = failedShare(sum(serving)) > STRAY_FAILURES.ofAll
+    const now = sum(isOfAll ? serving : sick)
     const [was, is] = [failedShare(first), failedShare(now)]
     // Conflicts grow with latency, so where some requests always failed, each may meet twice as many, and a tenth more may fail.
-    if (is <= (was === 0 ? STRAY_FAILURES : 1 - 0.9 * (1 - was) ** 2)) return undefined
+    if (is <= (was === 0 ? 0 : 1 - 0.9 * (1 - was) ** 2)) return undefined
     const standsOut = (share: number, count: number) => is - share > DEVIATIONS * Math.sqrt((is * (1 - is)) / count)
     const servedBefore = this.#servedBefore.get(this.lastErrorOn(this.serving)?.code) ?? 0
-    return { first, now, isCertain: standsOut(was, first.served + first.failed) || standsOut(0, servedBefore) }
+    return { first, now, isOfAll, isCertain: standsOut(was, first.served + first.failed) || standsOut(0, servedBefore) }
   }
 
   #nodes(isMeant: (standing: Standing) => boolean): readonly string[] {

@@ -102,9 +102,7 @@ export class ServiceWatch {
 
   get notChecked(): readonly string[] {
     const open = this.#demanded.filter((kind) => kind.rise !== undefined || this.#lacksNodes(kind))
-    return [
-      ...new Set(open.map(({ f }) => `whether '${f}' works as well as at first, because too few requests tried it`)),
-    ]
+    return [...new Set(open.map(({ f }) => `Too few requests tried '${f}' to show that it works as well as at first.`))]
   }
 
   #noteAtFirst(kind: RequestKind, node: string, outcome: Outcome, timeNs: number): void {
@@ -180,5 +178,5 @@ export class ServiceWatch {
 function riseOf({ f, rise }: RequestKind): string {
   const [now, first] = [rise?.now, rise?.first].map((each) => each && `${each.failed} of ${each.served + each.failed}`)
   const before = rise?.first.served ? `, compared with ${first} at first` : ''
-  return `${now} '${f}' requests still failed at the end${before}`
+  return `${now} '${f}' requests ${rise?.isOfAll ? '' : 'to some nodes '}still failed at the end${before}`
 }

@@ -23,7 +23,7 @@ import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
 import type { Closing } from '../closing/closing.ts'
-import { lastPhasesInSimulator, lastPhasesOnServers } from '../closing/last-phases.ts'
+import { closingAsAppendix, closingBeforeReads } from '../closing/last-phases.ts'
 import { ResumedLoad } from '../closing/resumed-load.ts'
 import { single } from '../closing/stages.ts'
 import { electionOf } from '../judge/election-of.ts'
@@ -87,10 +87,11 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
         { phase: 'final', generator: finalReads() },
       ]
     const { closing, isSimulated } = live
-    const readers = isSimulated && workload.closing ? Math.min(concurrency, nodes.length) : concurrency
+    const isAppendix = isSimulated || closing.hasUsersWorkload
+    const readers = isAppendix ? Math.min(concurrency, nodes.length) : concurrency
     const patient = finalReads({ patienceNs: closing.patienceNs, isolation: factsOfRun(subject).isolation, readers })
     const ending = { workload, closing, load: resumed, heal, finalReads: patient }
-    return isSimulated ? lastPhasesInSimulator(ending, finalReads()) : lastPhasesOnServers(ending)
+    return isAppendix ? closingAsAppendix(ending, finalReads()) : closingBeforeReads(ending)
   }
   return {
     phases: [{ phase: 'main', generator: main }, ...lastPhases()],

@@ -55,7 +55,9 @@ export class ExitLog {
       if (!server.isReady) host.spawn(awaitReady(node, server))
     })
     this.isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
-      const wasServing = isReady && (servedNs ?? exitNs - START_NS) > startNs
+      // A follower may refuse every request, so a node that passed its test of readiness is not starting for ever.
+      const isSettled = (servedNs === undefined || event.hasRestartPolicy === true) && exitNs - START_NS > startNs
+      const wasServing = isReady && (isSettled || (servedNs ?? -Infinity) > startNs)
       lives.push({ ...event, startNs, exitNs, reportedNs: host.nowNs(), servedNs, wasServing })
     })
   }

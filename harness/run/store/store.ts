@@ -25,7 +25,7 @@ import type { Scenario } from '../../core/scenario.ts'
 import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
-/** The closing phase of a simulated run continues the history in this file, so that history.jsonl stays what its seed has always given. */
+/** A closing phase that follows the final reads continues the history in this file, so that a seed keeps its history.jsonl. */
 export const CLOSING_FILE = 'closing.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 /** An attempt of a directed scenario has this file in place of scenario.json. */
