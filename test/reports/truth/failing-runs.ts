@@ -7,6 +7,7 @@ import { recordInside } from '../../../harness/campaign/record-inside.ts'
 import { runCase } from '../../../harness/campaign/run-case.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { workloadFor } from '../../../harness/contracts/workload.ts'
+import { beforeClosing } from '../../../harness/core/history/before-closing.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
 import { drawOptionsOf } from '../../../harness/execute/campaign/hunt-bug.ts'
@@ -86,7 +87,7 @@ export function electionRun(system, bug, seed) {
   const families = nemeses.map(({ family }) => faultFamily(family))
   const parts = { scenario, system: systemNamed(system), workload, families, runtime: { kind: 'sim', hasLeader: true } }
   Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
-  const history = builder.finish()
+  const history = beforeClosing(builder.finish())
   const results = compose(workload.checkers, history, runFacts(scenario, workload))
   const record = judge(scenario, history, results, { versions: {}, startedAt: '', replay: '', leftOut: [] })
   return { name: `${system} with ${bug}, seed ${seed}`, record, history, trace: trace.startAt(cluster.startUs) }
