@@ -88,9 +88,9 @@ it('a leader that is cut off still gets writes, although reads hang there', asyn
 })
 
 describe('the verdict', () => {
-  it('is unknown if nothing succeeded between the faults', async () => {
+  it('is valid if nothing succeeded between the faults, but the system works at the end', async () => {
     const { record } = await run('--set elections=slow --nemesis kill:all --quiet-time 200ms --time 10s --seed 1')
-    expect([record.verdict, record.reasons]).toEqual(['unknown', [expect.stringContaining('no operation succeeded')]])
+    expect([record.verdict, record.effort.okUnderFaults, 'served' in record.closing]).toEqual(['valid', 0, true])
   })
 
   it('says in one line how hard the run tried, also when it is checked again', async () => {

@@ -58,7 +58,7 @@ describe('a system of local processes', needs(LINUX), () => {
   it('gets kill faults by default, and the run is invalid if it loses data that it held only in memory', async () => {
     // The restarted server is read-only, so no later write hides the loss.
     const { run, record } = project('', "READ_ONLY_AFTER_KILL: 'yes'")
-    const { exitCode, stdout, stderr } = await run('--time', '20s')
+    const { exitCode, stdout, stderr } = await run('--time', '20s', '--recovery-time', '5s')
     expect([exitCode, record().scenario.nemeses], stdout + stderr).toEqual([1, [{ family: 'kill' }]])
     expect(stdout).not.toContain('simulator')
   })
