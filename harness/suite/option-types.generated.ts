@@ -55,7 +55,7 @@ type OfRunAndCell = {
   readonly keepClient?: boolean
   /** `--client-recovery`: how long a producer or a kept client may stay broken after the recovery (default: 30s) */
   readonly clientRecovery?: string
-  /** `--expect`: pass only with this: valid, unknown[:CODE], invalid[:ANOMALY] */
+  /** `--expect`: pass only if: valid, unknown[:CODE], invalid[:ANOMALY] */
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string

@@ -11,7 +11,7 @@ import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import { SimHost } from '../../conductor/sim-host.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
-import type { Op } from '../../core/history/op.ts'
+import { isPhaseOp, type Op } from '../../core/history/op.ts'
 import type { ExitLog } from '../exits/exit-log.ts'
 import type { Restarts } from '../judge/effort.ts'
 import type { ConditionLog } from './conditions.ts'
@@ -79,6 +79,7 @@ class SimDriver {
   dispatch(event: ConductorEvent): void {
     const { ops, commands } = this.#drive.conductor.handle(event)
     this.#drive.record(ops)
+    for (const op of ops) if (isPhaseOp(op) && op.value.phase === 'closing') this.#drive.cluster.beginClosing?.()
     for (const command of commands) this.#carryOut(command)
   }
 
