@@ -21,7 +21,7 @@ export function* catchUp(members: readonly string[], withinMs: number): Task<Cau
     else behind &&= behind.map(({ node }) => ({ node, problem: `it was behind when last seen, and then ${failure}` }))
     if (behind === undefined && (failure === undefined || tries === TRIES))
       return {
-        notChecked: `Ordeal did not check whether the replicas caught up, because ${failure ?? 'this system does not report that'}.`,
+        notChecked: `Ordeal did not compare the replicas' positions, because ${failure ?? 'this system reports none'}.`,
       }
     const { nowNs = 0 } = yield { ask: 'now' }
     if (behind !== undefined && (behind.length === 0 || nowNs - sinceNs >= withinMs * 1e6)) break

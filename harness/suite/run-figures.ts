@@ -24,6 +24,7 @@ export function figuresOfRun(record: RunRecord): RunFigures {
     ...(longest && record.conditions && 2 * (longest.majorityNs ?? 0) < longest.leastNs && { lackedMajority: true }),
     ...longOutageOf(record),
     ...(line?.isWarning && { warning: line.text }),
+    ...(record.notChecked && { notChecked: record.notChecked }),
     ...((record.risks ?? record.riskTrials) && { risks: riskLines(record) }),
     ...(chart && { chart }),
   }

@@ -177,6 +177,9 @@ export function sentenceLists(
         .sort((a, b) => outageNsOf(b) - outageNsOf(a))
       return run === undefined ? [] : `${name}, seed ${run.seed}: ${run.figures?.warning}`
     }),
+    'Not checked': cells.flatMap(({ name, runs }) =>
+      [...new Set(runs.flatMap(({ figures }) => figures?.notChecked ?? []))].map((line) => `${name}: ${line}`),
+    ),
     Notes: notes,
   })
     .filter(([, lines]) => lines.length > 0)

@@ -47,6 +47,8 @@ export type RunFigures = {
   readonly warning?: string
   /** Sentences on the settings that give up a guarantee, and the command that tries them. */
   readonly risks?: readonly string[]
+  /** Sentences on what ordeal could not observe at the end of the run. */
+  readonly notChecked?: readonly string[]
   readonly chart?: ServiceChart
 }
 

@@ -61,7 +61,9 @@ describe.each([
   it('in a suite', async () => {
     const file = join(temporaryFolder(), 'suite.yaml')
     writeFileSync(file, JSON.stringify({ ...OPTIONS, system, seeds: [1] }))
-    expect(await ordealHere(['suite', file, '--out', temporaryFolder()])).toMatchObject(printed)
+    const ended = await ordealHere(['suite', file, '--out', temporaryFolder()])
+    expect(ended).toMatchObject(printed)
+    expect(/Not checked.*positions/s.test(ended.stdout)).toBe(verdict === 'valid')
   })
 
   it('in run(), and when its folder is checked or reported again', async () => {
@@ -109,6 +111,19 @@ describe('the file closing.jsonl', () => {
     const checked = await ordealHere(['check', directory])
     expect(checked).toMatchObject({ exitCode: 1, stdout: expect.stringContaining(witness) })
     expect(await newReportOf(directory)).toContain(witness)
+  })
+
+  it('shows a loss that a known stale read of the main phase would hide', async () => {
+    const dataFor = (call) =>
+      call.nowMs < 4_005 ? !call.isWrite && call.nowMs < 3_000 && call.onset.data : dropsWrites.dataFor(call)
+    register('stale-and-forgetful', 'list', { dataFor })
+    const file = join(temporaryFolder(), 'suite.yaml')
+    writeFileSync(
+      file,
+      JSON.stringify({ ...OPTIONS, system: 'stale-and-forgetful', seeds: [1], known: { 'stale-read': 'Reads lag.' } }),
+    )
+    const ended = await ordealHere(['suite', file, '--out', temporaryFolder()])
+    expect(ended).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/known:\s+lost-write/) })
   })
 
   it('is needed for a run to pass its check', async () => {
