@@ -14,6 +14,10 @@ const STRAY_FAILURES = { ofAll: 0.02, ofNode: 0.1 }
 const DEVIATIONS = 2.5
 /** This many requests in vain show that a node refuses, and has not merely had bad luck. */
 const IN_VAIN = 20
+/** Successes that chance explains more often than this show nothing. */
+const CHANCE = 0.02
+/** A round with fewer `requests` of a kind can pass by luck, so the kind must then have succeeded `inRow` times since its last failure. */
+const FEW = { requests: 20, inRow: 5 }
 
 export class RequestKind {
   readonly f: string
@@ -26,6 +30,8 @@ export class RequestKind {
   /** True if a request got an answer in the main phase. */
   wasTested = false
   readonly #now = new Map<string, Standing>()
+  readonly #allRounds = sum([])
+  #servedInRow = Infinity
   /** For each error code, the number of requests that had been served when it first came. */
   readonly #servedBefore = new Map<string | undefined, number>()
   /** The error code of each node's last failure, and the codes after which a node has served again. */
@@ -41,9 +47,11 @@ export class RequestKind {
     if (!this.servedNs.has(node)) this.servedNs.set(node, -1)
     if (outcome === 'served') {
       this.served += 1
+      this.#servedInRow += 1
       this.servedNs.set(node, timeNs)
       if (this.#lastCodes.has(node)) this.#passing.add(this.#lastCodes.get(node))
     } else if (outcome === 'failed') {
+      this.#servedInRow = 0
       this.#lastCodes.set(node, error?.code)
       if (!this.#servedBefore.has(error?.code)) this.#servedBefore.set(error?.code, this.served)
     }
@@ -57,9 +65,9 @@ export class RequestKind {
 
   noteInRound(round: number, node: string, outcome: Outcome, error: OpError | undefined): void {
     const earlier = this.#now.get(node)
-    const standing: Standing =
-      earlier?.round === round ? earlier : { inVain: 0, ...earlier, ...sum([]), round, error: undefined }
+    const standing: Standing = earlier?.round === round ? earlier : { inVain: 0, ...earlier, ...sum([]), round }
     standing[outcome] += 1
+    this.#allRounds[outcome] += 1
     standing.inVain = outcome === 'served' ? 0 : standing.inVain + 1
     if (outcome === 'served') standing.hasServed = true
     if (outcome === 'failed') standing.error = error
@@ -93,12 +101,21 @@ export class RequestKind {
     )
   }
 
+  /** True for a rare kind that never failed at first, and has failed lately. */
+  get isOnProbation(): boolean {
+    const [first, now] = [sum([...this.first.values()]), sum([...this.#now.values()])]
+    return (
+      first.served > 0 && first.failed === 0 && now.served + now.failed < FEW.requests && this.#servedInRow < FEW.inRow
+    )
+  }
+
   isOnlyIdleOn(nodes: readonly string[]): boolean {
     return nodes.every((node) => this.#now.get(node)?.failed === 0)
   }
 
   lastErrorOn(nodes: readonly string[]): OpError | undefined {
-    return nodes.map((node) => this.#now.get(node)?.error).findLast((error) => error !== undefined)
+    const standings = nodes.flatMap((node) => this.#now.get(node) ?? [])
+    return (standings.findLast(({ failed }) => failed > 0) ?? standings.findLast(({ error }) => error))?.error
   }
 
   /**
@@ -112,14 +129,15 @@ export class RequestKind {
     const serving = [...this.#now.values()].filter(({ served }) => served > 0)
     // A node that hangs blocks its clients, so it gets few requests, and its failures would vanish among those of the others.
     const sick = serving.filter((each) => first.failed === 0 && failedShare(each) > STRAY_FAILURES.ofNode)
-    const isOfAll = failedShare(sum(serving)) > STRAY_FAILURES.ofAll
-    const now = sum(isOfAll ? serving : sick)
+    const isOfAll = this.isOnProbation || failedShare(sum(serving)) > STRAY_FAILURES.ofAll
+    const now = this.isOnProbation ? this.#allRounds : sum(isOfAll ? serving : sick)
     const [was, is] = [failedShare(first), failedShare(now)]
     // Conflicts grow with latency, so where some requests always failed, each may meet twice as many, and a tenth more may fail.
     if (is <= (was === 0 ? 0 : 1 - 0.9 * (1 - was) ** 2)) return undefined
-    const standsOut = (share: number, count: number) => is - share > DEVIATIONS * Math.sqrt((is * (1 - is)) / count)
-    const servedBefore = this.#servedBefore.get(this.lastErrorOn(this.serving)?.code) ?? 0
-    return { first, now, isOfAll, isCertain: standsOut(was, first.served + first.failed) || standsOut(0, servedBefore) }
+    const standsOut = is - was > DEVIATIONS * Math.sqrt((is * (1 - is)) / (first.served + first.failed))
+    const servedBefore =
+      this.#servedBefore.get(this.lastErrorOn(this.isOnProbation ? [...this.#now.keys()] : this.serving)?.code) ?? 0
+    return { first, now, isOfAll, isCertain: standsOut || (1 - is) ** servedBefore < CHANCE }
   }
 
   #nodes(isMeant: (standing: Standing) => boolean): readonly string[] {

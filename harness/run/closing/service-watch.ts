@@ -67,7 +67,7 @@ export class ServiceWatch {
     return this.#demanded.every((kind) => {
       const { rise, askedInVain } = kind
       if (this.#lacksNodes(kind) && askedInVain.length > 0) return false
-      return rise === undefined || (allowsChance && !rise.isCertain)
+      return allowsChance ? !rise?.isCertain : rise === undefined && !kind.isOnProbation
     })
   }
 

@@ -20,3 +20,14 @@ it('finds a node that hangs on half of its few requests', () => {
 it('allows a busy node a few timeouts', () => {
   expect(riseWith(200)).toBeUndefined()
 })
+
+it('lets a rare kind that has failed pass only after several successes in a row', () => {
+  const kind = new RequestKind('grant', 'write')
+  for (let i = 0; i < 20; i++) kind.noteAtFirst('n1', 'served')
+  const hasRisen = ['failed', ...Array(5).fill('served')].map((outcome, round) => {
+    kind.note('n1', outcome, round)
+    kind.noteInRound(round, 'n1', outcome)
+    return kind.rise !== undefined
+  })
+  expect(hasRisen).toEqual([true, true, true, true, true, false])
+})
