@@ -236,7 +236,9 @@ export function addParts(given: readonly unknown[], from: string): Omit<LoadedPl
   for (const { kind, part } of parts) {
     if ((kind.taken?.() ?? kind.registry).some((known) => known.name === part.name))
       throw nameTaken(from, kind.what, part)
-    if (!kind.registry.includes(part)) (kind.registry as Named[]).push(part)
+    // Two entries show that a name is ambiguous. More would keep every system of a long series of runs in memory.
+    const namesakes = kind.registry.filter((known) => known.name === part.name)
+    if (namesakes.length < 2 && !namesakes.includes(part)) (kind.registry as Named[]).push(part)
   }
   const allOf = (what: string) => parts.filter(({ kind }) => kind.what === what).map(({ part }) => part)
   const namesOf = (what: string) => allOf(what).map((part) => part.name)
