@@ -51,7 +51,7 @@ export function outageFigure(record: RunRecord, history: History, colour: BandCo
     chart.lost !== undefined && boxEntry('found', 'writes that were later lost'),
     service && [boxEntry('ok', chart.lost === undefined ? 'writes' : 'other writes'), boxEntry('ok reads', 'reads')],
     chart.outages.length > 0 && boxEntry('fail', 'outage'),
-    recovery && lineEntry('load-end', 'end of the load'),
+    recovery && lineEntry('load-end', 'end of the main phase'),
   ])
   const label = `Successes over ${seconds(durationNs, 1)}, with the faults and the outages`
   const plot = serviceChart(chart, label, recovery && recovery.atNs / durationNs)

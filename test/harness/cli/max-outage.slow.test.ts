@@ -22,7 +22,7 @@ describe('an outage of 55 s beside a connected majority', () => {
       /outage warning: starting at 3\.\d s, no \w+ succeeded for an estimated 5[34]\.\d to 5[56]\.\d s.*throughout/,
     )
     expect(terminal(ended)).not.toMatch(/fault began|on time/)
-    expect(page(ended)).toMatch(/load-end" d="M(9\d\d|1000)\b.*end of the load/s)
+    expect(page(ended)).toMatch(/load-end" d="M(9\d\d|1000)\b.*end of the main phase/s)
     expect(page(ended)).toMatch(
       /Warning, a long outage.*partition leader.*<svg class="service".*class="fail" d="M\d\d 91h8\d\d.*class="guarantees"/s,
     )
