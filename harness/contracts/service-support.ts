@@ -1,0 +1,84 @@
+/** What a broker adds to `--app`, which tests the user's unmodified service. See docs/guide/test-a-service.md. */
+import type { Habit, HeldRequests } from '../core/results/service.ts'
+import type { ServerAddress } from '../core/server-address.ts'
+
+export type ServiceSupport = {
+  /** The settings that such a test needs, unless the user chooses others. */
+  readonly settings: { readonly [name: string]: string }
+  /** Outputs are held for this long, which outlasts the interval at which libraries commit by themselves. */
+  readonly holdMs: number
+  /** The last step kills these brokers. */
+  readonly victims: 'leader' | 'all'
+  /** Returns what an instance's command can use, such as `brokers`. The first address is the one that it should prefer. */
+  placeholders(addresses: readonly ServerAddress[]): { readonly [name: string]: string }
+  /** Throws UsageError unless `--from` or `--to` can have this value. */
+  checkPlace(option: string, place: string): void
+  /** Prepares the brokers at these hosts. Without `to`, the results do not pass through them. */
+  connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker>
+}
+
+export type Message = {
+  readonly body: Buffer
+  readonly key?: Buffer | undefined
+  readonly headers: { readonly [name: string]: string }
+}
+
+/** Ordeal's own access to the brokers. Every method ends within seconds, rejects if it cannot be sure, and works again after a fault. */
+export type ServiceBroker = {
+  /** The addresses to which the service's connections are relayed, in the order of the hosts. */
+  readonly addresses: readonly ServerAddress[]
+  /** The number of the input's partitions. A queue has one. */
+  readonly partitions: number
+  /** Returns the partition to which a producer sends this key. */
+  partitionOf(key: Buffer): number
+  /** Resolves with true once the input is stored, or with false if it certainly is not. It never sends an input twice. */
+  send(input: Message, partition: number): Promise<boolean>
+  /**
+   * Returns all results so far, each as often as the service wrote it, and as the same object as before where possible.
+   * `isAtEnd` says that nothing which was written before this call can still appear.
+   */
+  results(): Promise<{ readonly messages: readonly Message[]; readonly isAtEnd: boolean }>
+  /** Counts the messages that are still to come to the service, from the input or from elsewhere. It reads no message. */
+  backlog(): Promise<number>
+  /** Returns what the brokers still have, apart from the results. It may be called only after all instances have ended. */
+  leftovers(): Promise<readonly Leftover[]>
+  /** Returns the position among the hosts of the broker that leads this partition of the input. */
+  leaderOf(partition: number): Promise<number | undefined>
+  /** Begins to follow the requests of one instance. */
+  follow(): FollowedInstance
+  /** Returns what the requests of all instances have shown so far of how the service works. */
+  habits(): readonly Habit[]
+  close(): Promise<void>
+}
+
+/** The messages in one topic or queue that the service has neither committed nor acknowledged. */
+export type Leftover = {
+  /** A text such as 'the queue orders.retry'. */
+  readonly place: string
+  /** 'due' messages will come to the service, 'dead' ones are dead letters, and of an 'other' place nothing is known. */
+  readonly kind: 'due' | 'dead' | 'other'
+  readonly messages: readonly Message[]
+}
+
+export type FollowedInstance = {
+  /** Returns a reader for one new connection. */
+  reader(): RequestReader
+  /** Does at once what the brokers' timeouts would do after the instance's death, and returns the names of those timeouts. */
+  expire(): Promise<readonly string[]>
+}
+
+export type RequestReader = {
+  /** Returns the length of the first frame, or undefined if more bytes are needed to tell. It needs at most 8. */
+  lengthOf(bytes: Buffer): number | undefined
+  /** Gets every whole frame in the order in which it was sent. It neither changes the frame nor throws. */
+  read(frame: Buffer): ServiceRequest
+}
+
+export type ServiceRequest = {
+  /** 'consume' asks for inputs. */
+  readonly kind: HeldRequests | 'consume' | 'other'
+  /** This is set if the broker could make the request durable before the outputs that precede it on its connection. */
+  readonly mayOvertakeOutputs?: boolean
+  /** The frame waits for this promise, which never rejects. Meanwhile ordeal declares a queue that the service takes for granted. */
+  readonly after?: Promise<void>
+}
