@@ -8,6 +8,7 @@ import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { Exec, Membership, Versioning } from './administration.ts'
+import type { Advertising } from './advertising.ts'
 import type { ApplicationSupport } from './application-support.ts'
 import type { CheckedClient } from './checked-client.ts'
 import type { AsyncClient } from './client.ts'
@@ -177,6 +178,8 @@ export type ContainerSystem = SystemFacts & {
   readonly runtime: 'containers'
   /** The port on which the server listens for clients. */
   readonly clientPort: number
+  /** Set this if clients follow addresses that the servers advertise, so that they also work through loopback ports. */
+  readonly advertising?: Advertising
   /** The versions for which ordeal can build an image. The first is the default. */
   readonly versions: readonly string[]
   image(version: string): ImageRecipe

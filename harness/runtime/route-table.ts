@@ -6,6 +6,9 @@
 import { type LookupFunction, Socket, type TcpSocketConnectOpts } from 'node:net'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 
+/** `failure` resolves with undefined if the server accepts, and otherwise with an error code, which is ECONNABORTED after `destroy`. */
+export type Probe = { readonly failure: Promise<string | undefined>; destroy(): void }
+
 export type Route = {
   covers(host: string): boolean
   /** The loopback port to which diverted sockets connect. */
@@ -15,6 +18,8 @@ export type Route = {
    * `port` at once. On failure it calls `proceed(error)`, and the socket reports that error.
    */
   connect(socket: Socket, target: ServerAddress, proceed: (error?: Error) => void): void
+  /** Tests whether the target accepts connections, without the server seeing one. */
+  probe(target: ServerAddress): Probe
   /** Returns a loopback address that leads to the target, for another process. */
   entrance(target: ServerAddress): Promise<ServerAddress>
 }

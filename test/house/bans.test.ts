@@ -56,6 +56,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/execute/directed/simulated-attempts.ts',
       'harness/execute/campaign/shrink-stored-case.ts',
       'harness/runtime/docker/',
+      'harness/runtime/entrances/target-watch.ts',
       'harness/runtime/host/cleanup.ts',
       'harness/runtime/servers/',
       'systems/',

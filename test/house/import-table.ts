@@ -57,7 +57,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/runtime/sim/': BASE,
   'harness/runtime/docker/': [
     ...BASE,
-    ...harness('runtime/*', 'runtime/host/'),
+    ...harness('runtime/*', 'runtime/entrances/', 'runtime/host/'),
     'systems/',
     'node:',
     'testcontainers',

@@ -1,6 +1,7 @@
 /** One TCP connection of the relay, as a stream. helpers/links/ordeal-relay.c documents the frames. */
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import { reset } from '../../reset-socket.ts'
 
 /** The most bytes that may be under way in one direction of a connection. The relay has the same number. */
 const WINDOW = 1 << 18
@@ -45,18 +46,14 @@ export class Channel extends Duplex {
     }
   }
 
-  /**
-   * Pipes this connection to and from `socket`, which must allow half-open connections. Data, FINs and resets pass both
-   * ways. When the node closes its side, `beforeEnd` is awaited before the close is passed on.
-   */
-  join(socket: Socket, beforeEnd?: () => Promise<void>): void {
+  /** Pipes this connection to and from `socket`, which must allow half-open connections. Data, FINs and resets pass both ways. */
+  join(socket: Socket): void {
     socket.setNoDelay(true).unref()
     socket.on('error', () => this.destroy())
     this.on('close', () => {
       if (!this.readableEnded || !this.writableFinished) reset(socket)
     })
-    this.on('end', async () => {
-      await beforeEnd?.()
+    this.on('end', () => {
       if (!this.#wasReset) socket.end()
       else socket.write('', () => reset(socket))
     })
@@ -99,11 +96,4 @@ export class Channel extends Duplex {
     if (!this.#hasEnded || !this.writableFinished) this.#send('R')
     done()
   }
-}
-
-/** Resets the socket's connection. Node cannot do that while it is sending its FIN or still connecting. */
-function reset(socket: Socket): void {
-  if (socket.destroyed) return
-  if (socket.writableEnded || socket.connecting) socket.destroy()
-  else socket.resetAndDestroy()
 }

@@ -1,18 +1,17 @@
 /**
  * Carries connections between this machine and the nodes, through the relay. Everything here listens on loopback only.
  *
- *     client in this process   -> route-table.ts -> one shared port -+
- *     client command           -> the node's entrance ---------------+-> engine's API -> relay -> node
- *     peer proxy               <- `expose` <-------------------------+
+ *     client in this process, or an entrance -> route-table.ts -> one shared port -+-> engine's API -> relay -> node
+ *     peer proxy                             <- `expose` <-------------------------+
  */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { constants } from 'node:os'
 import type { PeerTunnel } from '../../../contracts/peer-proxy.ts'
 import { LOOPBACK, type ServerAddress } from '../../../core/server-address.ts'
-import { addRoute, type Route } from '../../route-table.ts'
+import { Entrances } from '../../entrances/entrances.ts'
+import { addRoute, type Probe, type Route } from '../../route-table.ts'
 import type { Channel } from './channel.ts'
-import { Entrance } from './entrance.ts'
 import type { Relay } from './relay.ts'
 
 /** Linux gives up a connection attempt after this time. */
@@ -29,7 +28,7 @@ export class Tunnel implements Route, PeerTunnel {
   readonly #known = new Set<string>()
   /** The open connections to nodes that wait for their local socket to reach the tunnel's listener, keyed by its source port. */
   readonly #expected = new Map<number | undefined, Channel>()
-  readonly #entrances = new Map<string, Promise<Entrance>>()
+  readonly #entrances = new Map<string, Promise<Entrances>>()
   readonly #removeRoute: () => void
 
   private constructor(relay: Relay, address: string, server: Server, nodeAddresses: () => readonly string[]) {
@@ -72,11 +71,17 @@ export class Tunnel implements Route, PeerTunnel {
     })
   }
 
+  probe(target: ServerAddress): Probe {
+    return this.#relay.probe(target)
+  }
+
   async entrance(target: ServerAddress): Promise<ServerAddress> {
     const key = `${target.host}:${target.port}`
-    const entrance = this.#entrances.get(key) ?? Entrance.open(this.#relay, target)
+    const entrance = this.#entrances.get(key) ?? Entrances.open([target])
     this.#entrances.set(key, entrance)
-    return (await entrance).address()
+    const opened = await entrance
+    await opened.check()
+    return opened.addresses[0] as ServerAddress
   }
 
   async expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress> {

@@ -1,0 +1,95 @@
+/**
+ * Loopback ports through which any program on this machine reaches a set of servers. Data, FINs, resets and back-pressure
+ * pass both ways. If only the tunnel reaches a server, route-table.ts diverts the onward connection into it.
+ */
+import { setMaxListeners } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import type { AddressTranslator, Advertising } from '../../contracts/advertising.ts'
+import type { ServerAddress } from '../../core/server-address.ts'
+import { reset } from '../reset-socket.ts'
+import { type Entrance, openEntrance } from './entrance.ts'
+
+type Options = {
+  /** With this, the servers seem to advertise the addresses of these entrances. */
+  readonly advertising?: Advertising | undefined
+  /** Makes a stream for each connection, through which the client's bytes pass. It is ended or destroyed with the connection. */
+  readonly requests?: (() => Duplex) | undefined
+}
+
+export class Entrances {
+  /** The addresses on 127.0.0.1, in the order of the targets. */
+  readonly addresses: readonly ServerAddress[]
+  readonly #entrances: readonly Entrance[]
+  readonly #closing: AbortController
+  /** The function that resets each connection, by the client's socket. */
+  readonly #open = new Map<Socket, () => void>()
+
+  private constructor(entrances: readonly Entrance[], closing: AbortController) {
+    this.#entrances = entrances
+    this.#closing = closing
+    this.addresses = entrances.map(({ address }) => address)
+  }
+
+  static async open(targets: readonly ServerAddress[], { advertising, requests }: Options = {}): Promise<Entrances> {
+    const closing = new AbortController()
+    setMaxListeners(0, closing.signal)
+    const set = new Entrances(await Promise.all(targets.map((each) => openEntrance(each, closing.signal))), closing)
+    const translator = await advertising?.(targets, set.addresses)
+    for (const entrance of set.#entrances)
+      entrance.listener.on('connection', (client) => set.#forward(client, entrance, requests?.(), translator?.()))
+    return set
+  }
+
+  /** The number of connections that their client has not ended yet. */
+  get connections(): number {
+    return [...this.#open.keys()].filter((client) => client.readable).length
+  }
+
+  /** Probes the servers now. Call it when one may have stopped or started, so that even the next client finds it so. */
+  async check(): Promise<void> {
+    await Promise.all(this.#entrances.map(({ watch }) => watch.check()))
+  }
+
+  /** Resets both sides of every connection, and returns how many there were. */
+  reset(): number {
+    const { size } = this.#open
+    for (const abort of this.#open.values()) abort()
+    return size
+  }
+
+  close(): void {
+    this.#closing.abort()
+    this.reset()
+  }
+
+  #forward(client: Socket, { target, watch }: Entrance, requests?: Duplex, translator?: AddressTranslator): void {
+    const server = connect({ ...target, allowHalfOpen: true, noDelay: true }).unref()
+    const abort = () => {
+      this.#open.delete(client)
+      requests?.destroy()
+      reset(server)
+      reset(client)
+    }
+    this.#open.set(client.unref().on('error', abort), abort)
+    for (const socket of [client, server]) socket.on('close', () => client.destroyed && server.destroyed && abort())
+
+    const sent = requests === undefined ? client : client.pipe(requests.on('error', abort))
+    sent.pipe(server)
+    if (translator !== undefined) sent.on('data', (bytes: Buffer) => translator.request(bytes))
+    client.on('drain', () => server.resume())
+    server.on('data', (bytes: Buffer) => {
+      for (const part of translator?.reply(bytes) ?? [bytes]) if (!client.write(part)) server.pause()
+    })
+
+    // A client whose connection ends usually reconnects at once, and must be refused if the server has just died.
+    server.on('end', async () => {
+      if (client.readable) await watch.check()
+      client.end()
+    })
+    server.on('error', async () => {
+      await watch.check()
+      client.write('', abort)
+    })
+  }
+}
