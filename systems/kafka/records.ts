@@ -1,5 +1,5 @@
 /** Converts the response to a Kafka Fetch request into the value of a poll. */
-import type { fetchV12 } from '@platformatic/kafka'
+import type { fetchV12, KafkaRecord } from '@platformatic/kafka'
 import type { Json } from '../../harness/core/json.ts'
 
 /** This bit in a batch's attributes marks a control batch, which holds a transaction marker and no client records. */
@@ -11,13 +11,16 @@ const ABORT = 0
 type Answer = Pick<fetchV12.FetchResponsePartition, 'records'> &
   Partial<Pick<fetchV12.FetchResponsePartition, 'abortedTransactions'>>
 
-export type Polled = {
+export type Polled<Value = Json> = {
   readonly from: number
   /** The offset at which the next poll continues. */
   readonly next: number
   /** The records as [offset, value], in the order of the response. */
-  readonly records: readonly (readonly [number, Json])[]
+  readonly records: readonly (readonly [number, Value])[]
 }
+
+export const polled = (from: number, answer: Answer): Polled =>
+  recordsFrom(from, answer, ({ value }) => writtenValue(value))
 
 /**
  * Extracts the records from offset `from` on. Kafka returns whole batches, so the first batch may hold earlier records,
@@ -26,8 +29,9 @@ export type Polled = {
  * With read_committed the broker sends aborted records too, and lists where each aborted transaction begins, in no
  * particular order. A producer's records are left out from there up to its next abort marker.
  */
-export function polled(from: number, { records, abortedTransactions }: Answer): Polled {
-  const found: [number, Json][] = []
+export function recordsFrom<Value>(from: number, answer: Answer, read: (record: KafkaRecord) => Value): Polled<Value> {
+  const { records, abortedTransactions } = answer
+  const found: [number, Value][] = []
   const ahead = (abortedTransactions ?? []).toSorted((a, b) => Number(b.firstOffset - a.firstOffset))
   const aborting = new Set<bigint>()
   let next = from
@@ -43,8 +47,8 @@ export function polled(from: number, { records, abortedTransactions }: Answer): 
       continue
     }
     if ((batch.attributes & TRANSACTIONAL) !== 0 && aborting.has(batch.producerId)) continue
-    for (const { offsetDelta, value } of batch.records) {
-      if (first + offsetDelta >= from) found.push([first + offsetDelta, writtenValue(value)])
+    for (const record of batch.records) {
+      if (first + record.offsetDelta >= from) found.push([first + record.offsetDelta, read(record)])
     }
   }
   return { from, next, records: found }

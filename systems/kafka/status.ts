@@ -206,10 +206,10 @@ export async function withConnection<Answer>(
   }
 }
 
-function newConnection(address: string, deadlineMs: number): Connection {
+export function newConnection(address: string, deadlineMs: number, connectMs = deadlineMs): Connection {
   const connection = new Connection('ordeal', {
     ...accessOptions(address),
-    connectTimeout: deadlineMs,
+    connectTimeout: connectMs,
     requestTimeout: deadlineMs,
   })
   // Connection errors are ignored here because they also reject the pending request.

@@ -15,12 +15,13 @@ import { withConnection } from './status.ts'
 
 /** This is the resource type of a topic in a DescribeConfigs request. */
 const TOPIC = 2
-const TOPIC_ALREADY_EXISTS = 36
+export const TOPIC_ALREADY_EXISTS = 36
 
 type Creation = {
   readonly deadlineMs: number
   /** The first of these brokers leads the topic, and the others follow it as leaders in their order. */
   readonly brokerIds?: number[]
+  readonly partitions?: number
   readonly onlyValidates?: boolean
 }
 
@@ -29,13 +30,13 @@ export function createTopic(
   connection: Connection,
   name: string,
   settings: Settings,
-  { deadlineMs, brokerIds, onlyValidates = false }: Creation,
+  { deadlineMs, brokerIds, partitions = 1, onlyValidates = false }: Creation,
 ): Promise<createTopicsV7.CreateTopicsResponse> {
   const { 'replication.factor': replicas = -1, ...others } = settingsOf('topic', settings)
   const configs = Object.entries(others).map(([name, value]) => ({ name, value }))
   const layout = brokerIds
     ? { numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: PARTITION, brokerIds }] }
-    : { numPartitions: 1, replicationFactor: Number(replicas), assignments: [] }
+    : { numPartitions: partitions, replicationFactor: Number(replicas), assignments: [] }
   return createTopicsV7.api.async(connection, [{ name, configs, ...layout }], deadlineMs, onlyValidates)
 }
 

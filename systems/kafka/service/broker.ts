@@ -1,0 +1,101 @@
+/** Feeds a service's input topic and reads its results. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Connection, murmur2, ProduceAcks, produceV9 } from '@platformatic/kafka'
+import type { Message, ServiceBroker } from '../../../harness/contracts/service-support.ts'
+import { EnvironmentError, messageOf } from '../../../harness/core/errors.ts'
+import { CLIENT_PORT } from '../container.ts'
+import { codesIn } from '../error-codes.ts'
+import { classify } from '../outcomes.ts'
+import { createTopic, TOPIC_ALREADY_EXISTS } from '../topics.ts'
+import { Cluster, type Partition, REQUEST_MS } from './cluster.ts'
+import { expire } from './expire.ts'
+import { backlog, leftovers } from './leftovers.ts'
+import { Traffic } from './traffic.ts'
+
+const CREATION = { partitions: 3, deadlineMs: REQUEST_MS }
+const PREPARE_MS = 30_000
+const REFRESH_MS = 250
+
+export async function connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker> {
+  const [cluster, traffic] = [new Cluster(hosts), new Traffic()]
+  let [inputs] = await Promise.all([prepare(cluster, from), to && prepare(cluster, to)])
+  let refreshedAt = 0
+  const inputAt = async (partition: number) => {
+    if (performance.now() - refreshedAt > REFRESH_MS) {
+      refreshedAt = performance.now()
+      inputs = await cluster.partitions(from)
+    }
+    return inputs.find(({ partitionIndex }) => partitionIndex === partition)
+  }
+  return {
+    addresses: hosts.map((host) => ({ host, port: CLIENT_PORT })),
+    get partitions() {
+      return inputs.length
+    },
+    partitionOf: (key) => (murmur2(key) & 0x7fffffff) % inputs.length,
+    async send(input, partition) {
+      const target = await inputAt(partition).catch(() => undefined)
+      return target !== undefined && send(cluster, input, target)
+    },
+    results: resultsOf(cluster, to),
+    backlog: () => backlog({ cluster, traffic, from, to }),
+    leftovers: () => leftovers({ cluster, traffic, from, to }),
+    leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
+    follow() {
+      const instance = Symbol()
+      return { reader: () => traffic.reader(instance), expire: () => expire(cluster, traffic, instance) }
+    },
+    habits: () => traffic.habits(),
+    close: async () => cluster.close(),
+  }
+}
+
+/** Creates a topic unless it exists, and waits until its leaders serve it. */
+async function prepare(cluster: Cluster, topic: string): Promise<readonly Partition[]> {
+  // Kafka creates the coordinators' topics on the first request for them, which would otherwise delay the service.
+  for (const of of ['group', 'transaction'] as const) cluster.atCoordinator(of, topic, async () => {}).catch(() => {})
+  const unlessExisting = (error: unknown) => codesIn(error).includes(TOPIC_ALREADY_EXISTS) || Promise.reject(error)
+  for (const deadline = performance.now() + PREPARE_MS; ; await sleep(REFRESH_MS)) {
+    try {
+      await cluster.at(1, (at) => createTopic(at, topic, {}, CREATION).catch(unlessExisting))
+      const partitions = await cluster.partitions(topic)
+      await Promise.all(partitions.map((partition) => cluster.read(partition, Infinity)))
+      return partitions
+    } catch (error) {
+      if (performance.now() < deadline) continue
+      cluster.close()
+      throw new EnvironmentError('NOT_READY', `Kafka could not prepare the topic ${topic}: ${messageOf(error)}`)
+    }
+  }
+}
+
+function send(cluster: Cluster, input: Message, { topic, partitionIndex, leaderId }: Partition): Promise<boolean> {
+  const headers = new Map(Object.entries(input.headers).map(([name, text]) => [Buffer.from(name), Buffer.from(text)]))
+  const record = { topic, partition: partitionIndex, value: input.body, headers, ...(input.key && { key: input.key }) }
+  let isSent = false
+  const produce = (at: Connection) => {
+    isSent = true
+    return produceV9.api.async(at, ProduceAcks.ALL, REQUEST_MS, [record], {}).then(() => true)
+  }
+  const isRefused = (error: unknown) => !isSent || classify(codesIn(error), 'single') === 'fail'
+  return cluster.at(leaderId, produce).catch((error) => (isRefused(error) ? false : Promise.reject(error)))
+}
+
+function resultsOf(cluster: Cluster, topic: string | undefined): ServiceBroker['results'] {
+  const messages: Message[] = []
+  const offsets = new Map<number, number>()
+  const advance = async (partition: Partition) => {
+    const from = offsets.get(partition.partitionIndex)
+    const read = await cluster.read(partition, from ?? 0)
+    // A concurrent call may have taken these records already.
+    if (offsets.get(partition.partitionIndex) !== from) return false
+    offsets.set(partition.partitionIndex, read.next)
+    for (const message of read.messages) messages.push(message)
+    return read.unread === 0
+  }
+  return async () => {
+    const partitions = topic === undefined ? [] : await cluster.partitions(topic)
+    const ends = await Promise.all(partitions.map((partition) => advance(partition).catch(() => false)))
+    return { messages: [...messages], isAtEnd: ends.every(Boolean) }
+  }
+}

@@ -1,0 +1,24 @@
+/** What Kafka adds to the test of a service. The client library is loaded only when such a test begins. */
+import type { ServiceSupport } from '../../../harness/contracts/service-support.ts'
+import { UsageError } from '../../../harness/core/errors.ts'
+
+export const kafkaServices: ServiceSupport = {
+  settings: {
+    // On a busy machine, ordeal's short sessions would end for healthy brokers and consumers. These are Kafka's defaults.
+    failover: 'slow',
+    'server.group.consumer.session.timeout.ms': '45000',
+    // With the protocol of KIP-848 a rebalance takes several heartbeats, which are 5 s apart by default.
+    'server.group.consumer.min.heartbeat.interval.ms': '500',
+    'server.group.consumer.heartbeat.interval.ms': '500',
+  },
+  holdMs: 6_500,
+  victims: 'leader',
+  placeholders: (addresses) => ({ brokers: addresses.map(({ host, port }) => `${host}:${port}`).join(',') }),
+  checkPlace(option, place) {
+    if (/^(?!\.\.?$)[\w.-]{1,249}$/.test(place)) return
+    throw new UsageError('BAD_OPTION', `${option} must name one Kafka topic, and '${place}' is not a valid name`, {
+      hint: 'Use at most 249 letters, digits, dots, underscores and hyphens.',
+    })
+  },
+  connect: async (hosts, from, to) => (await import('./broker.ts')).connect(hosts, from, to),
+}
