@@ -44,6 +44,8 @@ export type ServiceBroker = {
   leftovers(): Promise<readonly Leftover[]>
   /** Returns the position among the hosts of the broker that leads this partition of the input. */
   leaderOf(partition: number): Promise<number | undefined>
+  /** Resolves once the newest queue is old enough to survive a kill of the brokers. */
+  awaitStored?(): Promise<void>
   /** Begins to follow the requests of one instance. */
   follow(): FollowedInstance
   /** Returns what the requests of all instances have shown so far of how the service works. */
@@ -79,6 +81,8 @@ export type ServiceRequest = {
   readonly kind: HeldRequests | 'consume' | 'other'
   /** This is set if the broker could make the request durable before the outputs that precede it on its connection. */
   readonly mayOvertakeOutputs?: boolean
+  /** The frame is a later part of a request. It never begins a hold, and waits only if the frames before it do. */
+  readonly continues?: true
   /** The frame waits for this promise, which never rejects. Meanwhile ordeal declares a queue that the service takes for granted. */
   readonly after?: Promise<void>
 }

@@ -9,6 +9,12 @@ import { featureFlags, hasKhepriAlone } from './metadata.ts'
 
 export const CLIENT_PORT = 5672
 
+/**
+ * Ra's names.dets is written within 3 s (dets, `delayed_write`), and Mnesia's log within 2 s (disk_log_1.erl). The rest is
+ * a margin for a busy machine.
+ */
+export const STORES_QUEUES_WITHIN_MS = 4_000
+
 /** The path of the data volume. It is also the home directory, where Erlang looks for its cookie. */
 const HOME = '/var/lib/rabbitmq'
 

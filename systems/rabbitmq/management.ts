@@ -13,6 +13,10 @@ const PORT = 15672
 
 export type QueueReport = {
   readonly name: string
+  readonly type?: string
+  readonly exclusive?: boolean
+  readonly auto_delete?: boolean
+  readonly arguments?: { readonly [name: string]: string | number | boolean }
   /** The Erlang name of the node that leads the queue, or that hosts it if the queue is not replicated. */
   readonly node?: string
   /** The queue's state. It is `down` if the queue's node is known to be gone. */
@@ -44,11 +48,20 @@ export async function queues(address: string, deadlineMs: number, agent?: Agent)
  * s for an unresponsive one.
  */
 export async function unacknowledged(address: string, queue: string, deadlineMs: number): Promise<number> {
-  const path = `${queuesPath(address)}?disable_stats=true&enable_queue_totals=true`
-  const reports = await ask<readonly QueueReport[]>(address, path, deadlineMs)
+  const reports = await queueTotals(address, deadlineMs)
   const { messages, messages_ready: ready } = reports.find(({ name }) => name === queue) ?? {}
   if (messages === undefined || ready === undefined) throw new Error(`the node reports no numbers of queue '${queue}'`)
   return messages - ready
+}
+
+export function queueTotals(address: string, deadlineMs: number): Promise<readonly QueueReport[]> {
+  return ask(address, `${queuesPath(address)}?disable_stats=true&enable_queue_totals=true`, deadlineMs)
+}
+
+export type BindingReport = Readonly<Record<'source' | 'destination' | 'destination_type' | 'routing_key', string>>
+
+export function bindings(address: string, deadlineMs: number): Promise<readonly BindingReport[]> {
+  return ask(address, `/api/bindings/${vhostOf(address)}`, deadlineMs)
 }
 
 /** Resolves if the node answers a request for which it needs no other node. */

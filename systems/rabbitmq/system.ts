@@ -7,7 +7,7 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { configuration } from './configuration.ts'
-import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
+import { CLIENT_PORT, container, STORES_QUEUES_WITHIN_MS, VERSION_COMMAND } from './container.ts'
 import { image, versions } from './images.ts'
 import { knownBugs } from './known-bugs.ts'
 import { bindingsMayLag } from './metadata.ts'
@@ -17,12 +17,6 @@ import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
-
-/**
- * Ra's names.dets is written within 3 s (dets, `delayed_write`), and Mnesia's log within 2 s (disk_log_1.erl). The rest is
- * a margin for a busy machine.
- */
-const STORES_QUEUES_WITHIN_MS = 4_000
 
 export const rabbitmq: ContainerSystem = {
   name: 'rabbitmq',

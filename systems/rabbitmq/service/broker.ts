@@ -1,0 +1,77 @@
+/** Gives the test of a service its own access to RabbitMQ. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Channel, Message as Delivery } from 'amqplib'
+import type { Message, ServiceBroker } from '../../../harness/contracts/service-support.ts'
+import { within } from '../../../harness/contracts/within.ts'
+import { NotConnected } from '../connection.ts'
+import { CLIENT_PORT, STORES_QUEUES_WITHIN_MS } from '../container.ts'
+import { backlog, leftovers, serviceQueues } from './leftovers.ts'
+import { publishOptions } from './messages.ts'
+import { leaderPosition, Nodes } from './nodes.ts'
+import type { Place } from './place.ts'
+import { QueueView } from './queue-view.ts'
+import { AmqpReader } from './reader.ts'
+import { Usage } from './usage.ts'
+
+const RETRY_MS = 100
+const NOT_FOUND_TRIES = 20
+
+export function serviceBroker(hosts: readonly string[], from: Place, to: Place | undefined): ServiceBroker {
+  const nodes = new Nodes(hosts)
+  const usage = new Usage(from, to, (declaration) => declare(nodes, declaration))
+  const [exchange, key] = from.kind === 'queue' ? ['', from.name] : [from.name, from.key ?? '']
+  // If inputs and results share an exchange, a copy of an input must not pass for its result.
+  const isResult = ({ fields }: Delivery) => fields.exchange !== exchange || fields.routingKey !== key
+  const view = usage.resultQueue === undefined ? undefined : new QueueView(nodes, usage.resultQueue, isResult)
+  return {
+    addresses: hosts.map((host) => ({ host, port: CLIENT_PORT })),
+    partitions: 1,
+    partitionOf: () => 0,
+    send: (input) => send(nodes, exchange, key, input),
+    results: async () => view?.read() ?? { messages: [], isAtEnd: true },
+    backlog: () => backlog(nodes, usage),
+    leftovers: () => leftovers(nodes, usage),
+    async leaderOf() {
+      const isInput = (name: string) => (from.kind === 'queue' ? name === from.name : usage.consumed.has(name))
+      return leaderPosition((await serviceQueues(nodes, usage)).find(({ name }) => isInput(name)))
+    },
+    // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
+    awaitStored: () => sleep(Math.max(0, usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now())),
+    follow: () => ({ reader: () => new AmqpReader(usage), expire: async () => [] }),
+    habits: () => [...(view?.sawTransient ? usage.habits.add('transient') : usage.habits)],
+    close: async () => void (await Promise.all([nodes.close(), view?.close()])),
+  }
+}
+
+function send(nodes: Nodes, exchange: string, key: string, input: Message): Promise<boolean> {
+  const sent = nodes.use(async ({ channel, lost }) => {
+    let isRouted = true
+    channel.removeAllListeners('return').on('return', () => {
+      isRouted = false
+    })
+    const error = await new Promise((resolve) =>
+      channel.publish(exchange, key, input.body, publishOptions(input), resolve),
+    )
+    if (!error) return isRouted
+    if ((await within(0, lost, '')).includes('NOT_FOUND - no exchange')) return false
+    throw error
+  })
+  return sent.catch((error) => (error instanceof NotConnected ? false : Promise.reject(error)))
+}
+
+/** Outlasts a fault, because a result that passed before its queue exists would look lost. */
+async function declare(nodes: Nodes, declaration: (channel: Channel) => Promise<unknown>): Promise<boolean> {
+  for (let misses = 0; !nodes.isClosed && misses < NOT_FOUND_TRIES; await sleep(RETRY_MS)) {
+    try {
+      await nodes.use(({ channel }) => declaration(channel))
+      return true
+    } catch (error) {
+      const { code } = error as { readonly code?: unknown }
+      // The name is built in, is exclusive, or exists with other arguments.
+      if (code === 403 || code === 405 || code === 406) return true
+      // The service's own declaration may still be on its way.
+      if (code === 404) misses++
+    }
+  }
+  return false
+}

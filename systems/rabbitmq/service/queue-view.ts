@@ -1,0 +1,123 @@
+/** Shows what a queue contains, through a consumer that acknowledges nothing and starts over after a reconnection. */
+import type { Channel, Message as Delivery } from 'amqplib'
+import type { Message } from '../../../harness/contracts/service-support.ts'
+import type { Connection } from '../connection.ts'
+import { type QueueReport, queues } from '../management.ts'
+import { fromDelivery } from './messages.ts'
+import { CONNECT_MS, inTime, leaderPosition, type Nodes } from './nodes.ts'
+
+/** A quorum queue takes a prefetch of 0 to mean 2 000 (rabbit_fifo_client.erl), so this is the highest. */
+const PREFETCH = 65_535
+const DEFAULT_DELIVERY_LIMIT = 20
+const LIMITS = ['x-message-ttl', 'x-expires', 'x-max-length', 'x-max-length-bytes']
+
+type Contents = { readonly messages: readonly Message[]; readonly isAtEnd: boolean }
+type Consumer = { readonly channel: Channel; readonly node: string | undefined; received: number; hasCaughtUp: boolean }
+
+export class QueueView {
+  /** A classic queue has delivered a message that is not persistent. */
+  sawTransient = false
+  readonly #nodes: Nodes
+  readonly #queue: string
+  readonly #accepts: (delivery: Delivery) => boolean
+  #connection: Connection | undefined
+  #consumer: Consumer | undefined
+  #reading: Promise<unknown> = Promise.resolve()
+  #messages: Message[] = []
+  /** Earlier consumers got these messages, and the present one has not yet. */
+  #earlier = new Map<string, Message[]>()
+  /** This many consumers have got messages, which counts towards the delivery limit. */
+  #rounds = 0
+  /** The queue may drop messages because ordeal left them there, so those that were seen still count. */
+  #mayDrop = false
+
+  constructor(nodes: Nodes, queue: string, accepts: (delivery: Delivery) => boolean = () => true) {
+    this.#nodes = nodes
+    this.#queue = queue
+    this.#accepts = accepts
+  }
+
+  /** Rejects until the consumer has caught up. A queue that does not exist is empty. */
+  read(): Promise<Contents> {
+    const contents = this.#reading.then(() => this.#read())
+    this.#reading = contents.catch(() => {})
+    return contents
+  }
+
+  async close(): Promise<void> {
+    this.#consumer = undefined
+    await this.#connection?.close()
+  }
+
+  async #read(): Promise<Contents> {
+    const consumer = this.#consumer ?? (await this.#startOver())
+    const isAtEnd = consumer === undefined || (await inTime(this.#isAtEnd(consumer)))
+    return { messages: [...(this.#mayDrop ? this.#earlier.values() : []), this.#messages].flat(), isAtEnd }
+  }
+
+  async #isAtEnd(consumer: Consumer): Promise<boolean> {
+    // Another consumer may hold messages, and a quorum queue that does not answer is reported with no consumer at all.
+    const { messageCount, consumerCount } = await consumer.channel.checkQueue(this.#queue)
+    // This second reply follows the deliveries that were on their way to the channel.
+    await consumer.channel.prefetch(PREFETCH)
+    const isAtEnd = messageCount === 0 && consumerCount === 1
+    if (isAtEnd && !consumer.hasCaughtUp) {
+      // The consumer may have connected before an election had ended.
+      consumer.hasCaughtUp = (await this.#report())?.node === consumer.node
+      if (!consumer.hasCaughtUp && consumer === this.#consumer) await this.close()
+    }
+    if (consumer.hasCaughtUp && consumer.received < PREFETCH) return isAtEnd
+    throw new Error(
+      `the queue ${this.#queue} was not read to its end (ready messages: ${messageCount}, consumers: ${consumerCount})`,
+    )
+  }
+
+  async #report(): Promise<QueueReport | undefined> {
+    return (await this.#nodes.ask(queues)).find(({ name }) => name === this.#queue)
+  }
+
+  async #startOver(): Promise<Consumer | undefined> {
+    await this.close()
+    this.#earlier = Map.groupBy([...this.#earlier.values(), this.#messages].flat(), fingerprint)
+    this.#messages = []
+    const report = await this.#report()
+    if (report === undefined) return undefined
+    if (report.type === 'stream') throw new Error(`${this.#queue} is a stream, and this test reads only queues`)
+    if (this.#nodes.isClosed) throw new Error('the test has ended')
+    // On any other node a follower would deliver, and could lag behind the leader's counts.
+    this.#connection = this.#nodes.connection(leaderPosition(report))
+    const { channel, lost } = await this.#connection.channel(CONNECT_MS)
+    const consumer = await inTime(this.#subscribe(channel, report, this.#messages))
+    this.#consumer = consumer
+    void lost.then(() => {
+      if (this.#consumer === consumer) this.#consumer = undefined
+    })
+    return consumer
+  }
+
+  async #subscribe(channel: Channel, report: QueueReport, messages: Message[]): Promise<Consumer> {
+    await channel.prefetch(PREFETCH)
+    const consumer = { channel, node: report.node, received: 0, hasCaughtUp: false }
+    this.#mayDrop ||= mayDrop(report, this.#rounds + 1)
+    await channel.consume(this.#queue, (delivery) => {
+      // The broker cancels the consumer if the queue is deleted.
+      if (delivery === null) return void channel.close().catch(() => {})
+      if (consumer.received++ === 0) this.#rounds++
+      if (!this.#accepts(delivery)) return
+      this.#mayDrop ||= delivery.properties.expiration !== undefined
+      this.sawTransient ||= report.type === 'classic' && delivery.properties.deliveryMode !== 2
+      const message = fromDelivery(delivery)
+      messages.push(this.#earlier.get(fingerprint(message))?.shift() ?? message)
+    })
+    return consumer
+  }
+}
+
+function mayDrop({ type, auto_delete, arguments: given = {} }: QueueReport, deliveries: number): boolean {
+  const limit = Number(given['x-delivery-limit'] ?? (type === 'quorum' ? DEFAULT_DELIVERY_LIMIT : -1))
+  return auto_delete || LIMITS.some((name) => name in given) || (limit >= 0 && deliveries >= limit)
+}
+
+function fingerprint({ body, headers }: Message): string {
+  return JSON.stringify(Object.entries(headers).sort()) + body.toString('latin1')
+}

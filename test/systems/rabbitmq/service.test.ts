@@ -1,0 +1,142 @@
+import { describe, expect, it } from 'vitest'
+import { fromDelivery, publishOptions } from '../../../systems/rabbitmq/service/messages.ts'
+import { parsePlace } from '../../../systems/rabbitmq/service/place.ts'
+import { QueueView } from '../../../systems/rabbitmq/service/queue-view.ts'
+import { AmqpReader } from '../../../systems/rabbitmq/service/reader.ts'
+import { rabbitmqServices } from '../../../systems/rabbitmq/service/support.ts'
+import { queuesOf } from '../../../systems/rabbitmq/service/topology.ts'
+import { Usage } from '../../../systems/rabbitmq/service/usage.ts'
+
+const frame = (type, bytes, channel = 1) => Buffer.from([type, 0, channel, 0, 0, 0, bytes.length, ...bytes, 0xce])
+const field = (value) => (typeof value === 'string' ? [value.length, ...Buffer.from(value)] : value)
+const method = (group, id, fields = [], channel = 1) =>
+  frame(1, [0, group, 0, id, 0, 0, ...fields.flatMap(field)], channel)
+const publish = (exchange, key, channel = 1) => method(60, 40, [exchange, key, 0], channel)
+const consume = (queue, flags = 0) => method(60, 20, [queue, 'tag', flags])
+const [HEADER, BODY, ACK] = [frame(2, Buffer.alloc(14)), frame(3, [1]), method(60, 80)]
+
+function service(from = 'in', to = 'out') {
+  const calls = []
+  const channel = {
+    assertQueue: async (name) => calls.push(`queue ${name.split('.')[0]}`),
+    assertExchange: async (name, type) => calls.push(`${type} ${name}`),
+    bindQueue: async (_, exchange, key) => calls.push(`bind ${exchange} ${key}`),
+  }
+  const usage = new Usage(parsePlace('--from', from), parsePlace('--to', to), (declare) =>
+    declare(channel).then(() => true),
+  )
+  const reader = new AmqpReader(usage)
+  reader.read(Buffer.from('AMQP\0\0\x09\x01'))
+  return { usage, reader, calls, read: (...frames) => frames.map((each) => reader.read(each)) }
+}
+
+describe("the reader of a service's AMQP frames", () => {
+  it('lets only acks and heartbeats overtake a publish', () => {
+    expect(service().read(publish('', 'q'), HEADER, BODY, ACK, frame(8, []), method(60, 120))).toEqual([
+      { kind: 'outputs' },
+      { kind: 'outputs', continues: true },
+      { kind: 'outputs', continues: true },
+      { kind: 'commits', mayOvertakeOutputs: true },
+      { kind: 'other', mayOvertakeOutputs: true },
+      { kind: 'other' },
+    ])
+  })
+
+  it("lets nothing overtake content that follows another channel's publish", () => {
+    expect(service().read(publish('', 'q'), publish('', 'q', 2), BODY)[2]).toEqual({ kind: 'other' })
+  })
+
+  it('takes tx.commit for the commit until the channel is opened anew', () => {
+    const [, ack, commit, , later] = service().read(method(90, 10), ACK, method(90, 20), method(20, 10), ACK)
+    expect([ack, commit, later.kind]).toEqual([{ kind: 'other' }, { kind: 'commits' }, 'commits'])
+  })
+
+  it('measures frames, and passes on a short one and any other protocol', () => {
+    const { reader, usage } = service()
+    expect([reader.lengthOf(HEADER.subarray(0, 6)), reader.lengthOf(HEADER.subarray(0, 8))]).toEqual([undefined, 22])
+    expect(reader.read(method(60, 20))).toEqual({ kind: 'other' })
+    const other = new AmqpReader(usage)
+    other.read(Buffer.from('AMQP\x03\x01\0\0'))
+    expect([other.lengthOf(Buffer.alloc(3)), other.read(ACK)]).toEqual([3, { kind: 'other' }])
+  })
+
+  it.each([
+    [[], [method(50, 10, ['replies', 12]), consume('replies', 2), method(85, 10), publish('', 'out')]],
+    [['auto-ack'], [consume('in', 2)]],
+    [['no-confirms'], [method(85, 10), publish('', 'out', 2)]],
+    [['transient'], [method(50, 10, ['in', 10]), consume('in')]],
+    [['rejects'], [method(60, 90)]],
+  ])('finds the habits %j', (habits, frames) => {
+    const { read, usage } = service()
+    read(...frames)
+    expect([...usage.habits]).toEqual(habits)
+  })
+
+  it.each([
+    [['queue in', 'queue out'], 'out', [method(50, 10, ['in', 1]), consume('in'), consume('q'), publish('', 'out')]],
+    [[], 'out', [method(50, 10, ['in', 2]), consume('in')]],
+    [['topic x', 'queue ordeal', 'bind x #'], 'exchange:x', [publish('x', 'a'), publish('x', 'b')]],
+    [['queue ordeal', 'bind x a'], 'exchange:x', [method(40, 10, ['x', 'direct', 2]), publish('x', 'a')]],
+  ])('declares only what is missing: %j', async (expected, to, frames) => {
+    const { read, calls } = service('in', to)
+    await read(...frames).at(-1).after
+    expect(calls).toEqual(expected)
+  })
+})
+
+describe("a service's places and messages on RabbitMQ", () => {
+  it('allows colons in a routing key, and refuses an empty name', () => {
+    expect(parsePlace('--to', 'exchange:x:a:b')).toEqual({ kind: 'exchange', name: 'x', key: 'a:b' })
+    expect(() => rabbitmqServices.checkPlace('--to', 'exchange:')).toThrow('names neither')
+  })
+
+  it('turns headers into properties and back', () => {
+    const body = Buffer.from('{}')
+    const properties = publishOptions({ body, key: Buffer.from('7'), headers: { type: 'order', a: 'b' } })
+    expect([properties.messageId, properties.type, properties.headers]).toEqual(['7', 'order', { a: 'b' }])
+    expect(fromDelivery({ content: body, properties }).headers).toEqual({
+      a: 'b',
+      type: 'order',
+      'message-id': '7',
+      'content-type': 'application/json',
+    })
+  })
+
+  it("tells delay queues from dead letters, and leaves out other services' queues", () => {
+    const { usage, read } = service()
+    read(...['retry', 'kept', 'errors', 'out'].map((queue) => publish('', queue)))
+    const back = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'in' }
+    const queues = [
+      { name: 'in', arguments: { 'x-dead-letter-exchange': 'x', 'x-dead-letter-routing-key': 'in.bad' } },
+      { name: 'retry', arguments: { ...back, 'x-message-ttl': 5 } },
+      { name: 'kept', arguments: back },
+      ...['end', 'errors', 'foreign', 'out'].map((name) => ({ name })),
+    ]
+    const bind = (destination, routing_key) => ({ source: 'x', destination, destination_type: 'queue', routing_key })
+    const found = queuesOf(usage, queues, [bind('end', '*.bad.#'), bind('foreign', '*')])
+    expect(found.map(({ name, kind }) => `${name} ${kind}`).join(', ')).toBe(
+      'in due, retry due, kept other, end dead, errors dead',
+    )
+  })
+
+  it.each([
+    ['misses a result that a restart destroyed', {}, 'a,a'],
+    ['keeps a result that may have expired', { 'x-message-ttl': 5 }, 'b,a,a'],
+  ])('%s, and counts no redelivery', async (_, given, expected) => {
+    const [bodies, counts] = [['a', 'a', 'b'], { messageCount: 0, consumerCount: 1 }]
+    const channel = {
+      prefetch() {},
+      checkQueue: () => counts,
+      consume: (_, deliver) => bodies.map((body) => deliver({ content: Buffer.from(body), properties: {} })),
+    }
+    const connection = () => ({ channel: () => ({ channel, lost: new Promise(() => {}) }), close() {} })
+    const view = new QueueView({ ask: () => [{ name: 'out', arguments: given }], connection }, 'out')
+    await view.read()
+    await view.close()
+    bodies.pop()
+    counts.consumerCount = 2
+    await expect(view.read()).rejects.toThrow('not read to its end')
+    counts.consumerCount = 1
+    expect((await view.read()).messages.map(({ body }) => body).join()).toBe(expected)
+  })
+})
