@@ -25,6 +25,7 @@ import { RunStore } from '../run/store/store.ts'
 import { awaitFirstHolder, withHolders } from '../runtime/holders/with-holders.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { drawnFamilies } from '../scenario/check-scenario.ts'
+import { onAvailableVersion } from '../scenario/choose-version.ts'
 import { allowsBriefLogs, longRunWarnings, retirementOf } from '../scenario/long-run.ts'
 import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
 import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
@@ -55,8 +56,10 @@ import { type RunProgress, trackProgress } from './waits.ts'
  * Executes the run in a new folder below `out`, and starts it again if it needs probes or other faults. The caller writes
  * the reports, since a suite discards most runs. Rejects as `runScenario` does.
  */
-export async function executeRun(prepared: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
-  if (prepared.trials) return tryRisks(prepared, observer, (trial) => executeRun(trial, out, observer))
+export async function executeRun(given: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
+  if (given.trials) return tryRisks(given, observer, (trial) => executeRun(trial, out, observer))
+  requirePossible(given.scenario, given.system, given.families) // Getting the images may take minutes.
+  const prepared = await onAvailableVersion(given, observer)
   const first = await runWithEveryFault(prepared, out, observer)
   const retry = retryWithProbes(prepared, first)
   if (retry === undefined || observer.wantsEnd?.()) return first
@@ -84,7 +87,7 @@ async function runWithEveryFault(prepared: PreparedRun, out: string, observer: O
     }
     const progress = trackProgress(prepared.system, { ...observer, onBegun })
     try {
-      const finished = await runOnce(retry?.prepared ?? prepared, out, progress)
+      const finished = await runOnce({ ...prepared, ...retry?.prepared }, out, progress)
       retry = retryMissed(prepared, finished, retry)
       if (retry === undefined || observer.wantsEnd?.()) return finished
     } catch (error) {
@@ -102,7 +105,6 @@ async function runWithEveryFault(prepared: PreparedRun, out: string, observer: O
 async function runOnce(given: PreparedRun, out: string, progress: RunProgress): Promise<FinishedRun> {
   // 1. Get the images, choose the faults that this machine can inject, and create the run's folder.
   const { system } = given
-  requirePossible(given.scenario, system, given.families) // Getting the images may take minutes.
   await refuseForcedTunnel(given)
   const rehearsed = rehearsePlans({ ...given, workload: workloadFor(given.workload, system) }, given.faultPlans ?? [])
   const families = [...drawnFamilies(given), ...rehearsed.families]
@@ -115,7 +117,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const servers = await prepareCluster(system, given.scenario, needs, progress)
   const prepared = { ...given, workload, scenario: servers.spec }
   const faults = chooseFaults(prepared, rehearsed, servers.refusals)
-  const knownBugs = servers.warnOfKnownBugs({ faults: faults.families.map(({ type }) => type) })
+  const knownBugs = servers.warnOfKnownBugs({ faults: faults.families.map(({ type }) => type) }, given.versionWarnings)
   const run = supervised(createRun(prepared, rehearsed, faults, { out, room }, progress), room, progress)
   const { directory } = run.store
 

@@ -1,6 +1,5 @@
 /** Warns of the known bugs that a run may meet on the version that it tests. */
 
-import { SHIPPED_SYSTEMS } from '../../systems/index.ts'
 import type { KnownBug } from '../contracts/known-bug.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
@@ -29,28 +28,23 @@ export function testedVersion(
   return attached === undefined ? (images?.version ?? version) : undefined
 }
 
-/** Returns a newer version of the named system to test, if its default version has a known bug that random faults can trigger. */
-export function fixedVersion(name: string | undefined): string | undefined {
-  const system = SHIPPED_SYSTEMS.find((each) => each.name === name)
-  const [usual] = system?.runtime === 'containers' ? system.versions : []
-  return system?.knownBugs?.find(({ isIn, needs, newer }) => usual && isIn(usual) && needs && newer)?.newer
-}
-
 /** Sends the warnings to the observer, and returns them for the run's record. Bugs that one newer version fixes share a line. */
 export function warnOfKnownBugs(
   { name, knownBugs = [] }: System,
   run: Exposure,
   observer: Observer,
+  versionWarnings: readonly string[] = [],
 ): readonly string[] {
   const { version } = run
   const bugs = knownBugs.filter((bug) => version !== undefined && bug.isIn(version) && mayMeet(run, bug))
-  const warnings = [...Map.groupBy(bugs, ({ newer }) => newer)].map(([newer, same]) => {
+  const ofBugs = [...Map.groupBy(bugs, ({ newer }) => newer)].map(([newer, same]) => {
     const [some, them] = same.length === 1 ? ['a known bug', 'it'] : ['known bugs', 'them']
     const list = same.map((bug) => (bug.name === undefined ? bug.what : `${bug.what} (${bug.name})`)).join('; ')
     const remedy =
       newer === undefined ? `No version is known to fix ${them}.` : `Version ${newer} does not have ${them}.`
     return `${name} ${version} has ${some} that this run may meet: ${list}. ${remedy}`
   })
+  const warnings = [...versionWarnings, ...ofBugs]
   for (const warning of warnings) sayOnce(observer, `warning: ${warning}`)
   return warnings
 }

@@ -38,8 +38,8 @@ export type PreparedCluster<Spec> = {
   readonly spec: Spec
   /** The reasons why this machine cannot inject some of the faults. The caller decides whether it can do without them. */
   readonly refusals: Refusals
-  /** Warns of the bugs of the servers' version that this test may meet, and returns the warnings for the record. */
-  warnOfKnownBugs(test: ExposingTest): readonly string[]
+  /** Warns of a fall-back to this version, and of its bugs that this test may meet. Returns the warnings for the record. */
+  warnOfKnownBugs(test: ExposingTest, versionWarnings?: readonly string[]): readonly string[]
   /**
    * Starts the servers, which log below `directory`, and waits until they serve. The caller must stop the cluster, unless
    * this rejects. A caller that has left out refused faults passes the `ports` that it still needs.
@@ -91,7 +91,12 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     }
   }
   const tested = { nodes: spec.nodes, settings: spec.settings, version: testedVersion(spec, images), functions }
-  return { spec, refusals, start, warnOfKnownBugs: (test) => warnOfKnownBugs(system, { ...tested, ...test }, observer) }
+  return {
+    spec,
+    refusals,
+    start,
+    warnOfKnownBugs: (test, others) => warnOfKnownBugs(system, { ...tested, ...test }, observer, others),
+  }
 }
 
 function pinImages<Spec extends ClusterSpec>({ sameImages: _, ...spec }: Spec, { pins }: ClusterImages): Spec {

@@ -10,6 +10,7 @@ import { familiesWith } from '../plugins/load-nemeses.ts'
 import { loadNamed } from '../plugins/plugins-of-options.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { attachedBy } from './attach-option.ts'
+import { onFittingVersion, type VersionChoice, versionsToTry } from './choose-version.ts'
 import { withClientAsProducer } from './client-options.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
@@ -18,30 +19,31 @@ import type { ResolvedScenario } from './parts.ts'
 import type { Refusals } from './possible-families.ts'
 import { partsOfOptions, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
-export type PreparedRun = ResolvedScenario & {
-  /** The plans of faults, in the order of `scenario.plans`. */
-  readonly faultPlans?: readonly FaultPlan[]
-  /** The random faults to execute in place of those that the seed draws. */
-  readonly schedule?: Schedule
-  /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
-  readonly retriesMissed?: boolean
-  /** For `--nemesis all`, prepares the same run again without the fault types that turned out not to work on the started servers. */
-  readonly prepareWithout?: (refusals: Refusals) => PreparedRun
-  /** For `--nemesis risks`, the risks that are known before a cluster starts, and a function that prepares the run for one of `all`. */
-  readonly trials?: {
-    readonly isSafe: boolean
-    readonly known: readonly Risk[]
-    prepare(risk: Risk, all: readonly Risk[], peerPort?: number): Promise<PreparedRun>
+export type PreparedRun = ResolvedScenario &
+  VersionChoice<PreparedRun> & {
+    /** The plans of faults, in the order of `scenario.plans`. */
+    readonly faultPlans?: readonly FaultPlan[]
+    /** The random faults to execute in place of those that the seed draws. */
+    readonly schedule?: Schedule
+    /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
+    readonly retriesMissed?: boolean
+    /** For `--nemesis all`, prepares the same run again without the fault types that turned out not to work on the started servers. */
+    readonly prepareWithout?: (refusals: Refusals) => PreparedRun
+    /** For `--nemesis risks`, the risks that are known before a cluster starts, and a function that prepares the run for one of `all`. */
+    readonly trials?: {
+      readonly isSafe: boolean
+      readonly known: readonly Risk[]
+      prepare(risk: Risk, all: readonly Risk[], peerPort?: number): Promise<PreparedRun>
+    }
+    /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */
+    readonly nemeses: readonly UserCode[]
+    /** The paths, as the user typed them, of the files in `nemeses` that export fault families. */
+    readonly familyFiles?: readonly string[]
+    /** The texts of the YAML and JSON plans, which the run keeps in its folder. */
+    readonly planFiles?: readonly UserCode[]
+    /** The source code of the user's plugins, which the run keeps in its folder. */
+    readonly plugins: readonly UserCode[]
   }
-  /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */
-  readonly nemeses: readonly UserCode[]
-  /** The paths, as the user typed them, of the files in `nemeses` that export fault families. */
-  readonly familyFiles?: readonly string[]
-  /** The texts of the YAML and JSON plans, which the run keeps in its folder. */
-  readonly planFiles?: readonly UserCode[]
-  /** The source code of the user's plugins, which the run keeps in its folder. */
-  readonly plugins: readonly UserCode[]
-}
 
 export type RunPreparer = {
   readonly system: System
@@ -70,26 +72,28 @@ export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = fal
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
   const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { trustPlugins })
   const found = partsOfOptions(options, faults.own)
-  const resolved = (seed: number, refusals?: Refusals): ResolvedScenario => {
+  const resolved = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): ResolvedScenario => {
     // List the fault types only now, since a suite may have loaded more plugins by its first run, and `--nemesis all` includes theirs.
     const parts = { ...found, families: familiesWith(faults.own), refusals }
-    return { ...parts, scenario: scenarioFromOptions(options, seed, faults.own, running, faults.plans, parts) }
+    return { ...parts, scenario: scenarioFromOptions(chosen, seed, faults.own, running, faults.plans, parts) }
   }
   const isAll = asksForAll(options.nemesis ?? '')
-  const prepare = (run: ResolvedScenario): PreparedRun => ({
-    ...prepareRun(run, faults, plugins),
+  const prepareWith = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): PreparedRun => ({
+    ...prepareRun(resolved(chosen, seed, refusals), faults, plugins),
     ...(isAll && {
       retriesMissed: true,
-      prepareWithout: (more: Refusals) => prepare(resolved(run.scenario.seed, { ...run.refusals, ...more })),
+      prepareWithout: (more: Refusals) => prepareWith(chosen, seed, { ...refusals, ...more }),
     }),
   })
+  const versions = versionsToTry(found.system, options, running)
+  const prepare = (seed: number, refusals?: Refusals) =>
+    onFittingVersion(versions, (choice) => prepareWith({ ...options, ...choice }, seed, refusals))
   return {
     system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
-    draft: () => resolved(0).scenario,
-    prepareOffline: (seed) => prepare(resolved(seed)),
-    prepare: async (seed, observer = {}) =>
-      prepare(resolved(seed, isAll ? await tryForAll(found.system, observer) : undefined)),
+    draft: () => prepare(0).scenario,
+    prepareOffline: (seed) => prepare(seed),
+    prepare: async (seed, observer = {}) => prepare(seed, isAll ? await tryForAll(found.system, observer) : undefined),
   }
 }
 

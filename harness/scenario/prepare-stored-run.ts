@@ -14,6 +14,7 @@ import { inFile, readScenario } from '../run/store/reader.ts'
 import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE, SHRUNK_FILE } from '../run/store/store.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario, withAllSettings } from './check-scenario.ts'
+import { onFittingVersion, versionsToTry } from './choose-version.ts'
 import { partsWithProducers } from './client-options.ts'
 import { loadFaults, pathFromHere } from './load-faults.ts'
 import { refuseOtherKinds } from './other-folders.ts'
@@ -86,9 +87,14 @@ export async function prepareStoredRun(
   const faultPlans = [...faults.plans.values()].map(({ plan }) => plan)
   const lost = items.find((item) => !faults.plans.has(item))
   if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
-  const scenario = inFile(file, () => checkScenario(stored, parts, faultPlans))
-  const schedule = folder === undefined || !obeysEdits ? undefined : differingSchedule(folder, { ...parts, scenario })
-  if (folder === undefined || schedule === undefined) return prepareRun({ ...parts, scenario }, faults, plugins)
+  const checked = (choice = {}) => inFile(file, () => checkScenario({ ...stored, ...choice }, parts, faultPlans))
+  if (folder === undefined)
+    return onFittingVersion(versionsToTry(parts.system, stored, stored.attached), (choice) =>
+      prepareRun({ ...parts, scenario: checked(choice) }, faults, plugins),
+    )
+  const scenario = checked()
+  const schedule = obeysEdits ? differingSchedule(folder, { ...parts, scenario }) : undefined
+  if (schedule === undefined) return prepareRun({ ...parts, scenario }, faults, plugins)
   onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
   const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), parts, faultPlans))
   return { ...prepareRun({ ...parts, scenario: obeyed }, faults, plugins), schedule }

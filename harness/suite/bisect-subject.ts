@@ -45,7 +45,7 @@ export async function runnerOf(
       'SCENARIO_AND_OPTIONS',
       `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
     )
-  const prepared = await prepareStoredRun(subjectName, trustPlugins)
+  const { fallback, versionWarnings, ...prepared } = await prepareStoredRun(subjectName, trustPlugins)
   const { version: _, image: __, sameImages: ___, expect: ____, ...stored } = prepared.scenario
   if (stored.attached !== undefined)
     throw new UsageError(

@@ -43,6 +43,7 @@ import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { withLostWrite } from '../run/judge/lost-write.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
+import { allOnAvailableVersion, onAvailableVersion, onLastVersion } from '../scenario/choose-version.ts'
 import { loadPreparerWithRisks } from '../scenario/prepare-risks.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { identityOf, identityOfRun } from './cell-identity.ts'
@@ -112,15 +113,15 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
   const { system } = preparer
   return {
     system,
-    identity: identityOfRun(offline),
+    identity: identityOfRun({ ...offline, ...onLastVersion(offline) }),
     code: preparer.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' || offline.trials ? 0 : draft.timeMs,
     length: preparer.draft(),
     runsAlone: system.runtime !== 'sim' && draft.maxOutageMs !== undefined,
     ...(draft.configuration && { configured: draft.settings }),
-    imagesKey: imagesKeyOf(draft),
-    getImages: (observer) => getImages(system, draft, observer),
+    imagesKey: imagesKeyOf(draft, offline.fallback),
+    getImages: async (observer) => getImages(system, (await onAvailableVersion(offline, observer)).scenario, observer),
     run: async (seed, context) => runAsCell(await preparer.prepare(seed, context), context, options.known),
   }
 }
@@ -166,7 +167,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   invariant(first !== undefined, 'a scenario has a form')
   const { system, spec } = first
   // A cell still matches its baseline when a release adds optional forms.
-  const identifying = [first, ...others.filter((each) => !each.spec.isOptional)]
+  const identifying = [first, ...others.filter((each) => !each.spec.isOptional)].map(onLastVersion)
   return {
     system,
     identity: identityOf(identifying.map(({ spec: { plugins, configuration, ...tested } }) => tested)),
@@ -175,10 +176,13 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
     forms: 1 + others.length,
     runsAlone: [first, ...others].some(runsAlone),
     ...(spec.configuration && { configured: spec.settings }),
-    imagesKey: imagesKeyOf(spec),
-    getImages: (observer) => getImages(system, spec, observer),
+    imagesKey: imagesKeyOf(spec, first.fallback),
+    getImages: async (observer) => getImages(system, (await onAvailableVersion(first, observer)).spec, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
-      const plans = prepareAttempts(names, options, seed, (note) => observer.onMessage?.(note))
+      const plans = await allOnAvailableVersion(
+        prepareAttempts(names, options, seed, (note) => observer.onMessage?.(note)),
+        observer,
+      )
       const untested: FormAttempts[] = []
       const onUntested = (form: FormAttempts) => untested.push(form)
       const forms = await formsUntilInvalid(plans, { expected, known }, { repeat: 1, out, onUntested }, observer)
@@ -320,13 +324,11 @@ function exploreArguments(
   ]
 }
 
-function imagesKeyOf({
-  system,
-  version,
-  upgradeTo,
-  image,
-}: Pick<Scenario, 'system' | 'version' | 'upgradeTo' | 'image'>): string {
-  return JSON.stringify([system, version, upgradeTo, image])
+function imagesKeyOf(
+  { system, version, upgradeTo, image }: Pick<Scenario, 'system' | 'version' | 'upgradeTo' | 'image'>,
+  fallback?: object,
+): string {
+  return JSON.stringify([system, version, upgradeTo, image, fallback !== undefined])
 }
 
 function withReports({ directory, record, history }: FinishedRun, observer: Observer): string {

@@ -16,7 +16,11 @@ import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
-  const facts = factsOfRun(run, whyNotRecovered(record), record.declared?.inForce?.readBack)
+  const facts = factsOfRun(
+    { ...run, scenario: record.scenario },
+    whyNotRecovered(record),
+    record.declared?.inForce?.readBack,
+  )
   // The closing phase settles the question of losses only if one of the workload's checkers has counted them.
   const isCounted = record.closing !== undefined && record.results.some(({ totals }) => totals?.lost !== undefined)
   return withHiddenAnomalies(record, { ...facts, hasClosingPhase: isCounted || undefined }, () => history)

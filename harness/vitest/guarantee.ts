@@ -15,6 +15,7 @@ import { runForms } from '../execute/directed/run-forms.ts'
 import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { getImages } from '../runtime/start.ts'
+import { allOnAvailableVersion, onAvailableVersion } from '../scenario/choose-version.ts'
 import { asTyped, callOptions } from '../suite/cell-options.ts'
 import type { GuaranteeDefinition } from '../suite/option-types.generated.ts'
 import { declareAtCaller, refuseBody } from './declare.ts'
@@ -40,7 +41,8 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       for (const { system } of prepared) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []
-        for await (const { attempts } of runForms(prepared, { repeat, out, stopOnViolation }, observer))
+        const available = await allOnAvailableVersion(prepared, observer)
+        for await (const { attempts } of runForms(available, { repeat, out, stopOnViolation }, observer))
           forms.push(attempts)
         return forms
       }
@@ -49,7 +51,9 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
         {
           timeoutMs: repeat * prepared.length * timeoutOf({ scenario }),
           // All configurations of a scenario use the same images, so those of the first are enough.
-          getImages: async (observer) => prepared[0] && getImages(prepared[0].system, prepared[0].spec, observer),
+          getImages: async (observer) =>
+            prepared[0] &&
+            getImages(prepared[0].system, (await onAvailableVersion(prepared[0], observer)).spec, observer),
           run,
         },
       )

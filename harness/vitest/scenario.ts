@@ -13,6 +13,7 @@ import { warnOfSkippedChecks, writeRunReports } from '../execute/write-reports.t
 import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
+import { onAvailableVersion } from '../scenario/choose-version.ts'
 import { loadPreparerWithRisks } from '../scenario/prepare-risks.ts'
 import { asTyped, callOptions } from '../suite/cell-options.ts'
 import type { RunDefinition } from '../suite/option-types.generated.ts'
@@ -59,7 +60,12 @@ export function scenario(name: string, given: ScenarioTest = {}, ...further: nev
         { signal, onTestFinished },
         {
           timeoutMs: timeoutOf(options, draft),
-          getImages: (observer) => getImages(preparer.system, draft, observer),
+          getImages: async (observer) =>
+            getImages(
+              preparer.system,
+              (await onAvailableVersion(preparer.prepareOffline(seed), observer)).scenario,
+              observer,
+            ),
           run: async (observer) => executeRun(await preparer.prepare(seed), out, observer),
         },
       )

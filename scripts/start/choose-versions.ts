@@ -12,7 +12,7 @@ import { ANSWER_MS } from '../../harness/runtime/docker/images/pull-image.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { image, vendorImage, versions } from '../../systems/etcd/images.ts'
 import { systemNamed } from '../../systems/index.ts'
-import { FIXED_RABBITMQ, PACKAGED_ETCD } from './first-suite.ts'
+import { PACKAGED_ETCD } from './first-suite.ts'
 
 /** Gets the default etcd if that needs no compiler. Otherwise it builds Debian's, and returns the reason. */
 export async function whyPackagedEtcd(observer: ImageObserver): Promise<string | undefined> {
@@ -31,14 +31,14 @@ export async function whyPackagedEtcd(observer: ImageObserver): Promise<string |
 }
 
 /**
- * Returns why the fixed RabbitMQ image is unavailable, or undefined. If this machine can build it, the suite does so
+ * Returns why the default RabbitMQ image is unavailable, or undefined. If this machine can build it, the suite does so
  * later and shows other verdicts meanwhile. On any other machine, only a pull shows whether a registry has the image.
  */
 export async function whyNoFixedRabbitmq(observer: ImageObserver): Promise<string | undefined> {
   const mayBuild = ['auto', 'build'].includes(imagePolicy().mode)
   if (mayBuild && spawnSync('micromamba', ['--version']).status === 0) return undefined
   try {
-    await getImages(systemNamed('rabbitmq'), { version: FIXED_RABBITMQ }, observer)
+    await getImages(systemNamed('rabbitmq'), {}, observer)
     return undefined
   } catch (error) {
     if (!(error instanceof HarnessError)) throw error

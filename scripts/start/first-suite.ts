@@ -4,6 +4,7 @@ import type { CellResult, SuiteResult } from '../../harness/core/results/suite-r
 import type { CellDefinition, SuiteDefinition } from '../../harness/suite/definition.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { table } from '../../reports/text/table.ts'
+import { fallbackVersion } from '../../systems/rabbitmq/images.ts'
 
 /** The reasons why this machine cannot run everything. */
 export type Missing = { readonly [what in 'engine' | 'clockSkew' | 'fixedRabbitmq' | 'newestEtcd']?: string }
@@ -15,9 +16,6 @@ export const OUT = join('runs', 'start')
 export const PACKAGED_ETCD = '3.5.16'
 /** With this seed the first partition and the first kill do not overlap, so neither is skipped in a short run. */
 const SEED = 8
-
-/** A RabbitMQ without the bug rabbitmq/ra#508, by which the default version may lose messages after a kill of the leader. */
-export const FIXED_RABBITMQ = '4.2.5'
 
 /** One test of the suite. `passed` is the text that the closing table shows if the test passes. */
 type Step = { readonly cell: CellDefinition; readonly passed: string }
@@ -47,12 +45,12 @@ function underFaults(system: string, label: string, hasClockSkew: boolean, fault
   return { cell: { name, system, nemesis, time: '20s', rate: 200 }, passed: 'valid' }
 }
 
-/** Kills can trigger a known bug in the default RabbitMQ version. If the fixed version is unavailable, pause the leader instead. */
+/** Kills can trigger a known bug in the version that RabbitMQ falls back to, so its leader is paused instead. */
 function rabbitmq({ clockSkew, fixedRabbitmq }: Missing): Step {
   const isFixed = fixedRabbitmq === undefined
   const { cell, passed } = underFaults('rabbitmq', 'RabbitMQ', clockSkew === undefined, isFixed ? 'kill' : 'pause')
   // At a higher rate, Ra takes a snapshot and deletes the entries that the checker broker-logs needs.
-  return { cell: { ...cell, rate: 50, ...(isFixed && { version: FIXED_RABBITMQ }) }, passed }
+  return { cell: { ...cell, rate: 50, ...(!isFixed && { version: fallbackVersion }) }, passed }
 }
 
 function guarantees(system: string, label: string): readonly Step[] {
@@ -82,7 +80,7 @@ function stepsFor(missing: Missing): readonly Step[] {
 export function testedSystems({ newestEtcd, fixedRabbitmq }: Missing): readonly Tested[] {
   return [
     { system: 'etcd', ...(newestEtcd !== undefined && { version: PACKAGED_ETCD }) },
-    { system: 'rabbitmq', ...(fixedRabbitmq === undefined && { version: FIXED_RABBITMQ }) },
+    { system: 'rabbitmq', ...(fixedRabbitmq !== undefined && { version: fallbackVersion }) },
     { system: 'kafka' },
   ]
 }
@@ -106,7 +104,7 @@ export function closingText({ cells }: SuiteResult, missing: Missing, page: stri
     missing.clockSkew && `Clock skew was left out: ${missing.clockSkew}`,
     missing.newestEtcd && `etcd is Debian's ${PACKAGED_ETCD}, because no newer one was pulled: ${missing.newestEtcd}`,
     missing.fixedRabbitmq &&
-      `Kills of RabbitMQ were left out, because its default version has a known bug and ${FIXED_RABBITMQ} is not available: ${missing.fixedRabbitmq}`,
+      `Kills of RabbitMQ were left out, because ${fallbackVersion} has a known bug and the default version is not available: ${missing.fixedRabbitmq}`,
     table(rows).trimEnd(),
     `report  ${page}`,
   ]

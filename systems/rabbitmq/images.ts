@@ -7,12 +7,14 @@ function recipe(version: string, folder: string, base = DEBIAN_BASE): ImageRecip
   return { name: 'rabbitmq', version, directory: `systems/rabbitmq/image/${folder}`, base }
 }
 
-const STABLE = recipe('4.0.5', 'debian')
+/** Debian's version has a known loss, but it needs neither a registry nor a build tool. */
+export const fallbackVersion = '4.0.5'
+const STABLE = recipe(fallbackVersion, 'debian')
 
 /** An upgrade from Debian stable's version to unstable's must pass through 4.2, which comes from conda-forge. */
 const RECIPES: readonly ImageRecipe[] = [
-  STABLE,
   { ...recipe('4.2.5', 'conda', STABLE), prepare: { script: 'prepare.sh', tools: ['micromamba'] } },
+  STABLE,
   recipe('4.3.6', 'sid'),
 ]
 

@@ -8,7 +8,7 @@ import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, STORES_QUEUES_WITHIN_MS, VERSION_COMMAND } from './container.ts'
-import { image, versions } from './images.ts'
+import { fallbackVersion, image, versions } from './images.ts'
 import { knownBugs } from './known-bugs.ts'
 import { bindingsMayLag } from './metadata.ts'
 import { rabbitmqMoments } from './moments.ts'
@@ -37,6 +37,7 @@ export const rabbitmq: ContainerSystem = {
   sendsWindows: true,
   clientPort: CLIENT_PORT,
   versions,
+  fallbackVersion,
   moments: rabbitmqMoments,
   image,
   vendorImage: (version) => `rabbitmq:${version}`,

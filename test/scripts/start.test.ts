@@ -64,10 +64,10 @@ it.each([
 
 it('npm start kills the leader of RabbitMQ only in a version without rabbitmq/ra#508', () => {
   const rabbitmq = (missing) => firstSuite(missing).include.find(({ system }) => system === 'rabbitmq')
-  expect(rabbitmq({})).toMatchObject({ version: '4.2.5', nemesis: 'kill:leader,partition,wall-jump:all' })
+  expect([rabbitmq({}).version, rabbitmq({}).nemesis]).toEqual([undefined, 'kill:leader,partition,wall-jump:all'])
   const missing = { fixedRabbitmq: 'micromamba is missing' }
   expect([rabbitmq(missing).version, rabbitmq(missing).nemesis]).toEqual([
-    undefined,
+    '4.0.5',
     'pause:leader,partition,wall-jump:all',
   ])
   expect(closingText({ cells: [] }, missing, 'index.html')).toMatch(

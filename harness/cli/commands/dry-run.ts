@@ -35,6 +35,7 @@ const SEARCH_TEXT = `  The crash points depend on the links that the run observe
 export async function printDryRun(task: Repetition, out: string, isJson: boolean): Promise<void> {
   if (task.kind === 'run') {
     for (const warning of unfitOptionWarnings(task.prepared.system, task.prepared.scenario)) printMessage(warning)
+    for (const warning of task.prepared.versionWarnings ?? []) printMessage(`warning: ${warning}`)
     const families = drawnFamilies(task.prepared)
     const workload = retiring(task.prepared.workload, retirementOf(task.prepared, families))
     const forecast = new Room({ ...task.prepared, workload }, out).forecast()

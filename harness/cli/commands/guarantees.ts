@@ -33,6 +33,7 @@ import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
+import { allOnAvailableVersion } from '../../scenario/choose-version.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { inJobs } from '../jobs.ts'
@@ -47,7 +48,7 @@ export type GuaranteesOptions = ScriptOptions & { readonly out: string; readonly
 export async function guarantees(words: readonly string[], given: GuaranteesOptions): Promise<number> {
   const startedAt = new Date().toISOString()
   const leftOut: LeftOutForm[] = []
-  const prepared = await prepareForms(words, given, (note, form) => {
+  let prepared = await prepareForms(words, given, (note, form) => {
     printMessage(note)
     if (form !== undefined) leftOut.push(form)
   })
@@ -61,13 +62,14 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   // With several jobs, real forms end in any order. The simulated ones always come first.
   const placeOf = ({ attempts }: FormResult) =>
     prepared.findIndex(({ spec }) => spec === attempts.plan && spec.seed === undefined)
-  const results = { prepared, forms, leftOut, startedAt }
+  const results = () => ({ prepared, forms, leftOut, startedAt })
   const onSignal = () => {
-    publish({ ...results, leftOut: [...leftOut, ...unfinished(results)] }, given)
+    publish({ ...results(), leftOut: [...leftOut, ...unfinished(results())] }, given)
     return removingAndKeptIn(out)
   }
   const terminal = openTerminal(onSignal, { isKillable: false })
   try {
+    prepared = await allOnAvailableVersion(prepared, terminal)
     const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
     for await (const form of runForms(prepared, { ...jobs, repeat, out, stopOnViolation, onLeftOut }, terminal)) {
       forms.push(form)
@@ -84,7 +86,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   } finally {
     await terminal.close()
   }
-  const exitCode = publish(results, given, expected)
+  const exitCode = publish(results(), given, expected)
   if (given.open && prepared.length > 1) openPage(join(out, GUARANTEES_FILE))
   else if (given.open) openAttempt(forms[0]?.attempts)
   return exitCode
@@ -108,22 +110,26 @@ async function prepareForms(
   return prepareOnSystems(names, systems, onCluster, randomSeed(), onLeftOut)
 }
 
-type AttemptTask = Pick<PreparedAttempt, 'spec'> & { readonly label: string }
+type AttemptTask = Pick<PreparedAttempt, 'spec' | 'versionWarnings'> & { readonly label: string }
 
 function jobsOf(words: readonly string[], given: GuaranteesOptions): Pick<FormsOptions, 'jobs' | 'attemptInJob'> {
   const jobs = readOption(given, 'jobs')
   if ((jobs ?? 1) === 1) return { jobs }
   const run = inJobs<AttemptTask, Tries>(entryPoint('harness/cli/commands/guarantees').href, words, given)
-  return { jobs, attemptInJob: ({ spec }, label, _, observer) => run({ spec, label }, observer) }
+  return {
+    jobs,
+    attemptInJob: ({ spec, versionWarnings = [] }, label, _, observer) =>
+      run({ spec, versionWarnings, label }, observer),
+  }
 }
 
 /** @public A child process of `--jobs` calls this. */
 export async function prepareJob(words: readonly string[], given: GuaranteesOptions) {
   const prepared = await prepareForms(words, given, () => {})
-  return ({ spec, label }: AttemptTask, observer: Observer) => {
+  return ({ spec, label, ...rest }: AttemptTask, observer: Observer) => {
     const form = prepared.find((each) => each.spec.system === spec.system && formName(each.spec) === formName(spec))
     invariant(form?.system.runtime === 'containers', 'a job prepares the same forms as its parent')
-    return executeAttempt({ ...form, system: form.system, spec }, label, given.out, observer)
+    return executeAttempt({ ...form, ...rest, system: form.system, spec }, label, given.out, observer)
   }
 }
 

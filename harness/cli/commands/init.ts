@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs'
 import { systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
-import { fixedVersion } from '../../execute/known-bugs.ts'
 import { withPagePaths } from '../../execute/package-paths.ts'
 import { ordealCommand, pasteable } from '../../execute/pasteable.ts'
 import { isPluginPath } from '../../plugins/import-plugin.ts'
@@ -23,14 +22,9 @@ type Facts = {
   readonly isCluster: boolean
   readonly needsEngine: boolean
   readonly seconds: number
-  readonly version?: string | undefined
 }
 
 const SUITE = 'suite.yaml'
-const NEWER = [
-  '# The default version has a known bug, which would make this suite fail by chance. Delete `version` to test the default.',
-  '# If ordeal can neither pull nor build this version, delete it, and replace `kill` with `pause` here and in plan.yaml.',
-].join('\n')
 const SIMULATED = '# This system is a simulation inside ordeal, so the suite does not test your project yet.'
 const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */
@@ -42,7 +36,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
   if (test !== undefined) return initTest(test, manager)
   const subject = findSubject(chosen)
   const { system, compose, notes } = subject
-  const { hasLeader, isCluster, needsEngine, seconds, version } = factsOf(subject)
+  const { hasLeader, isCluster, needsEngine, seconds } = factsOf(subject)
   const isNew = !existsSync(SUITE)
   const service = ci ?? serviceOf(repository)
   const fill = (text: string): string =>
@@ -50,7 +44,6 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
       .replace('npx', (npx) => (manager === NPM ? npx : manager.exec))
       .replaceAll('TARGET', hasLeader ? 'leader' : 'one')
       .replace('TIME', `${seconds}s`)
-      .replace('time: ', (line) => (version === undefined ? line : `${NEWER}\nversion: ${version}\n${line}`))
       .replace('--system SYSTEM', (words) => (compose ? `${words} --compose ${compose.file}` : words))
       .replace('system: SYSTEM', (line) => (compose ? `${line}\ncompose: ${compose.file}` : line))
       .replace('system: SYSTEM', (line) => (needsEngine ? line : `${SIMULATED}\n${line}`))
@@ -88,7 +81,6 @@ function factsOf({ system: name, compose }: Subject): Facts {
       isCluster: compose === undefined ? 'leader' in system : compose.servers > 1,
       needsEngine: system.runtime !== 'sim',
       seconds,
-      version: compose === undefined ? fixedVersion(name) : undefined,
     }
   }
   if (existsSync(name)) return { hasLeader: false, isCluster: false, needsEngine: true, seconds: RUN_S }

@@ -77,7 +77,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // A black-box scenario delays packets if this host supports that, and otherwise runs without delays.
   const canDelay =
     !isFromOutside(prepared) || (await tryWhatIsNeeded(system, [faultFamily('packet')])).quality === undefined
-  const warnings = servers.warnOfKnownBugs({ scenario: scenario.name, form: spec.form })
+  const warnings = servers.warnOfKnownBugs({ scenario: scenario.name, form: spec.form }, prepared.versionWarnings)
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${spec.form}`, `try${spec.attempt}`, startedAt)
   writeSpec(store, spec)

@@ -22,6 +22,7 @@ import { systemAmong } from '../../plugins/plugins-of-options.ts'
 import { hasClosingReads } from '../../run/directed/attempt-clients.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { checkCombination, checkFileSystem, checkNodeCount, checkVersion } from '../../scenario/check-scenario.ts'
+import { onFittingVersion, type VersionChoice, versionsToTry } from '../../scenario/choose-version.ts'
 import { type Configured, configure, resolveAll } from '../../scenario/configure.ts'
 import { lacking, type Refusals } from '../../scenario/possible-families.ts'
 import {
@@ -43,9 +44,8 @@ export type ScriptOptions = ScenarioOptions & {
   readonly project?: RunningCluster
 }
 
-export type PreparedAttempt = {
+export type PreparedAttempt = VersionChoice<PreparedAttempt> & {
   readonly scenario: DirectedScenario
-  readonly system: System
   /** The spec for the first execution of the scenario's script. The specs of repetitions and retries derive from it. */
   readonly spec: AttemptSpec
   /** The plugins, if they were loaded from the copies in a stored folder. */
@@ -75,11 +75,14 @@ export function prepareAttempts(
     ...options,
   })
   const choices = tested.attached === undefined ? choicesOf(tested.system, options, randomSeed) : {}
-  const forms = chosen.map((each): PreparedAttempt => {
-    const prepared = prepareAttempt(tested, each, options, choices)
-    const isOptional = each.form.isOptional && !names.includes(fullName(each))
-    return isOptional ? { ...prepared, spec: { ...prepared.spec, isOptional } } : prepared
-  })
+  const versions = versionsToTry(tested.system, options, tested.attached)
+  const forms = chosen.map((each) =>
+    onFittingVersion(versions, (choice): PreparedAttempt => {
+      const prepared = prepareAttempt(tested, each, options, { ...choices, ...choice })
+      const isOptional = each.form.isOptional && !names.includes(fullName(each))
+      return isOptional ? { ...prepared, spec: { ...prepared.spec, isOptional } } : prepared
+    }),
+  )
   for (const warning of unfitOptionWarnings(tested.system, { attached: tested.attached }, options)) onLeftOut?.(warning)
   for (const { reason, ...each } of leftOut) {
     const name = fullName(each)

@@ -9,6 +9,7 @@ import { imageTag } from '../../runtime/docker/images/image-tag.ts'
 import { imageExists } from '../../runtime/docker/images/images.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
 import { RUNNER, runnerImage } from '../../runtime/docker/images/runner-image.ts'
+import { missingTools } from '../../runtime/host/tools.ts'
 
 /** Every cluster in containers needs these images in addition to the image of its system. */
 const HELPERS: readonly ImageRecipe[] = [LINKS_IMAGE]
@@ -23,8 +24,9 @@ function recipesByName(names: readonly string[] = []): ReadonlyMap<string, Image
   const recipes = new Map<string, ImageRecipe>()
   for (const system of CONTAINER_SYSTEMS) {
     for (const version of system.versions) recipes.set(`${system.name}:${version}`, system.image(version))
-    const newest = system.versions[0]
-    if (newest !== undefined) recipes.set(system.name, system.image(newest))
+    const usual = system.image(system.versions[0] ?? '')
+    const fallback = missingTools(usual.prepare?.tools ?? []).length > 0 && system.fallbackVersion
+    recipes.set(system.name, fallback ? system.image(fallback) : usual)
   }
   for (const helper of [...HELPERS, DISK_IMAGE, EVENTBRIDGE_IMAGE]) recipes.set(helper.name, helper)
   if (names.includes(RUNNER)) recipes.set(RUNNER, runnerImage())

@@ -32,7 +32,7 @@ const USUAL_STAND_INS = [
     layout: 'debian',
     version: DEBIAN_BASE.version,
     base: DEBIAN_BASE,
-    builds: 'rabbitmq',
+    builds: 'links',
   },
   ...[etcd, rabbitmq, kafka].map((system) => standIn(system)),
 ]

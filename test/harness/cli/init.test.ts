@@ -66,7 +66,7 @@ describe('ordeal init', () => {
     expect((await init()).stdout).toMatch(
       /tests rabbitmq, because package.json has amqplib.*neither your code.*--system postgres/s,
     )
-    expect(yamlIn('suite.yaml')).toMatchObject({ system: 'rabbitmq', version: '4.2.5' })
+    expect(yamlIn('suite.yaml')).toMatchObject({ system: 'rabbitmq' })
   })
 
   it.each([
@@ -126,17 +126,6 @@ describe('ordeal init', () => {
     expect(yamlIn('suite.yaml')).toMatchObject({ system, time, matrix: { nemesis: ['./plan.yaml', 'kill', family] } })
     expect(yamlIn('plan.yaml').steps[0].kill).toBe(target)
   })
-
-  it.each([
-    ['rabbitmq', '4.2.5'],
-    ['etcd', undefined],
-  ])(
-    'names a version of %s only if the default one has a known bug that a newer one lacks',
-    async (system, version) => {
-      await init('--system', system)
-      expect(yamlIn('suite.yaml').version).toBe(version)
-    },
-  )
 
   it.each([
     ['raft-kv', undefined],

@@ -21,7 +21,10 @@ function warningsOf(options, observer = {}) {
 
 describe('the warning of known bugs', () => {
   it.each([
-    [{ system: 'rabbitmq' }, /^rabbitmq 4\.0\.5 has a known bug .*ra#508\)\. Version 4\.2\.5 does not have it\.$/],
+    [
+      { system: 'rabbitmq', version: '4.0.5' },
+      /^rabbitmq 4\.0\.5 has a known bug .*ra#508\)\. Version 4\.2\.5 does not have it\.$/,
+    ],
     [{ system: 'zookeeper', version: '3.9.3', workload: 'register' }, /ZOOKEEPER-4925.* Version 3\.9\.4 /],
     [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],
     [{ system: 'etcd', version: '3.5.12', workload: 'watch' }, /#18089/],
@@ -36,9 +39,9 @@ describe('the warning of known bugs', () => {
   })
 
   it.each([
-    { system: 'rabbitmq', version: '4.2.5' },
-    { system: 'rabbitmq', nemesis: 'partition' },
-    { system: 'rabbitmq', set: ['queue-type=classic'] },
+    { system: 'rabbitmq' },
+    { system: 'rabbitmq', version: '4.0.5', nemesis: 'partition' },
+    { system: 'rabbitmq', version: '4.0.5', set: ['queue-type=classic'] },
     { system: 'consul' },
     { system: 'consul', workload: 'register', nemesis: 'pause', set: ['reads=stale'] },
     { system: 'etcd' },
@@ -62,13 +65,13 @@ describe('the warning of known bugs', () => {
   it('reaches an observer once, and the record of every run', () => {
     const lines = []
     const observer = { onMessage: (line) => lines.push(line) }
-    const [first, second] = [1, 2].map(() => warningsOf({ system: 'rabbitmq' }, observer))
+    const [first, second] = [1, 2].map(() => warningsOf({ system: 'rabbitmq', version: '4.0.5' }, observer))
     expect([lines, second]).toEqual([[`warning: ${first[0]}`], first])
   })
 
   it('is shown on the page, also after the run is judged again', async () => {
     const { record, history } = await run({ nemesis: 'none', time: '1s', rate: 10, seed: 1, out: temporaryFolder() })
-    const warned = { ...record, warnings: warningsOf({ system: 'rabbitmq' }) }
+    const warned = { ...record, warnings: warningsOf({ system: 'rabbitmq', version: '4.0.5' }) }
     const again = judge(record.scenario, history, record.results, circumstancesOf(warned))
     expect(htmlReport(again, history)).toContain('Warning: rabbitmq 4.0.5 has a known bug')
   })

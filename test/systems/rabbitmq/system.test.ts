@@ -138,9 +138,9 @@ describe('the configuration of a RabbitMQ node', () => {
 
 describe('the validation of RabbitMQ versions and settings', () => {
   it('requires a full three-part version, and lists the known versions otherwise', () => {
-    expect(rabbitmq.versions).toEqual(['4.0.5', '4.2.5', '4.3.6'])
+    expect(rabbitmq.versions).toEqual(['4.2.5', '4.0.5', '4.3.6'])
     expect(() => rabbitmq.image('4.3')).toThrow(
-      expect.objectContaining({ code: 'UNKNOWN_VERSION', hint: expect.stringContaining('4.0.5, 4.2.5, 4.3.6') }),
+      expect.objectContaining({ code: 'UNKNOWN_VERSION', hint: expect.stringContaining('4.2.5, 4.0.5, 4.3.6') }),
     )
   })
 

@@ -6,7 +6,7 @@ RUN mkdir -p /opt/erlang/bin /opt/erlang/lib \
  && mv /usr/lib/erlang /opt/erlang/lib/ \
  && sed -i 's,/usr/lib/erlang,/opt/erlang/lib/erlang,' /opt/erlang/lib/erlang/bin/erl /opt/erlang/lib/erlang/erts-*/bin/erl \
  && for program in erl epmd escript; do ln -s ../lib/erlang/bin/$program /opt/erlang/bin/ && rm -f /usr/bin/$program; done \
- && mv /usr/lib/rabbitmq/lib/rabbitmq_server-* /opt/rabbitmq \
+ && { test -d /opt/rabbitmq || mv /usr/lib/rabbitmq/lib/rabbitmq_server-* /opt/rabbitmq; } \
  && rm -rf /usr/lib/rabbitmq /usr/sbin/rabbitmq* /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq /usr/share/ordeal \
  && groupmod --gid 999 rabbitmq \
  && usermod --uid 999 rabbitmq \
