@@ -168,10 +168,13 @@ export type LiveCluster = {
 type ProducerSupport = {
   /** These settings configure the system's own client. A run with a producer refuses them, because they would not reach it. */
   readonly clientSettings: readonly string[]
-  /** If set, producers connect to addresses that the brokers advertise, so they cannot use the tunnel. */
+  /** If set, producers connect to addresses that the brokers advertise, so they can use the tunnel only with `advertising`. */
   readonly followAdvertisedAddresses?: true
-  /** Prepares the broker at this address, and returns its port. Rejects with UsageError if another program could not work with it. */
-  prepare(address: string): Promise<{ readonly port: number }>
+  /**
+   * Prepares the broker at this address, and returns its port. With `needsTranslation`, what it advertises does not lead to it
+   * from this machine. Rejects with UsageError if another program could not work with it.
+   */
+  prepare(address: string): Promise<{ readonly port: number; readonly needsTranslation?: boolean }>
 }
 
 export type ContainerSystem = SystemFacts & {

@@ -36,7 +36,7 @@ import { retiring } from '../workloads/retiring.ts'
 import { beginClientCheck } from './check-new-client.ts'
 import { budgetOf, checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { ClientObserver } from './clients/client-observer.ts'
-import { refuseForcedTunnel, withProducers } from './clients/producers.ts'
+import { withProducers } from './clients/producers.ts'
 import { createLog } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
 import { type FinishedRun, withBlame, withRecheck } from './finished-run.ts'
@@ -105,7 +105,6 @@ async function runWithEveryFault(prepared: PreparedRun, out: string, observer: O
 async function runOnce(given: PreparedRun, out: string, progress: RunProgress): Promise<FinishedRun> {
   // 1. Get the images, choose the faults that this machine can inject, and create the run's folder.
   const { system } = given
-  await refuseForcedTunnel(given)
   const rehearsed = rehearsePlans({ ...given, workload: workloadFor(given.workload, system) }, given.faultPlans ?? [])
   const families = [...drawnFamilies(given), ...rehearsed.families]
   const workload = workloadFor(retiring(given.workload, retirementOf(given, families)), system)

@@ -1,10 +1,12 @@
 /** Runs a user's client as a command in any language (docs/guide/test-your-own-system.md). */
+import { isIP } from 'node:net'
 import { ClientPool } from '../command-client/client-pool.ts'
 import { CommandClient, SEEDS_VARIABLE } from '../command-client/command-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 import { pointedAtStandIn } from '../core/eventbridge.ts'
 import type { AttachedCluster } from '../core/scenario.ts'
 import type { ServerAddress } from '../core/server-address.ts'
+import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { routeTo } from '../runtime/route-table.ts'
 import type { ClientOpener } from './system-definition.ts'
 
@@ -42,7 +44,13 @@ export function servicesClient(
       standIn === undefined
         ? process.env
         : pointedAtStandIn(process.env, others[services.indexOf(standIn.service)] ?? target, standIn.region)
-    const start = () => new CommandClient(command, { ...inherited(), ...variables }, target, undefined, folder)
+    // A server that the user gave by its name may well lie behind the proxy.
+    const hosts = addresses.map(({ host }) => host).filter(isIP)
+    const start = () => {
+      const environment = { ...inherited(), ...variables }
+      bypassProxy(hosts, environment)
+      return new CommandClient(command, environment, target, undefined, folder)
+    }
     const place = [target, ...others].join()
     const pool = pools.get(place) ?? new ClientPool()
     pools.set(place, pool)

@@ -10,24 +10,27 @@ import { withConnection } from './status.ts'
 const TRIES = 20
 const PAUSE_MS = 200
 
-export async function prepareForProducers(address: string): Promise<{ readonly port: number }> {
-  const port = portAt(address)
+type Listener = { readonly port: number; readonly needsTranslation?: boolean }
+
+export async function prepareForProducers(address: string): Promise<Listener> {
+  const listener = listenerAt(address)
   // A new broker refuses requests for a producer id until it has fetched a block of them. Some libraries, such as sarama 1.26,
   // then go on without idempotence, and the run would not test what they do on a cluster in use.
   for (let i = 0; i < TRIES && !(await givesProducerId(address)); i++) await sleep(PAUSE_MS)
-  return { port }
+  return listener
 }
 
-/** Ordeal's client translates the addresses that brokers advertise, but the user's producer takes them as they are. */
-function portAt(address: string): number {
+function listenerAt(address: string): Listener {
   const access = ACCESS.at(address)
-  if (access === undefined) return CLIENT_PORT
-  const real = ACCESS.around(address).map(({ node, port }) => `${node.address}:${port}`)
-  const other = [...access.advertised.keys()].find((each) => !real.includes(each))
-  if (other === undefined) return access.port
-  const message = `the listener on port ${access.port} advertises ${other}, which would not lead your producer to the broker`
+  if (access === undefined) return { port: CLIENT_PORT }
+  const nodes = ACCESS.around(address)
+  const real = nodes.map(({ node, port }) => `${node.address}:${port}`)
+  const others = [...access.advertised].filter(([name]) => !real.includes(name))
+  const [lost] = others.find(([, id]) => access.tls !== undefined || !nodes.some((node) => node.id === id)) ?? []
+  if (lost === undefined) return { port: access.port, needsTranslation: others.length > 0 }
+  const message = `the listener on port ${access.port} advertises ${lost}, which would not lead your client to the broker`
   throw new UsageError('ATTACH', message, {
-    hint: 'With --port, choose a listener that the compose file advertises on localhost. Ordeal corrects that address.',
+    hint: 'With --port, name every broker, and choose a listener that has no TLS or is advertised on localhost.',
   })
 }
 

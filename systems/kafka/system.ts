@@ -116,9 +116,9 @@ export const kafka: ContainerSystem = {
     },
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
+  advertising: async (...addresses) => (await import('./advertising/translator.ts')).advertising(...addresses),
   producers: {
     clientSettings: ['acks', 'idempotent', 'retries', 'client'],
-    followAdvertisedAddresses: true,
     prepare: async (address) => (await import('./producers.ts')).prepareForProducers(address),
   },
   applicationSupport: async (...cluster) => (await import('./applications.ts')).applicationSupport(...cluster),

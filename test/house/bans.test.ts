@@ -92,6 +92,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/local/',
       'harness/runtime/servers/',
       'harness/runtime/readiness.ts',
+      'harness/runtime/proxy-bypass.ts',
       'harness/runtime/start.ts',
       'harness/plugins/',
     ],

@@ -34,14 +34,11 @@ export async function up({ out, uses, ...options }: UpOptions): Promise<number> 
 
 async function printEndpoints(servers: Servers): Promise<void> {
   print(`${servers.run.system.name} is up\n`)
-  let hasTunnel = false
   for (const [node, endpoint] of endpointsOf(servers)) {
-    const outside = await exposed(endpoint)
-    hasTunnel ||= outside !== endpoint
+    const outside = await exposed(servers, endpoint)
     print(`  ${node}  ${outside}${outside === endpoint ? '' : `, or in a container ${endpoint}`}\n`)
   }
   if (servers.network !== undefined) print(`A container can join with --network ${servers.network}\n`)
-  if (hasTunnel) print('A client that follows the addresses which servers advertise must run in such a container.\n')
 }
 
 async function readLines(session: Session): Promise<void> {

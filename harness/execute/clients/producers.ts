@@ -8,8 +8,8 @@ import type { Json } from '../../core/json.ts'
 import { CONTROL, LATE_ACKS } from '../../core/producers.ts'
 import { restoreSecrets } from '../../core/secrets.ts'
 import type { BegunRun } from '../../run/run-scenario.ts'
+import { Entrances } from '../../runtime/entrances/entrances.ts'
 import { routeTo } from '../../runtime/route-table.ts'
-import type { ResolvedScenario } from '../../scenario/parts.ts'
 import { keyName } from '../../workloads/numbered-keys.ts'
 import { createLog } from '../declare-ahead.ts'
 import type { ClientObserver } from './client-observer.ts'
@@ -23,8 +23,9 @@ export async function withProducers(
 ): Promise<AsyncCluster> {
   const brokers = cluster.probe?.nodes.map(({ name }) => name) ?? []
   const send = 'send' in workload.schema ? 'send' : 'publish'
-  const seeds = await prepareBrokers(cluster, system)
   if (send === 'send') await Promise.all(commands.map((_, i) => createLog(cluster, keyName(i), signal)))
+  const reached = await reachBrokers(cluster, system)
+  const seeds = reached.addresses.map(({ host, port }) => `${host}:${port}`)
   let controls = 0
   const openControl = () => cluster.open(brokers[controls++ % brokers.length] as string)
   const producers = new Map(
@@ -50,37 +51,28 @@ export async function withProducers(
     },
     async stop() {
       await Promise.all([...producers.values()].map(({ client }) => client.close()))
+      reached.close()
       await cluster.stop()
     },
   }
 }
 
-/** Unless the user forces the tunnel, only the cluster's network shows whether it is needed. */
-export async function refuseForcedTunnel({ scenario, system }: ResolvedScenario): Promise<void> {
-  if (!scenario.producers || system.runtime === 'sim' || !system.producers?.followAdvertisedAddresses) return
-  const { tunnelChoice } = await import('../../runtime/docker/routes.ts')
-  if (tunnelChoice() === 'always') throw tunnelRefusal(system.name)
-}
-
-/** Returns the addresses at which another process reaches the brokers. */
-function prepareBrokers({ probe }: AsyncCluster, { name, producers }: ContainerSystem): Promise<readonly string[]> {
+/** Prepares the brokers, and returns the addresses at which another process reaches them. */
+async function reachBrokers(
+  { probe, watch }: AsyncCluster,
+  { name, producers, advertising }: ContainerSystem,
+): Promise<Pick<Entrances, 'addresses' | 'close'>> {
   invariant(probe !== undefined && producers !== undefined, 'producers run only against brokers in containers')
-  return Promise.all(
-    probe.nodes.map(async ({ address }) => {
-      const route = routeTo(address)
-      if (route !== undefined && producers.followAdvertisedAddresses) throw tunnelRefusal(name)
-      const server = { host: address, ...(await producers.prepare(address)) }
-      const { host, port } = (await route?.entrance(server)) ?? server
-      return `${host}:${port}`
-    }),
+  const addresses = await Promise.all(
+    probe.nodes.map(async ({ address }) => ({ host: address, ...(await producers.prepare(address)) })),
   )
-}
-
-function tunnelRefusal(system: string): UsageError {
-  const message = `a producer connects to the addresses that ${system} advertises, which this machine reaches only through ordeal's tunnel`
-  return new UsageError('NOT_TOGETHER', message, {
-    hint: 'Run ordeal on the Linux host of an engine that runs as root, and without ORDEAL_TUNNEL=always.',
-  })
+  if (!addresses.some(({ host, needsTranslation }) => needsTranslation || routeTo(host)))
+    return { addresses, close() {} }
+  if (producers.followAdvertisedAddresses && advertising === undefined)
+    throw new UsageError('NOT_TOGETHER', `a producer cannot reach the addresses that ${name} advertises`, {
+      hint: 'Give the system the field `advertising`, which translates them.',
+    })
+  return Entrances.open(addresses, { advertising, watch })
 }
 
 class Producer implements AsyncClient {

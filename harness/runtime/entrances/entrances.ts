@@ -6,6 +6,7 @@ import { setMaxListeners } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { AddressTranslator, Advertising } from '../../contracts/advertising.ts'
+import type { WatchCluster } from '../../contracts/watch.ts'
 import type { ServerAddress } from '../../core/server-address.ts'
 import { reset } from '../reset-socket.ts'
 import { type Entrance, openEntrance } from './entrance.ts'
@@ -15,6 +16,8 @@ type Options = {
   readonly advertising?: Advertising | undefined
   /** Makes a stream for each connection, through which the client's bytes pass. It is ended or destroyed with the connection. */
   readonly requests?: (() => Duplex) | undefined
+  /** With this, an entrance learns of its server's exit even while no client is connected. */
+  readonly watch?: WatchCluster | undefined
 }
 
 export class Entrances {
@@ -31,11 +34,18 @@ export class Entrances {
     this.addresses = entrances.map(({ address }) => address)
   }
 
-  static async open(targets: readonly ServerAddress[], { advertising, requests }: Options = {}): Promise<Entrances> {
+  static async open(
+    targets: readonly ServerAddress[],
+    { advertising, requests, watch }: Options = {},
+  ): Promise<Entrances> {
     const closing = new AbortController()
     setMaxListeners(0, closing.signal)
     const set = new Entrances(await Promise.all(targets.map((each) => openEntrance(each, closing.signal))), closing)
-    const translator = await advertising?.(targets, set.addresses)
+    const translator = await advertising?.(targets, set.addresses).catch((error: unknown) => {
+      set.close()
+      throw error
+    })
+    watch?.({ on: 'exit' }, () => void set.check())
     for (const entrance of set.#entrances)
       entrance.listener.on('connection', (client) => set.#forward(client, entrance, requests?.(), translator?.()))
     return set
@@ -49,6 +59,13 @@ export class Entrances {
   /** Probes the servers now. Call it when one may have stopped or started, so that even the next client finds it so. */
   async check(): Promise<void> {
     await Promise.all(this.#entrances.map(({ watch }) => watch.check()))
+  }
+
+  /** Returns one of `addresses`, once its entrance accepts or refuses connections as its server does now. */
+  async currentAddress(index: number): Promise<ServerAddress> {
+    const { watch, address } = this.#entrances[index] as Entrance
+    await watch.check()
+    return address
   }
 
   /** Resets both sides of every connection, and returns how many there were. */

@@ -7,6 +7,10 @@ export class Cursor {
     this.#bytes = bytes
   }
 
+  get position(): number {
+    return this.#at
+  }
+
   take(length: number): Buffer {
     if (length < 0 || this.#at + length > this.#bytes.length) throw new RangeError('a field does not fit its record')
     this.#at += length

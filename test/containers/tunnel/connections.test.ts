@@ -124,12 +124,12 @@ describeWithEngine('with a real relay', () => {
     const atEntrance = async (target, around) => `127.0.0.1:${(await around.entrance(serverAt(target))).port}`
 
     it.each([
-      ['in this process', ['127.0.0.1'], async (target) => target],
-      ['at an entrance', [], atEntrance],
-    ])('passes for a correct client %s, whose refused connection is still a failure', async (_, diverted, near) => {
+      ['in this process', async (target) => target],
+      ['at an entrance', atEntrance],
+    ])('passes for a correct client %s, whose refused connection is still a failure', async (_, near) => {
       const server = await RespServer.start()
       const second = await relayOnHost()
-      const around = await Tunnel.open(second.relay, '127.0.0.1', () => diverted)
+      const around = await Tunnel.open(second.relay, '127.0.0.1', () => ['127.0.0.1'])
       try {
         const open = async (target) => respClient(await near(target, around), 'none')
         const subject = { server: server.target, functions: [write], open, view: server.view() }

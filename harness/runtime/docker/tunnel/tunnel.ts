@@ -79,9 +79,7 @@ export class Tunnel implements Route, PeerTunnel {
     const key = `${target.host}:${target.port}`
     const entrance = this.#entrances.get(key) ?? Entrances.open([target])
     this.#entrances.set(key, entrance)
-    const opened = await entrance
-    await opened.check()
-    return opened.addresses[0] as ServerAddress
+    return (await entrance).currentAddress(0)
   }
 
   async expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress> {
