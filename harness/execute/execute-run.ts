@@ -5,6 +5,7 @@ import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { workloadFor } from '../contracts/workload.ts'
+import { UsageError } from '../core/errors.ts'
 import { repeatCommand } from '../core/replay-command.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import { nodesWithClients } from '../core/roles.ts'
@@ -28,7 +29,7 @@ import { drawnFamilies } from '../scenario/check-scenario.ts'
 import { onAvailableVersion } from '../scenario/choose-version.ts'
 import { allowsBriefLogs, longRunWarnings, retirementOf } from '../scenario/long-run.ts'
 import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
-import { possiblePart, type Refusals, requirePossible } from '../scenario/possible-families.ts'
+import { possiblePart, type Refusals, refusedByEngine, requirePossible } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
 import { LOG_SCHEMA } from '../workloads/log-schema.ts'
@@ -44,7 +45,7 @@ import { sayOnce } from './known-bugs.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import { type Observer, sharingOf } from './observer.ts'
 import { prepareCluster } from './prepare-cluster.ts'
-import { losesFinding, type Retry, retryMissed, retryWithoutClocks, retryWithProbes } from './retries.ts'
+import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
 import { Room } from './room.ts'
 import { sparingDisk, supervised } from './supervised.ts'
 import { explainByLogs, type Simulation, simulate } from './trace-run.ts'
@@ -91,7 +92,7 @@ async function runWithEveryFault(prepared: PreparedRun, out: string, observer: O
       retry = retryMissed(prepared, finished, retry)
       if (retry === undefined || observer.wantsEnd?.()) return finished
     } catch (error) {
-      retry = retry === undefined ? retryWithoutClocks(prepared, error) : undefined
+      retry = retryWithoutRefused(retry?.prepared ?? prepared, error)
       if (retry === undefined) throw error
     } finally {
       progress.stop()
@@ -163,17 +164,23 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
 type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>
 
 /**
- * Returns the faults that this machine can inject. An unsupported fault type is left out of a random schedule. A plan
- * that needs one is rejected, because its remaining steps would test something else.
+ * Returns the faults of the run, or throws UsageError if the engine cannot inject one. A family that this kind of cluster never has
+ * is left out of a random schedule. A plan that needs one is rejected, because its remaining steps would test something else.
  */
 function chooseFaults(run: PreparedRun, { plans, families: planned, triggers }: Rehearsed, refusals: Refusals): Faults {
   const { scenario, system, faultPlans = [], schedule } = run
   // If the container engine cannot inject some fault, dry-run the plans, so that the error names the plan step that needs it.
   if (Object.keys(refusals).length > 0) rehearsePlans({ ...run, refusals }, faultPlans)
+  const refused = refusedByEngine(run, refusals)
+  if (refused.length > 0 && schedule === undefined)
+    throw new UsageError('IMPOSSIBLE_FAULT', `this engine cannot inject every fault (${refused.join('; ')})`, {
+      hint: 'Name other faults in --nemesis, or use another engine. `ordeal doctor` lists what this one lacks.',
+      facts: { refused: refusals },
+    })
   const { families, leftOut } = requirePossible({ ...scenario, refusals }, system, run.families)
   return {
     families: [...new Set([...families, ...planned])],
-    leftOut,
+    leftOut: [...leftOut, ...(run.leftOut ?? [])],
     ...(faultPlans.length > 0 && { plans: { plans, triggers } }),
     ...(schedule && { schedule: possiblePart(schedule, families) }),
   }

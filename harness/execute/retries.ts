@@ -2,17 +2,16 @@
 
 import { availability } from '../../checkers/availability/availability.ts'
 import { stats } from '../../checkers/stats.ts'
-import { faultFamily } from '../../nemesis/index.ts'
 import { withMissedFirst } from '../../nemesis/schedule/missed-first.ts'
 import { DEFAULT_BUDGET } from '../contracts/checker.ts'
 import { workloadFor } from '../contracts/workload.ts'
-import { HarnessError } from '../core/errors.ts'
+import { HarnessError, messageOf } from '../core/errors.ts'
 import { kindsOf } from '../core/results/expectation.ts'
 import type { RunRecord, Schedule } from '../core/results/record.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { drawSchedule } from '../scenario/check-scenario.ts'
-import { possibleFamilies } from '../scenario/possible-families.ts'
+import { possibleFamilies, type Refusals, refusedByEngine } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { FinishedRun } from './finished-run.ts'
 
@@ -20,14 +19,17 @@ import type { FinishedRun } from './finished-run.ts'
 export type Retry = { readonly prepared: PreparedRun; readonly note: string; readonly first?: readonly string[] }
 
 /**
- * Leaves out the clock faults if the servers refused them and the user named none. The refusal comes before any op, so no history
- * is lost. No trial can foresee it: compose gets its images only as it starts, and only a running server shows its kind of program.
+ * Leaves out the faults that the engine or the servers refused, unless the user named one. The refusal comes before any op, so no
+ * history is lost. No trial can foresee that of clocks, because only a running server shows its kind of program.
  */
-export function retryWithoutClocks(prepared: PreparedRun, error: unknown): Retry | undefined {
-  const clocks = error instanceof HarnessError ? error.facts['clocks'] : undefined
-  const again = typeof clocks === 'string' ? prepared.prepareWithout?.({ clocks }) : undefined
-  if (again === undefined || clockFamilies(again).length > 0) return undefined
-  return { prepared: again, note: `${clocks}, so the run starts again without ${clockFamilies(prepared).join(', ')}` }
+export function retryWithoutRefused(prepared: PreparedRun, error: unknown): Retry | undefined {
+  const { clocks, refused } = error instanceof HarnessError ? error.facts : {}
+  const refusals = typeof clocks === 'string' ? { clocks } : (refused as Refusals | undefined)
+  const again = refusals && prepared.prepareWithout?.(refusals)
+  if (again === undefined || refusedByEngine(again, refusals).length > 0) return undefined
+  const types = new Set(refusedByEngine(prepared, refusals).map((why) => why.split(':')[0]))
+  const note = `${clocks ?? messageOf(error)}, so the run starts again without ${[...types].join(', ')}`
+  return types.size === 0 ? undefined : { prepared: again, note }
 }
 
 /** A simulated seed keeps its history if that decides the limit on outages. Otherwise it runs again with probes. */
@@ -44,12 +46,6 @@ export function retryWithProbes(prepared: PreparedRun, { record }: FinishedRun):
 export function losesFinding(first: RunRecord, probed: RunRecord): boolean {
   if (whyNotRecovered(first) !== undefined && probed.verdict === 'valid') return true
   return kindsOf(first).some((kind) => !kindsOf(probed).includes(kind))
-}
-
-function clockFamilies({ scenario, families }: PreparedRun): readonly string[] {
-  return scenario.nemeses
-    .map(({ family }) => family)
-    .filter((type) => faultFamily(type, families).needs.some((port) => port === 'wall-clock' || port === 'clock'))
 }
 
 /**

@@ -30,7 +30,7 @@ import { allFamilies } from './all-families.ts'
 import type { LoadedPlans } from './load-faults.ts'
 import { unknownNemesis } from './meant-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
-import { type Refusals, tryWhatIsNeeded } from './possible-families.ts'
+import { lacking, type Refusals, tryWhatIsNeeded } from './possible-families.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
 type Place = Pick<Scenario, 'settings' | 'nodes' | 'attached'> & {
@@ -54,6 +54,15 @@ export async function tryForAll(system: System, observer: ImageObserver): Promis
       if (!(error instanceof EnvironmentError && ['NO_ENGINE', 'IMAGE_MISSING'].includes(error.code))) throw error
     })
   return tryWhatIsNeeded(system, FAULT_FAMILIES)
+}
+
+/** Removes the families that the engine refuses from the default faults. If none would be left, the run is refused later. */
+export function withoutRefused(text: string, { system, settings, refusals }: Place): string {
+  if (refusals === undefined) return text
+  const possible = FAULT_FAMILIES.filter((family) => lacking(family, system, settings).length === 0)
+  const refused = possible.filter((family) => lacking(family, system, settings, refusals).length > 0)
+  const kept = itemsOf(text).filter((item) => !refused.some(({ type }) => type === item.split(':')[0]))
+  return kept.join() || text
 }
 
 /** Throws UsageError for a wrong value, and lists the valid ones. */

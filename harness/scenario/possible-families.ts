@@ -1,6 +1,7 @@
 /**
  * Finds out which of a scenario's fault families its runtime can inject. The run leaves the others out and reports why.
- * Its verdict is then unknown, because a requested fault was never in force. A run that would get no fault at all is refused.
+ * Its verdict is then unknown, because a requested fault was never in force. A run is refused if it would get no fault at all,
+ * or if the obstacle is this machine's engine.
  */
 
 import { whyNeverSimulated } from '../../nemesis/families/real-files.ts'
@@ -24,13 +25,22 @@ export type PossibleFamilies = { readonly families: readonly FaultFamily[]; read
 /** The reasons why the engine cannot inject some faults. A field is absent if no probe has found a problem. */
 export type Refusals = EngineRefusals & LinkRefusals & { readonly disk?: string }
 
+/** For each port that needs more of the kernel than packet filters, the result of `tryLinks` that rules it out. */
+const LINK_TRIALS: { readonly [port in PortName]?: keyof LinkRefusals } = {
+  quality: 'quality',
+  'client-delay': 'quality',
+  rate: 'rate',
+  connections: 'resets',
+  resets: 'resets',
+}
+
 /** Probes the engine and its kernel for missing features, but only for the features that these fault families need. */
 export async function tryWhatIsNeeded(system: System, families: readonly FaultFamily[]): Promise<Refusals> {
   if (system.runtime !== 'containers' || system.ports !== undefined) return {}
   const ports = families.flatMap(({ needs }) => needs)
   return {
     ...(ports.includes('cpu') && (await tryEngine())),
-    ...(ports.some(isBadLinks) && (await tryLinks())),
+    ...(ports.some((port) => port in LINK_TRIALS) && (await tryLinks())),
     ...(ports.some((port) => isClockOf(system, port)) && (await tryClocks())),
   }
 }
@@ -61,10 +71,6 @@ export async function tryDisksIfNeeded(
 /** Returns true for a cluster that the user has started, and that ordeal must leave as it found it. */
 export function wasRunning(attached: Scenario['attached']): boolean {
   return attached !== undefined && attached.compose === undefined
-}
-
-function isBadLinks(port: PortName): boolean {
-  return port === 'quality' || port === 'rate' || port === 'client-delay'
 }
 
 /**
@@ -99,6 +105,14 @@ export function requirePossible(
     facts: { leftOut },
   })
 }
+
+/** Returns a sentence for each requested family that this kind of cluster could get, but not on this engine. */
+export function refusedByEngine({ scenario, system, families }: Requested, refusals?: Refusals): readonly string[] {
+  const anywhere = possibleFamilies(scenario, system, families).leftOut
+  return possibleFamilies({ ...scenario, refusals }, system, families).leftOut.filter((why) => !anywhere.includes(why))
+}
+
+type Requested = { readonly scenario: Scenario; readonly system: System; readonly families: readonly FaultFamily[] }
 
 /** Returns the faults of a stored schedule whose families are possible, and numbers them anew. */
 export function possiblePart(schedule: Schedule, families: readonly FaultFamily[]): Schedule {
@@ -169,10 +183,13 @@ export function lacking(
     if (isClockOf(system, port)) return refusals.clocks ?? []
     if (port === 'disk' && system.runtime === 'containers') return refusals.disk ?? []
     if (!ports.includes(port)) return `${where(system, settings)} do not support ${abilityOf(port)}`
-    if (system.runtime !== 'containers') return []
-    if (port === 'cpu') return refusals.cpu ?? []
-    return (isBadLinks(port) && refusals[port === 'rate' ? 'rate' : 'quality']) || []
+    return system.runtime === 'containers' ? (refusalOf(port, refusals) ?? []) : []
   })
+}
+
+export function refusalOf(port: PortName, refusals: Refusals): string | undefined {
+  const trial = port === 'cpu' ? port : LINK_TRIALS[port]
+  return trial && refusals[trial]
 }
 
 /**

@@ -16,7 +16,7 @@ import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
 import type { ResolvedScenario } from './parts.ts'
-import type { Refusals } from './possible-families.ts'
+import { type Refusals, refusedByEngine } from './possible-families.ts'
 import { partsOfOptions, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
 export type PreparedRun = ResolvedScenario &
@@ -80,8 +80,9 @@ export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = fal
   const isAll = asksForAll(options.nemesis ?? '')
   const prepareWith = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): PreparedRun => ({
     ...prepareRun(resolved(chosen, seed, refusals), faults, plugins),
-    ...(isAll && {
-      retriesMissed: true,
+    ...(isAll && { retriesMissed: true }),
+    ...(Object.keys(refusals ?? {}).length > 0 && { leftOut: refusedByEngine(resolved(chosen, seed), refusals) }),
+    ...((isAll || options.nemesis === undefined) && {
       prepareWithout: (more: Refusals) => prepareWith(chosen, seed, { ...refusals, ...more }),
     }),
   })

@@ -27,7 +27,7 @@ import { configure, resolveAll } from './configure.ts'
 import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
-import { nemesesOf, plansOf } from './nemesis-option.ts'
+import { nemesesOf, plansOf, withoutRefused } from './nemesis-option.ts'
 import type { Parts } from './parts.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
@@ -108,7 +108,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const place = { system, refusals, settings: { ...settings }, nodes, roles }
   const election = 'leads' in workload.schema ? system.election?.(settings) : undefined
   const run = { ...place, ...length, version, election, workload: workload.name }
-  const nemesis = options.nemesis ?? defaultFaults(system, run, running)
+  const nemesis = options.nemesis ?? withoutRefused(defaultFaults(system, run, running), place)
   const faults = {
     ...nemesesOf(nemesis, options, { ...place, attached: running?.attached }, own, plans),
     ...plansOf(options, plans),

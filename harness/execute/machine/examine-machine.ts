@@ -1,6 +1,7 @@
 /** Finds out what this machine can do and what it lacks, for `ordeal doctor`. It changes nothing. */
 import { freemem, totalmem } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { FAULT_FAMILIES, PLAN_FAMILIES } from '../../../nemesis/index.ts'
 import { SHIPPED_SYSTEMS } from '../../../systems/index.ts'
 import { HarnessError } from '../../core/errors.ts'
 import { LIMIT_OPTIONS } from '../../core/node-limits.ts'
@@ -21,6 +22,7 @@ import { expectedWay, tunnelChoice } from '../../runtime/docker/routes.ts'
 import { addressRange } from '../../runtime/docker/subnets.ts'
 import { isExecutable } from '../../runtime/host/tools.ts'
 import { requireLibraries } from '../../runtime/start.ts'
+import { refusalOf } from '../../scenario/possible-families.ts'
 import { type ImageRow, imageRows } from './image-recipes.ts'
 
 /**
@@ -190,7 +192,8 @@ const NOT_TRIED: MachineFinding = {
 }
 
 /** Reports what a trial container showed. Every cluster needs packet filters, even without partitions. */
-function linkFindings({ trial, filter, quality, rate }: LinkRefusals): readonly MachineFinding[] {
+function linkFindings(refusals: LinkRefusals): readonly MachineFinding[] {
+  const { trial, filter, quality, rate, resets } = refusals
   if (trial !== undefined)
     return [{ state: 'lacking', what: 'the engine cannot run a container', follows: trial, todo: REPAIR }]
   if (filter !== undefined)
@@ -202,11 +205,15 @@ function linkFindings({ trial, filter, quality, rate }: LinkRefusals): readonly 
         todo: REPAIR,
       },
     ]
-  const reasons = [quality, rate].filter((reason) => reason !== undefined)
+  const reasons = [quality, rate, resets].filter((reason) => reason !== undefined)
   if (reasons.length === 0) return [{ state: 'good', what: 'links between nodes can be cut, and made slow and lossy' }]
+  const lost = [...FAULT_FAMILIES, ...PLAN_FAMILIES].filter(({ needs }) =>
+    needs.some((port) => refusalOf(port, refusals)),
+  )
+  const follows = `These faults are left out of runs, or refused if you name them: ${lost.map(({ type }) => type).join(', ')}.`
   return [
     { state: 'good', what: 'links between nodes can be cut' },
-    { state: 'lacking', what: reasons.join('; '), follows: 'Faults of such links are left out of runs.' },
+    { state: 'lacking', what: reasons.join('; '), follows },
   ]
 }
 

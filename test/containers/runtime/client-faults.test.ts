@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { HelperChannel } from '../../../harness/runtime/docker/helper-channel.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, startListeners } from './listener-system.ts'
 
@@ -19,12 +20,21 @@ while (1) {
 }`
 
 describeWithEngine('faults that find the bugs of clients', () => {
-  describe.each(['auto', 'always'])('with ORDEAL_TUNNEL=%s', (tunnel) => {
+  describe.each([
+    ['auto', 'can'],
+    ['auto', 'cannot'],
+    ['always', 'cannot'],
+  ])('with ORDEAL_TUNNEL=%s and a kernel that %s destroy sockets', (tunnel, ability) => {
     let servers: Awaited<ReturnType<typeof startListeners>>
     let ports: typeof servers.cluster.ports
     const nodes = ['n1']
     beforeAll(async () => {
       vi.stubEnv('ORDEAL_TUNNEL', tunnel)
+      const { run } = HelperChannel.prototype
+      if (ability === 'cannot')
+        vi.spyOn(HelperChannel.prototype, 'run').mockImplementation(function (command) {
+          return run.call(this, command.includes('--kill') ? ['true'] : command)
+        })
       const container = () => ({ command: ['perl', '-e', ECHO], environment: {}, dataPaths: [] })
       servers = await startListeners(2, { ...LISTENER, container })
       ports = servers.cluster.ports
@@ -33,6 +43,7 @@ describeWithEngine('faults that find the bugs of clients', () => {
     afterAll(async () => {
       await servers?.cluster.stop()
       vi.unstubAllEnvs()
+      vi.restoreAllMocks()
     })
 
     async function openClient() {
@@ -59,6 +70,30 @@ describeWithEngine('faults that find the bugs of clients', () => {
       expect(await reply).toBe('ECONNRESET')
     })
 
+    it('hundreds of idle connections are reset when replies return, and a new one works', async () => {
+      const ends = []
+      for (let i = 0; i < 200; i++) ends.push(once(await openClient(), 'data').catch((error) => error.code))
+      await ports.perform({ port: 'connections', do: 'mute', fault: 5, nodes })
+      await ports.perform({ port: 'connections', do: 'restore', fault: 5 })
+      expect(new Set(await Promise.all(ends))).toEqual(new Set(['ECONNRESET']))
+      const client = await openClient()
+      await echoMs(client)
+      client.destroy()
+    })
+
+    it('a reply stays lost if the clients are cut off when the fault ends', async () => {
+      const client = await openClient()
+      const reply = once(client, 'data').catch((error) => error.code)
+      await ports.perform({ port: 'connections', do: 'mute', fault: 6, nodes })
+      client.write('this is order 2\n')
+      await servers.logWith('n1', 'order 2')
+      await ports.perform({ port: 'clients', do: 'cut', fault: 7, nodes })
+      await ports.perform({ port: 'connections', do: 'restore', fault: 6 })
+      await ports.perform({ port: 'clients', do: 'restore', fault: 7 })
+      client.write('again\n')
+      expect(await reply).toBe('ECONNRESET')
+    })
+
     it.each([
       [100_000, 0],
       [0, 100_000],
@@ -74,10 +109,11 @@ describeWithEngine('faults that find the bugs of clients', () => {
       client.destroy()
     })
 
-    it('a reset ends the connection between two nodes, and spares clients and other ports', async () => {
+    it('a reset ends the connection between two nodes across a cut, and spares clients and other ports', async () => {
       const client = await openClient()
       const peer = servers.runIn('n2', ['bash', '-c', 'exec 3<>/dev/tcp/n1/7000; echo peer >&3; cat <&3'])
       await servers.logWith('n1', 'got peer')
+      await ports.perform({ port: 'links', do: 'drop', fault: 8, grudge: { n1: ['n2'], n2: ['n1'] } })
       const reset = async (fault, tcpPort) => {
         await ports.perform({ port: 'resets', do: 'reset', fault, links: { n1: ['n2'], n2: ['n1'] }, tcpPort })
         return ports.measure({ port: 'resets', fault })

@@ -13,7 +13,7 @@ for dir in /proc/[0-9]*; do
 done 2> /dev/null
 for _ in {1..40}; do [ -e "$daemon/comm" ] || break; sleep 0.05; done
 nft list tables ip | while read -r _ _ table; do
-  case $table in ordeal | ordeal_traffic | ordeal_client_*) nft delete table ip "$table" ;; esac
+  case $table in ordeal | ordeal_traffic | ordeal_resets | ordeal_client_*) nft delete table ip "$table" ;; esac
 done
 if nft list table ip raw 2> /dev/null | grep -qi queue; then nft delete table ip raw; fi
 if tc qdisc show dev eth0 2> /dev/null | grep -q '^qdisc htb 1: root'; then tc qdisc del dev eth0 root; fi

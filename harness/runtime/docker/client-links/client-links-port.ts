@@ -13,7 +13,7 @@ import { allDone, InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
-import { CANNOT_DESTROY, canDestroySockets, destroySockets } from '../ports/sockets.ts'
+import { destroySockets } from '../ports/sockets.ts'
 import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
@@ -49,7 +49,6 @@ export class ClientLinksPort {
    */
   readonly #ruled = new Map<string, Witness | undefined>()
   readonly #turns = new InTurn()
-  #canDestroySockets = false
 
   /** `grudges` knows which links between nodes are cut, and `badLinks` which are slow or lossy. */
   constructor(nodes: readonly LinkNode[], way: ClientWay, grudges: Grudges, channelOf: ChannelOf, badLinks?: BadLinks) {
@@ -75,7 +74,7 @@ export class ClientLinksPort {
       const rule = check.mishap ?? 'reset'
       const nodes = check.nodes.map((name) => nodeNamed(this.#nodes, name))
       const found = await Promise.all(nodes.map(async (node) => [node.name, await this.#look(rule, node)] as const))
-      const wrong = [...objections(rule, found), ...(rule === 'mute' ? await this.#whyRepliesSurvive(nodes) : [])]
+      const wrong = objections(rule, found)
       return { holds: wrong.length === 0, detail: { ...Object.fromEntries(found), wrong } }
     })
   }
@@ -92,11 +91,6 @@ export class ClientLinksPort {
         await this.#settle(rule, node)
       }
     })
-  }
-
-  async #whyRepliesSurvive(nodes: readonly LinkNode[]): Promise<readonly string[]> {
-    for (const node of nodes) this.#canDestroySockets ||= await canDestroySockets(this.#channelOf(node))
-    return this.#canDestroySockets ? [] : [CANNOT_DESTROY]
   }
 
   #forget(ended: number, rules: readonly ClientRule[]): void {
@@ -116,11 +110,13 @@ export class ClientLinksPort {
       await this.#setRules(node, addedRule(rule, this.#wayTo(node)))
     } else {
       // The connections must end before the rule does, or TCP would send the dropped replies again.
-      if (rule === 'mute')
-        await destroySockets(this.#channelOf(node), 'connected', `dst ${source} and sport = :${port}`)
+      const haveEnded =
+        rule !== 'mute' ||
+        (await destroySockets(this.#channelOf(node), 'connected', `dst ${source} and sport = :${port}`))
       await this.#setRules(node, endedRule(rule))
       this.#ruled.get(key)?.close()
       this.#ruled.delete(key)
+      if (!haveEnded) throw failure(node, 'reset the connections', 'the dropped replies may still arrive')
     }
   }
 
@@ -176,16 +172,15 @@ export class ClientLinksPort {
 
   async #setRules(node: LinkNode, rules: string): Promise<void> {
     const { isOk, output } = await this.#channelOf(node).nft(rules)
-    if (!isOk)
-      throw new EnvironmentError(
-        'LINKS_FAILED',
-        `could not set the client rules of ${node.name}: ${output.split('\n')[0]}`,
-        {
-          hint: 'the kernel must have nf_tables with reject and sets, and the helper container of the node must run',
-          facts: { node: node.name },
-        },
-      )
+    if (!isOk) throw failure(node, 'set the client rules', output)
   }
+}
+
+function failure({ name }: LinkNode, action: string, detail: string): EnvironmentError {
+  return new EnvironmentError('LINKS_FAILED', `could not ${action} of ${name}: ${detail.split('\n')[0]}`, {
+    hint: 'the kernel must have nf_tables with reject and sets, and the helper container of the node must run',
+    facts: { node: name },
+  })
 }
 
 async function until(isSo: () => Promise<boolean>, withinMs: number): Promise<void> {

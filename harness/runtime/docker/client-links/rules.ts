@@ -42,6 +42,7 @@ export function addedRule(rule: ClientRule, { source, port }: ClientWay): string
     `table ip ${tableOf(rule)} {`,
     ...(rule === 'cut' ? [] : [' set begun { type inet_service; size 65535; flags dynamic; }']),
     ' chain arrivals { type filter hook input priority raw; policy accept;',
+    ' iif lo accept', // These packets are from ports/sockets.ts.
     ...(rule === 'reset' ? [`  ${from} tcp flags & rst == rst accept`] : []),
     ...(rule === 'cut' ? [] : begun),
     `  ${from} counter ${rule === 'reset' ? 'reject with tcp reset' : 'drop'}`,

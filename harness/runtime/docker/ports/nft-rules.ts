@@ -46,6 +46,7 @@ export function nftRules(peers: readonly Peer[], dropped: readonly string[], pas
 export function nftDrops(peers: readonly Peer[], dropped: readonly string[], passesHandshakes = false): string {
   return [
     'flush chain ip ordeal drops',
+    'add rule ip ordeal drops iif lo accept comment "resets connections across a cut"',
     `add rule ip ordeal drops udp dport { ${QUALITY_PROBE_PORT}, ${RATE_PROBE_PORT} } accept comment "measures other faults"`,
     ...(passesHandshakes ? ['add rule ip ordeal drops tcp flags & syn == syn accept'] : []),
     ...peers.flatMap((peer, i) =>

@@ -5,7 +5,7 @@ import type { ChannelOf } from '../helper-channel.ts'
 import { allDone } from '../in-turn.ts'
 import type { LinkNode } from './links-port.ts'
 import { allAddresses } from './nft-rules.ts'
-import { CANNOT_DESTROY, destroySockets, listConnections, toAnyOf } from './sockets.ts'
+import { destroySockets, listConnections, toAnyOf } from './sockets.ts'
 
 export class ResetsPort {
   readonly #nodes: readonly LinkNode[]
@@ -29,7 +29,7 @@ export class ResetsPort {
     const before = await list()
     await allDone(ends.map(({ channel, filter }) => destroySockets(channel, 'established', filter)))
     const left = [...(await list())].filter((connection) => before.has(connection)).length
-    const wrong = before.size === 0 ? ['these nodes had no such connection'] : left > 0 ? [CANNOT_DESTROY] : []
+    const wrong = before.size === 0 ? ['these nodes had no such connection'] : left > 0 ? [`${left} stayed open`] : []
     this.#measured.set(fault, { holds: wrong.length === 0, detail: { connectionsReset: before.size - left, wrong } })
   }
 

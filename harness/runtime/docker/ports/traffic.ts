@@ -67,8 +67,7 @@ export class TrafficCounter {
 
   /**
    * Ends what is left of the connections of killed nodes. Behind a cut, a peer misses the FIN and would keep its locks and
-   * unacknowledged messages for hours, while the dead server's socket would send its data after the heal. A kernel without
-   * CONFIG_INET_DIAG_DESTROY leaves the sockets alone.
+   * unacknowledged messages for hours, while the dead server's socket would send its data after the heal.
    */
   async reset(killed: readonly string[]): Promise<void> {
     const nodes = this.#counted.map(({ node }) => node)

@@ -5,13 +5,14 @@
 import { messageOf } from '../../../core/errors.ts'
 import { remedyFor } from '../engine/engine-errors.ts'
 import { trialOfEngine } from '../engine-trial.ts'
+import { RESET_RULE } from '../ports/sockets.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
 /**
- * The reasons why the kernel cannot degrade links (`quality`), limit their bandwidth (`rate`) or cut them (`filter`),
- * and why the test's container did not run (`trial`). A field is absent if no problem is known.
+ * The reasons why the kernel cannot degrade links (`quality`), limit their bandwidth (`rate`), cut them (`filter`) or reset
+ * connections (`resets`), and why the test's container did not run (`trial`). A field is absent if no problem is known.
  */
-export type LinkRefusals = { readonly [what in 'quality' | 'rate' | 'filter' | 'trial']?: string }
+export type LinkRefusals = { readonly [what in 'quality' | 'rate' | 'filter' | 'resets' | 'trial']?: string }
 
 const DEADLINE_MS = 20_000
 
@@ -21,6 +22,8 @@ const TRY = [
   'echo "{\\"tc\\":$?}"',
   'nft add table inet trial',
   'echo "{\\"nft\\":$?}"',
+  `nft '${RESET_RULE}'`,
+  'echo "{\\"reject\\":$?}"',
 ].join('; ')
 
 /** Tests the kernel's support for link faults, which takes half a second. */
@@ -51,9 +54,10 @@ export function readRefusals(printed: string): LinkRefusals {
   const isFilterRefused = answers.some(({ nft = 0 }) => nft !== 0)
   return {
     ...(isFilterRefused && { filter: 'the kernel lets no container set packet filters (nf_tables)' }),
+    ...(answers.some(({ reject }) => reject) && { resets: 'the kernel cannot reset connections (nft_reject_ipv4)' }),
     ...(queue === undefined ? {} : { quality: `the kernel cannot hold packets for us (NFQUEUE): ${queue}` }),
     ...(tc === undefined || tc === 0 ? {} : { rate: 'the kernel cannot limit links (sch_htb, cls_u32)' }),
   }
 }
 
-type Answer = { readonly error?: string; readonly tc?: number; readonly nft?: number }
+type Answer = { readonly error?: string; readonly tc?: number; readonly nft?: number; readonly reject?: number }

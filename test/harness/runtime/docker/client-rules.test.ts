@@ -17,7 +17,7 @@ describe('the packet rules between clients and a node', () => {
 
   it('block all connections in a cut, but only existing connections in a stall or a reset', () => {
     expect(addedRule('cut', WAY)).not.toContain('@begun')
-    expect(addedRule('cut', WAY).match(/accept$/gm)).toBeNull()
+    expect(addedRule('cut', WAY).match(/.*accept$/gm)).toEqual([' iif lo accept'])
     expect(addedRule('stall', WAY)).toMatch(/add @begun \{ tcp sport \} accept\n.*@begun accept\n.*counter drop/)
     expect(addedRule('reset', WAY)).toMatch(/@begun accept\n.*counter reject with tcp reset/)
   })

@@ -29,7 +29,7 @@ function cluster() {
     },
     async run(command) {
       if (command.includes('--kill')) commands.push(`${name}: ${command.slice(-2).join(' ')}`)
-      return { isOk: true, output: name === 'db' ? LISTENERS : '' }
+      return { isOk: true, output: name === 'db' && command.includes('--listening') ? LISTENERS : '' }
     },
   })
   const pass = (match, packets) => {

@@ -1,0 +1,43 @@
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { run } from '../../../harness/run-from-code.ts'
+import { readRefusals, tryLinks } from '../../../harness/runtime/docker/quality/link-support.ts'
+import { getHelperImage, getImages, startServers } from '../../../harness/runtime/start.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { ImageEngine } from '../../support/image-engine.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+vi.mock('../../../harness/runtime/start.ts', { spy: true })
+vi.mock('../../../harness/runtime/docker/quality/link-support.ts', { spy: true })
+
+const WHY = 'lost-reply: the kernel cannot reset connections (nft_reject_ipv4)'
+
+describe('a fault that the engine cannot inject', () => {
+  beforeEach(async () => {
+    await ImageEngine.start()
+    vi.mocked(getHelperImage).mockResolvedValue()
+    vi.mocked(getImages).mockResolvedValue()
+    vi.mocked(tryLinks).mockResolvedValue(readRefusals('{"reject":1}'))
+    vi.mocked(startServers).mockImplementation(async (_, { nemeses }) => {
+      throw new Error(`started with ${nemeses.map(({ family }) => family)}.`)
+    })
+  })
+
+  it.each(['lost-reply', 'kill,lost-reply', 'all,lost-reply'])('is refused in --nemesis %s', async (nemesis) => {
+    const error = await run({ system: 'etcd', nemesis, out: temporaryFolder() }).catch((thrown) => thrown)
+    expect(error).toMatchObject({ code: 'IMPOSSIBLE_FAULT', message: expect.stringContaining(WHY) })
+  })
+
+  it('is left out of the defaults, with a note', async () => {
+    const onMessage = vi.fn()
+    const options = { system: 'rabbitmq', client: 'true', out: temporaryFolder(), onMessage }
+    await expect(run(options)).rejects.toThrow('started with kill,kill.')
+    expect(onMessage).toHaveBeenCalledWith(expect.stringContaining(WHY))
+  })
+
+  it('is left out of all, and the run keeps the reason for its result', async () => {
+    const { scenario, leftOut } = await (await loadRunPreparer({ system: 'etcd', nemesis: 'all' })).prepare(1)
+    expect(scenario.nemeses).toContainEqual({ family: 'client-cut' })
+    expect(scenario.nemeses).not.toContainEqual({ family: 'lost-reply' })
+    expect(leftOut).toContain(WHY)
+  })
+})
