@@ -53,7 +53,8 @@ export async function connect(hosts: readonly string[], from: string, to: string
 /** Creates a topic unless it exists, and waits until its leaders serve it. */
 async function prepare(cluster: Cluster, topic: string): Promise<readonly Partition[]> {
   // Kafka creates the coordinators' topics on the first request for them, which would otherwise delay the service.
-  for (const of of ['group', 'transaction'] as const) cluster.atCoordinator(of, topic, async () => {}).catch(() => {})
+  for (const kind of ['group', 'transaction'] as const)
+    cluster.atCoordinator(kind, topic, async () => {}).catch(() => {})
   const unlessExisting = (error: unknown) => codesIn(error).includes(TOPIC_ALREADY_EXISTS) || Promise.reject(error)
   for (const deadline = performance.now() + PREPARE_MS; ; await sleep(REFRESH_MS)) {
     try {
