@@ -6,7 +6,8 @@
 import { endpointOf, localHost, usualHosts } from '../harness/runtime/docker/engine/engine-addresses.ts'
 import { contextVariables } from '../harness/runtime/docker/engine/engine-context.ts'
 
-const PATIENCE_MS = 5_000
+/** An idle Docker Desktop needs up to 10 s to wake. */
+const PATIENCE_MS = 30_000
 const [which, root = ''] = process.argv.slice(2)
 const { env } = process
 

@@ -9,7 +9,7 @@ import { imagesOrSkip } from './support/real-images.ts'
 
 it.for([
   ['etcd', 'register', 'leader'],
-  // In the default version, a kill of the leader sometimes meets the real bug rabbitmq/ra#508.
+  // After a fall-back to 4.0.5, a kill of the leader sometimes meets the real bug rabbitmq/ra#508.
   ['rabbitmq', 'queue', 'follower'],
   ['kafka', 'log', 'leader'],
 ])(

@@ -8,7 +8,7 @@ import { imagePolicy } from '../../harness/runtime/docker/images/image-policy.ts
 import type { ImageObserver } from '../../harness/runtime/docker/images/image-progress.ts'
 import { imageTag } from '../../harness/runtime/docker/images/image-tag.ts'
 import { imageExists } from '../../harness/runtime/docker/images/images.ts'
-import { ANSWER_MS } from '../../harness/runtime/docker/images/pull-image.ts'
+import { ANSWER_MS, pullFirst } from '../../harness/runtime/docker/images/pull-image.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { image, vendorImage, versions } from '../../systems/etcd/images.ts'
 import { systemNamed } from '../../systems/index.ts'
@@ -22,12 +22,11 @@ export async function whyPackagedEtcd(observer: ImageObserver): Promise<string |
   const [usual = ''] = versions
   const published = mode === 'auto' ? namesOf(vendorImage(usual) ?? '', mirror) : []
   for (const name of [imageTag(image(usual)), ...published]) if (await imageExists(docker, name)) return undefined
-  const [name] = published
-  const failure = name ? await pullShowing(docker, name, observer, ANSWER_MS) : { why: 'ORDEAL_GET_IMAGES is build' }
-  if (failure === undefined) return undefined
+  const { pulled, why } = await pullFirst(published, (name) => pullShowing(docker, name, observer, ANSWER_MS))
+  if (pulled !== undefined) return undefined
   // The suite reports a build that fails.
   await getImage(docker, { title: `etcd ${PACKAGED_ETCD}`, recipe: image(PACKAGED_ETCD) }, observer).catch(() => {})
-  return failure.why
+  return why || 'ORDEAL_GET_IMAGES is build'
 }
 
 /**

@@ -21,7 +21,7 @@ export function digestOf(content: string): string {
 export class ImageEngine {
   /** The engine's images, by each name and id that it knows them by. */
   readonly images: Map<string, Image> = new Map()
-  /** The content of each name that can be pulled. The content 'silent' never answers, and 'broken' fails halfway. */
+  /** The content of each name that can be pulled. The content 'silent' never answers, 'broken' fails halfway, and 'error: ...' at once. */
   readonly registry: Map<string, string> = new Map()
   readonly pulls: { readonly name: string; readonly url: string; readonly credentials: unknown }[] = []
   /** The tag, the context and the options of each build. */
@@ -91,6 +91,7 @@ export class ImageEngine {
     this.pulls.push({ name, url, credentials: header === '' ? undefined : JSON.parse(header) })
     const content = this.registry.get(name)
     if (content === 'silent') return
+    if (content?.startsWith('error: ')) return response.writeHead(500).end(JSON.stringify({ message: content }))
     if (content === undefined)
       return response
         .writeHead(404)

@@ -50,7 +50,7 @@ jobs:
           path: result/result.json
           key: ordeal-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ordeal-
-      - run: npx --no-install ordeal merge shards --out result --baseline result $GATE
+      - run: npx --no-install ordeal merge shards --out result --baseline result ${GATE:+"$GATE"}
         env:
           GATE: ${{ github.event_name == 'pull_request' && '--fail-on-new' || '' }}
       # A pull request saves no baseline, or its own failure would be an old one at its next push.

@@ -1,12 +1,12 @@
 # These jobs run suite.yaml in shards, and merge their results. `ordeal init` writes them to .gitlab/ordeal.yml, for .gitlab-ci.yml to include.
-# They run in the stage `test` of every pipeline. Only systems in containers need the service docker:28-dind and its variables.
+# They run in the stage `test` of every pipeline. Only systems in containers need the service docker:29-dind and its variables.
 ordeal-shard:
   image: node:24-trixie
   parallel: 2
   timeout: 40m
   # A runner of your own needs `privileged = true`, and "/certs/client" in `volumes`, under [runners.docker] in its config.toml.
   # GitLab's hosted runners have an MTU of 1360. With a larger one, the downloads of an image's build hang.
-  services: [{ name: "docker:28-dind", command: [--mtu=1360] }]
+  services: [{ name: "docker:29-dind", command: [--mtu=1360] }]
   variables:
     ORDEAL_CONTAINERS: required
     DOCKER_HOST: tcp://docker:2376

@@ -5,7 +5,7 @@ spec:
     spec:
       initContainers:
         - name: engine
-          image: docker:28-dind
+          image: docker:29-dind
           restartPolicy: Always
           # Unless `dockerd` comes first, the image also opens a TCP port.
           args: [dockerd, "--host=unix:///socket/docker.sock", --group=1000, --bip=198.18.255.1/24, --mtu=1280]

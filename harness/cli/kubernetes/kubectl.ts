@@ -8,6 +8,8 @@ import { EnvironmentError, messageOf } from '../../core/errors.ts'
 export type Target = { readonly context?: string; readonly namespace?: string }
 
 const ANSWER_MS = 30_000
+/** kubectl logs each failed retry before it prints its error. */
+const LOG_LINES = /^[EIW]\d{4} .*\n/gm
 
 export class Kubectl {
   readonly flags: readonly string[]
@@ -34,7 +36,7 @@ export class Kubectl {
     else pipeline(input, child.stdin, () => {})
     try {
       const [output, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
-      if (code !== 0) throw new Error(errors.trim().split('\n').at(-1))
+      if (code !== 0) throw new Error(errors.replace(LOG_LINES, '').trim() || errors.trim())
       return output
     } catch (error) {
       const why = signal.aborted ? 'it did not answer in time' : messageOf(error)

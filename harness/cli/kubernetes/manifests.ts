@@ -82,7 +82,7 @@ function engineOf(jobs: number): object {
   return {
     ...SHARED,
     name: 'engine',
-    image: mirrored('docker:28-dind', imagePolicy().mirror),
+    image: mirrored('docker:29-dind', imagePolicy().mirror),
     restartPolicy: 'Always',
     // Unless `dockerd` comes first, the image also opens a TCP port. Docker's usual subnet and MTU do not fit into many pod networks.
     args: ['dockerd', `--host=${SOCKET}`, `--group=${USER}`, '--bip=198.18.255.1/24', '--mtu=1280'],

@@ -57,7 +57,7 @@ export class Pods {
     const { metadata, spec } = this.#job.spec.template
     const pod = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name: this.#lease }, spec })
     await this.#kubectl.run([...CREATE, '--dry-run=server'], pod).catch((error: Error) => {
-      const [, why] = /(?:is forbidden|is invalid|denied the request): (.*)/.exec(error.message) ?? []
+      const [, why] = /(?:is forbidden|is invalid|denied the request):\s+(.*)/s.exec(error.message) ?? []
       if (why === undefined) throw error
       if (why.startsWith('exceeded quota')) return warn(`warning: the pods must wait for room: ${why}`)
       const engine = pod.includes('"privileged":true') ? ' Real clusters need one that allows privileged pods.' : ''

@@ -15,7 +15,7 @@ const IMAGE_OPTIONS: readonly MachineOption[] = [
     variable: GET_IMAGES,
     help: "auto: pull the vendor's image, else build one; or pull, build, never (default: auto)",
   },
-  { flags: '--registry-mirror <host>', variable: REGISTRY_MIRROR, help: 'pull only from this HOST[:PORT][/PATH]' },
+  { flags: '--registry-mirror <host>', variable: REGISTRY_MIRROR, help: 'pull through this HOST[:PORT][/PATH]' },
 ]
 
 const READY_LIMIT: MachineOption = {

@@ -33,8 +33,7 @@ export async function makeNetwork(
   { name, labels, helperImage: image }: Place,
 ): Promise<ClusterNetwork> {
   onProgress?.(`making the network ${name}`)
-  const reach = isIsolated(system, settings) ? 'internal' : 'routed'
-  const { network, subnet } = await createNetwork(engine.docker, name, labels, reach)
+  const { network, subnet } = await createNetwork(engine.docker, name, labels)
   const nodes = nodeNames(count).map((name, i) => ({ name, address: addressIn(subnet, i), ...system.roles?.[i] }))
   const addresses = () => nodes.map(({ address }) => address)
   const hasProxy = system.usesPeerProxy?.(settings) === true
@@ -50,7 +49,7 @@ export async function makeNetwork(
   }
 }
 
-/** A cluster with the user's configuration gets no route out, because that configuration may name production servers. */
+/** Nodes with the user's configuration get no route out, because that configuration may name production servers. */
 export function isIsolated({ configuration }: ContainerSystem, settings: ClusterLayout['settings']): boolean {
   return configuration !== undefined && hasVendorSettings(settings)
 }

@@ -103,7 +103,7 @@ export async function replaceServer(
   }
 }
 
-/** Older engines give even an internal network a default route, and rely on their firewall, which may be switched off. */
+/** An internal network would isolate the node too, but the user's own containers on it could then publish no port. */
 async function removeDefaultRoute(helper: Docker.Container): Promise<void> {
   const { exitCode, stderr } = await execIn(helper, ['ip', 'route', 'flush', 'exact', '0.0.0.0/0'])
   if (exitCode !== 0) throw new Error(`its default route could not be removed: ${stderr.trim()}`)

@@ -236,8 +236,8 @@ export const CASES = {
   'rabbitmq-young-queue-control': holds('young-queue-killed:control', 10),
   // This case reproduces the bug rabbitmq/ra#508. Only three of ten repeats must show it, because it stays hidden if
   // the leader happened to have stored its applied index.
-  'rabbitmq-ra-508': realBug(deposed('kills'), { least: 3, more: lost }),
-  'rabbitmq-ra-508-files': provedByFiles(realBug(deposed('idle', '', 5), { least: 4, more: lost })),
+  'rabbitmq-ra-508': realBug(deposed('kills', ' --version 4.0.5'), { least: 3, more: lost }),
+  'rabbitmq-ra-508-files': provedByFiles(realBug(deposed('idle', ' --version 4.0.5', 5), { least: 4, more: lost })),
   'rabbitmq-ra-508-files-fixed': survives(deposed('idle', ' --version 4.3.6')),
   'rabbitmq-ra-508-fixed': survives(deposed('kills', ' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),

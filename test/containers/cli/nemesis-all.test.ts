@@ -10,7 +10,7 @@ const TIMEOUT_MS = 480_000
 describeWithEngine('ordeal run --nemesis all', () => {
   it.each([
     ['etcd', 'register', []],
-    // In the default version, a kill of the leader sometimes meets the real bug rabbitmq/ra#508.
+    // The version is named, since a fall-back to 4.0.5 would sometimes meet the real bug rabbitmq/ra#508.
     ['rabbitmq', 'queue', ['--version', '4.2.5', '--get-images', 'build']],
     ['kafka', 'log', []],
   ])(

@@ -19,7 +19,7 @@ describeWithEngine('a node with a configuration from production', () => {
       })
       const { docker } = await connectEngine()
       const name = `ordeal-${cluster.probe.run}`
-      expect(await docker.getNetwork(name).inspect()).toMatchObject({ Internal: true })
+      expect(await docker.getNetwork(name).inspect()).toMatchObject({ Internal: false })
       const { stdout } = await execIn(docker.getContainer(`${name}-n1-net`), ['ip', 'route'])
       expect(stdout.trim().split('\n')).toEqual([expect.stringMatching(/^[\d.]+\/24 dev /)])
     } finally {

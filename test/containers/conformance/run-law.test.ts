@@ -9,9 +9,6 @@ import { describeWithEngine } from '../engine-gate.ts'
 
 const REAL = SYSTEMS.filter((system) => system.runtime === 'containers' && system.versions.length > 0)
 
-/** If the killed node leads the queue, RabbitMQ's default version meets rabbitmq/ra#508. */
-const VERSIONS = { rabbitmq: '4.2.5' }
-
 describeWithEngine('a short run of a real system’s own workload under kills and partitions', () => {
-  it.each(REAL)('is valid for $name', (system) => expectValidRun(system, {}, VERSIONS[system.name]), 600_000)
+  it.each(REAL)('is valid for $name', (system) => expectValidRun(system, {}), 600_000)
 })

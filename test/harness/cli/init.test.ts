@@ -8,7 +8,7 @@ import { needs, tools } from '../../support/prerequisites.ts'
 
 const WORKFLOW = '.github/workflows/ordeal.yml'
 const JOBS = '.gitlab/ordeal.yml'
-const DIND = [{ name: 'docker:28-dind', command: ['--mtu=1360'] }]
+const DIND = [{ name: 'docker:29-dind', command: ['--mtu=1360'] }]
 
 const init = (...args) => ordealHere(['init', ...args])
 const git = (...args) => execFileSync('git', args, { stdio: 'ignore' })
@@ -110,7 +110,7 @@ describe('ordeal init', () => {
   it('fails a pull request only on what is new, and never makes its own result its baseline', async () => {
     for (const service of ['github', 'gitlab']) await init('--ci', service)
     const { steps } = yamlIn(WORKFLOW).jobs.merge
-    expect(steps.find(({ run }) => run?.endsWith('$GATE')).env.GATE).toContain("== 'pull_request' && '--fail-on-new'")
+    expect(steps.find(({ run }) => run?.includes('$GATE')).env.GATE).toContain("== 'pull_request' && '--fail-on-new'")
     expect(steps.find(({ uses }) => uses?.includes('cache/save')).if).toContain("!= 'pull_request'")
     const { cache, script } = yamlIn(JOBS)['ordeal-merge']
     expect(script.join()).toMatch(/GATE=--fail-on-new.*\$GATE$/)

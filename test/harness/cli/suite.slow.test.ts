@@ -136,7 +136,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
         readFileSync(join(examples, file), 'utf8')
           .match(/npx .*/g)
           ?.join('\n')
-          .replace('$GATE', '--fail-on-new') ?? '',
+          .replace(/\S*\$GATE\S*/, '--fail-on-new') ?? '',
       ),
     )
     expect(await Promise.all(lines.map(commandProblem))).toEqual(Array(4).fill(undefined))

@@ -198,8 +198,12 @@ describe('a file means what it means to its own program', () => {
     ['etcd server', 'ETCD_NAME=a', 'ETCD_UNSAFE_NO_FSYNC=false'],
     ['etcd client', 'dial-timeout=1s', 'consistency=l'],
   ])('%s: %j is tested alike with any subset of the defaults %s written out', (what, text, defaults) => {
+    const ofMnesia = defaults.includes('handling') ? { version: '4.0.5' } : {}
     const tested = (lines) =>
-      only(planned(what, [text, ...lines].join('\n  ')).settings, (name) => !partOf(name) || /handling|x-/.test(name))
+      only(
+        planned(what, [text, ...lines].join('\n  '), ofMnesia).settings,
+        (name) => !partOf(name) || /handling|x-/.test(name),
+      )
     const subsets = defaults.split(' ').reduce((all, line) => all.flatMap((each) => [each, [...each, line]]), [[]])
     const omitted = tested([])
     for (const lines of subsets.slice(1)) expect(tested(lines), lines.join()).toEqual(omitted)

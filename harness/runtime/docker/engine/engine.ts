@@ -113,10 +113,22 @@ function adviceOn(why: string): string {
 const traitsByHost = new Map<string, EngineTraits>()
 const traitsByModem = new WeakMap<object, EngineTraits>()
 
+/** An idle Docker Desktop accepts the connection at once, but needs up to 10 s to wake its virtual machine. */
+const WAKING = { ...PATIENCE, pingMs: 30_000, callMs: 30_000 }
+/** The newest API that ordeal was tested with is 1.51, that of Docker 28.5. */
+const TESTED_API = 51
+
+/** Chooses the engine's API version that is nearest to the tested one. Podman is also asked through its own API, so it gets none. */
+function negotiated({ ApiVersion, MinAPIVersion, Components }: Docker.DockerVersion): { readonly version?: string } {
+  const [oldest, newest] = [MinAPIVersion, ApiVersion].map((each) => Number(/^1\.(\d+)$/.exec(each)?.[1]))
+  if (!oldest || !newest || Components?.some(({ Name }) => Name === 'Podman Engine')) return {}
+  return { version: `v1.${Math.max(oldest, Math.min(newest, TESTED_API))}` }
+}
+
 async function connect(host: string, variables: Variables): Promise<Engine> {
   const endpoint = endpointOf(host, variables)
-  const version = await withDeadlines(newClient(endpoint), { ...PATIENCE, callMs: PATIENCE.pingMs }).version()
-  const docker = withDeadlines(newClient(endpoint))
+  const version = await withDeadlines(newClient(endpoint), WAKING).version()
+  const docker = withDeadlines(newClient({ ...endpoint, ...negotiated(version) }))
   const traits = traitsByHost.get(host) ?? (await askTraits(docker, host, version))
   traitsByHost.set(host, traits)
   traitsByModem.set(docker.modem, traits)

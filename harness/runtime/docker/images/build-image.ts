@@ -20,12 +20,12 @@ import { requireTools } from '../../host/tools.ts'
 import { traitsOf } from '../engine/engine.ts'
 import { buildProxy } from './build-proxy.ts'
 import { textOfTrace, withBuildKit } from './buildkit.ts'
-import { mirrored, namesOf, parseImageName } from './image-name.ts'
+import { namesOf } from './image-name.ts'
 import { imagePolicy, mayPull } from './image-policy.ts'
 import { imageTag } from './image-tag.ts'
-import { imageExists } from './images.ts'
+import { addTag, imageExists } from './images.ts'
 import { runPrepareScript } from './prepare-script.ts'
-import { answerMsBefore, pullImage } from './pull-image.ts'
+import { answerMsBefore, pullFirst, pullImage, requireBuildAfter } from './pull-image.ts'
 import { tarOf } from './tar-of.ts'
 import { Transcript } from './transcript.ts'
 import { labelStages } from './unused-images.ts'
@@ -97,22 +97,17 @@ async function takePublished(
   { renewed, signal, onProgress = () => {} }: BuildOptions,
 ): Promise<readonly string[] | undefined> {
   const policy = imagePolicy()
-  const take = async (name: string): Promise<undefined> => {
-    const { repository: repo, tag = '' } = parseImageName(imageTag(recipe))
-    await docker.getImage(name).tag({ repo, tag })
-  }
+  const take = (name: string) => addTag(docker, name, imageTag(recipe))
   if (renewed === undefined)
     for (const name of namesOf(published, policy.mirror)) if (await imageExists(docker, name)) return take(name)
   if (!mayPull(policy))
     return [`Or let ordeal pull ${published} once in its place: ordeal images build links --get-images auto`]
-  const name = mirrored(published, policy.mirror)
-  const failure = await pullImage(docker, name, {
-    signal,
-    answerMs: answerMsBefore(recipe),
-    onProgress: (text) => onProgress(`pulling ${name}: ${text}`),
-  })
-  if (failure === undefined) return take(name)
-  const why = `${name} could not be pulled: ${failure.why}`
+  const answerMs = answerMsBefore(recipe)
+  const { pulled, why } = await pullFirst(namesOf(published, policy.mirror), (name) =>
+    pullImage(docker, name, { signal, answerMs, onProgress: (text) => onProgress(`pulling ${name}: ${text}`) }),
+  )
+  if (pulled !== undefined) return take(pulled)
+  requireBuildAfter(why, recipe)
   onProgress(why)
   return [`Or name a registry that has ${published} with --registry-mirror, or load that image with docker load.`, why]
 }

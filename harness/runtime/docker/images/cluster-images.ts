@@ -114,8 +114,7 @@ async function ofVersion(
     return await get({ title: `${system.name} ${version}`, recipe, published })
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error
-    if (error.code === 'TOOL_MISSING' && !isAboutBase(error))
-      throw withHint(error, ...waysWithoutTools(system, published))
+    if ('missing' in error.facts && !isAboutBase(error)) throw withHint(error, ...waysWithoutTools(system, published))
     throw error.code === 'IMAGE_MISSING' && recipe === undefined ? notListed(system, version ?? '', error) : error
   }
 }

@@ -3,12 +3,20 @@ import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { buildImage } from './build-image.ts'
-import { isImageId, namesOf } from './image-name.ts'
+import { isImageId, namesOf, parseImageName } from './image-name.ts'
 import { GET_IMAGES, type ImagePolicy, imagePolicy, mayPull } from './image-policy.ts'
 import { type ImageObserver, showing } from './image-progress.ts'
 import { imageTag } from './image-tag.ts'
-import { imageExists } from './images.ts'
-import { answerMsBefore, type PullFailure, pullImage } from './pull-image.ts'
+import { addTag, imageExists } from './images.ts'
+import {
+  ANSWER_MS,
+  answerMsBefore,
+  PULL_ADVICE,
+  type PullFailure,
+  pullFirst,
+  pullImage,
+  requireBuildAfter,
+} from './pull-image.ts'
 
 /** An image and its possible sources. At least one of `recipe` and `published` is given. */
 export type WantedImage = {
@@ -37,18 +45,29 @@ export function chosenWays(wanted: WantedImage, { mode }: ImagePolicy): WantedIm
 export async function getImage(docker: Docker, wanted: WantedImage, observer: ImageObserver): Promise<FoundImage> {
   const policy = imagePolicy()
   const { title, recipe, published } = chosenWays(wanted, policy)
-  const built = recipe === undefined ? [] : [{ reference: imageTag(recipe), name: imageTag(recipe) }]
-  const pulled =
-    published === undefined
-      ? []
-      : namesOf(published, policy.mirror).map((reference) => ({ reference, name: published }))
-  for (const image of [...built, ...pulled]) if (await imageExists(docker, image.reference)) return image
+  const built = recipe && imageTag(recipe)
+  if (built && (await imageExists(docker, built))) return { reference: built, name: built }
+  const names = published === undefined ? [] : namesOf(published, policy.mirror)
+  for (const reference of names)
+    if (published && (await imageExists(docker, reference))) return { reference, name: published }
 
-  const [toPull] = mayPull(policy) && !isImageId(published ?? '') ? pulled : []
-  const failure = toPull && (await pullShowing(docker, toPull.reference, observer, answerMsBefore(recipe)))
-  if (toPull !== undefined && failure === undefined) return toPull
-  const notPulled = failure && `${toPull?.reference} could not be pulled: ${failure.why}`
+  // A user's name without a host may be private to the mirror, and belong to a stranger in the default registry.
+  const mayLeaveMirror = (wanted.recipe ?? parseImageName(published ?? '').registry) !== undefined
+  const toPull = mayPull(policy) && !isImageId(published ?? '') ? names.slice(0, mayLeaveMirror ? 2 : 1) : []
+  const { pulled, why: notPulled } = await pullFirst(toPull, (name) =>
+    pullShowing(docker, name, observer, answerMsBefore(recipe)),
+  )
+  if (pulled && published) return { reference: pulled, name: published }
   if (recipe === undefined || policy.mode === 'never') throw missing(wanted, policy, notPulled)
+  requireBuildAfter(notPulled, recipe)
+  if (built && published === undefined && policy.mirror && mayPull(policy)) {
+    // A mirror may pass requests on to Docker Hub, where anybody could own the name `ordeal`, but not a name below `library`.
+    const shared = `${policy.mirror}/library/${built}`
+    if ((await pullShowing(docker, shared, observer, ANSWER_MS)) === undefined) {
+      await addTag(docker, shared, built)
+      return { reference: built, name: built }
+    }
+  }
 
   observer.onMessage?.(`building the image of ${title} from packages${notPulled ? `, since ${notPulled}` : ''}`)
   const { signal } = observer
@@ -71,14 +90,13 @@ export async function pullShowing(
   )
 }
 
-function missing(wanted: WantedImage, policy: ImagePolicy, notPulled?: string): EnvironmentError {
+function missing(wanted: WantedImage, policy: ImagePolicy, notPulled: string): EnvironmentError {
   const { recipe, published = '' } = chosenWays(wanted, policy)
   const image = recipe === undefined ? published : imageTag(recipe)
   const details = (hint: string) => ({ hint, facts: { image } })
-  if (notPulled !== undefined) {
+  if (notPulled !== '') {
     const build = wanted.recipe === undefined ? '' : '\n--get-images build builds it from packages instead.'
-    const hint = `Check the name, log in with docker login, or name a registry that has it with --registry-mirror.${build}`
-    return new EnvironmentError('IMAGE_MISSING', notPulled, details(hint))
+    return new EnvironmentError('IMAGE_MISSING', notPulled, details(PULL_ADVICE + build))
   }
   const forbidden = `--get-images ${policy.mode} (${GET_IMAGES}) forbids ${recipe === undefined ? 'pulling' : 'getting'} it.
 Allow that with --get-images auto, or bring the image with docker load.`

@@ -12,7 +12,7 @@ const MODES = ['auto', 'pull', 'build', 'never'] as const
 
 export type ImagePolicy = {
   readonly mode: (typeof MODES)[number]
-  /** If this HOST[:PORT][/PATH] is set, no other registry is asked. */
+  /** This HOST[:PORT][/PATH] is asked first. An image's own registry is asked only if the mirror lacks the image. */
   readonly mirror?: string
 }
 

@@ -3,6 +3,7 @@ import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { DISK_IMAGE } from './disk-image.ts'
+import { parseImageName } from './image-name.ts'
 import { LINKS_IMAGE } from './links-image.ts'
 
 /**
@@ -25,6 +26,11 @@ export async function imageId(docker: Docker, tag: string): Promise<string | und
     if (statusOf(error) === 404) return undefined
     throw error
   }
+}
+
+export async function addTag(docker: Docker, image: string, name: string): Promise<undefined> {
+  const { repository: repo, tag = '' } = parseImageName(name)
+  await docker.getImage(image).tag({ repo, tag })
 }
 
 /** Removes an image that has lost its tag to a newer one, unless a container or another image is based on it. */

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
-import { messageOf } from '../../../core/errors.ts'
+import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { missingTools } from '../../host/tools.ts'
 import { parseImageName } from './image-name.ts'
 
@@ -36,6 +36,38 @@ const silences = new Map<string, PullFailure & { readonly answerMs: number; read
 /** Returns the timeout for a registry's answer. It is short only if this machine can build the image instead. */
 export function answerMsBefore(recipe: ImageRecipe | undefined): number {
   return recipe === undefined || missingTools(recipe.prepare?.tools ?? []).length > 0 ? PATIENT_MS : ANSWER_MS
+}
+
+/** Engines pass a registry's answer on only as text, with the error codes of the OCI distribution specification or an HTTP status. */
+const NOT_FOUND = /(manifest|name)[ _]unknown|not found|does not exist/i
+const REFUSED = /too ?many ?requests|unauthorized|denied|forbidden|no basic auth/i
+
+/** Pulls the first of an image's names that exists. Any other failure ends the search, so that a mirror's refusal is respected. */
+export async function pullFirst(
+  names: readonly string[],
+  pull: (name: string) => Promise<PullFailure | undefined>,
+): Promise<{ readonly pulled?: string; readonly why: string }> {
+  const reasons: string[] = []
+  for (const name of names) {
+    const failure = await pull(name)
+    if (failure === undefined) return { pulled: name, why: '' }
+    reasons.push(`${name} could not be pulled: ${failure.why}`)
+    if (!NOT_FOUND.test(failure.why)) break
+  }
+  return { why: reasons.join('; ') }
+}
+
+export const PULL_ADVICE =
+  'Check the name, log in with docker login, or name a registry that has it with --registry-mirror.'
+
+/** Throws the registry's answer as IMAGE_MISSING if no build can take the pull's place. A user with a registry needs no build tools. */
+export function requireBuildAfter(why: string, { prepare }: ImageRecipe): void {
+  const missing = missingTools(prepare?.tools ?? [])
+  if (missing.length === 0 || !(NOT_FOUND.test(why) || REFUSED.test(why))) return
+  throw new EnvironmentError('IMAGE_MISSING', why, {
+    hint: `${PULL_ADVICE}\nA build from packages would need ${missing.join(', ')}.`,
+    facts: { missing },
+  })
 }
 
 /** Resolves with undefined when the engine has the image, and otherwise with the reason. It rejects only if aborted. */

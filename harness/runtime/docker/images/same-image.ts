@@ -9,7 +9,7 @@ import { imagePolicy, mayPull } from './image-policy.ts'
 import type { ImageObserver } from './image-progress.ts'
 import { isTagOf } from './image-tag.ts'
 import { imageExists, imageId } from './images.ts'
-import { ANSWER_MS } from './pull-image.ts'
+import { ANSWER_MS, pullFirst } from './pull-image.ts'
 
 /** An image with its pin (NAME@DIGEST). An image that is already named by its id or digest needs no pin. */
 export type PinnedImage = FoundImage & { readonly pin?: string }
@@ -67,8 +67,7 @@ async function findPinned(
     return { name, pin, reference: tag ?? reference }
   }
   for (const reference of [digest, ...byDigest]) if (await imageExists(docker, reference)) return pinned(reference)
-  const [toPull] = isPublished && mayPull(policy) ? byDigest : []
-  return toPull !== undefined && (await pullShowing(docker, toPull, observer, ANSWER_MS)) === undefined
-    ? pinned(toPull)
-    : undefined
+  const toPull = isPublished && mayPull(policy) ? byDigest : []
+  const { pulled } = await pullFirst(toPull, (each) => pullShowing(docker, each, observer, ANSWER_MS))
+  return pulled === undefined ? undefined : pinned(pulled)
 }

@@ -34,7 +34,8 @@ describe('ordeal suite --on kubernetes', { timeout: 60_000 }, () => {
     ['etcd', 1],
     ['raft-kv', 0],
   ])('says why the namespace forbids the pods of %s, which have %i engines', async (system, engines) => {
-    const Pod = 'Error from server (Forbidden): pods "x" is forbidden: violates PodSecurity "baseline:latest"'
+    const Pod =
+      'Error from server (Forbidden): pods "x" is forbidden: violates PodSecurity "baseline:latest"\nRequested by me'
     const { exitCode, stderr, calls } = await refused(
       `system: ${system}`,
       '--on kubernetes --privileged --namespace strict',
@@ -42,7 +43,7 @@ describe('ordeal suite --on kubernetes', { timeout: 60_000 }, () => {
     )
     expect(exitCode).toBe(3)
     expect(stderr).toMatch(
-      /^Kubernetes: context lab, namespace strict\n.*refuses the pods of this suite: violates PodSecurity/,
+      /^Kubernetes: context lab, namespace strict\n.*refuses the pods of this suite: violates PodSecurity.*\s+Requested by me/,
     )
     expect(calls[1].args).toEqual(expect.arrayContaining(['--context=lab', '--namespace=strict', '--dry-run=server']))
     expect(calls[1].manifest.spec.initContainers).toHaveLength(engines)

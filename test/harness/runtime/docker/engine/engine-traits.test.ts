@@ -197,3 +197,13 @@ describe.each([
     expect([Image, StopTimeout]).toEqual([expect.stringMatching(/^image/), seconds])
   })
 })
+
+it.each([
+  ['1.12', '1.41', '/v1.41', VERSION],
+  ['1.44', '1.55', '/v1.51', VERSION],
+  ['1.53', '1.60', '/v1.53', VERSION],
+  ['1.24', '1.41', '', PODMAN],
+])('an engine with the APIs %s to %s is called below %j', async (MinAPIVersion, ApiVersion, prefix, version) => {
+  await useEngine({ '/version': { ...version, MinAPIVersion, ApiVersion }, [`${prefix}/info`]: { Name: 'asked' } })
+  expect(await (await connectEngine()).docker.info()).toEqual({ Name: 'asked' })
+})

@@ -6,6 +6,8 @@ import { LINKS_IMAGE } from '../../../../../harness/runtime/docker/images/links-
 import { digestOf, ImageEngine, recipeWith } from '../../../../support/image-engine.ts'
 
 const VENDORS = 'vendor.test/kv:v1.0'
+const SHARED_LINKS = `mirror.test/library/${imageTag(LINKS_IMAGE)}`
+const unbuildable = () => recipeWith('true', { prepare: { script: 'prepare', tools: ['no-such-tool'] } })
 
 /** Starts an engine that has only the helper image, for a system with the versions 1.0 and 2.0. */
 async function setUp(variables = {}, recipe = recipeWith(), more: Partial<ContainerSystem> = {}) {
@@ -103,7 +105,8 @@ describe('the image of a version', () => {
   })
 
   it('names the other ways if a tool for its build is missing', async () => {
-    const { get } = await setUp({}, recipeWith('true', { prepare: { script: 'prepare', tools: ['no-such-tool'] } }))
+    const { engine, get } = await setUp({}, unbuildable())
+    engine.registry.set(VENDORS, 'error: no such host')
     await expect(get()).rejects.toMatchObject({
       code: 'TOOL_MISSING',
       hint: expect.stringMatching(/Install no-such-tool.*--registry-mirror.*--image/s),
@@ -135,7 +138,11 @@ describe('the other images of a cluster', () => {
     engine.registry.set('mirror.test/library/debian:trixie-slim', 'debian')
     vi.stubEnv('PATH', '')
     await get()
-    expect(work()).toEqual(['pull mirror.test/library/debian:trixie-slim', `build ${imageTag(LINKS_IMAGE)}`])
+    expect(work()).toEqual([
+      `pull ${SHARED_LINKS}`,
+      'pull mirror.test/library/debian:trixie-slim',
+      `build ${imageTag(LINKS_IMAGE)}`,
+    ])
   })
 
   it.each(['build', 'auto'])('are built with %s on a Debian image that was loaded into the engine', async (mode) => {
@@ -145,7 +152,7 @@ describe('the other images of a cluster', () => {
     engine.add(built)
     engine.add('debian:trixie-slim')
     await get()
-    expect(work()).toEqual([`build ${imageTag(LINKS_IMAGE)}`])
+    expect(work()).toEqual([...(mode === 'auto' ? [`pull ${SHARED_LINKS}`] : []), `build ${imageTag(LINKS_IMAGE)}`])
   })
 
   it.each([
@@ -153,6 +160,7 @@ describe('the other images of a cluster', () => {
     ['build', 0, '--get-images auto'],
   ])('say with %s what to do without a registry and without mmdebstrap', async (mode, pulls, advice) => {
     const { engine, get } = await setUp({ ORDEAL_GET_IMAGES: mode, PATH: '' })
+    engine.registry.set('debian:trixie-slim', 'error: no such host')
     // The server's image is missing too, but nothing is spent on it.
     engine.images.clear()
     await expect(get()).rejects.toMatchObject({
@@ -160,6 +168,46 @@ describe('the other images of a cluster', () => {
       hint: expect.stringMatching(new RegExp(`Install mmdebstrap.*${advice}`, 's')),
     })
     expect(engine.pulls).toHaveLength(pulls)
+  })
+})
+
+describe('a registry', () => {
+  const MIRROR = { ORDEAL_REGISTRY_MIRROR: 'mirror.test' }
+
+  it.each([VENDORS, 'debian:trixie-slim'])('is quoted if it refuses %s and no build is possible', async (name) => {
+    const { engine, get } = await setUp({ PATH: '' }, unbuildable())
+    if (name !== VENDORS) engine.images.clear()
+    engine.registry.set(name, 'error: toomanyrequests')
+    await expect(get()).rejects.toMatchObject({
+      code: 'IMAGE_MISSING',
+      message: expect.stringContaining('toomanyrequests'),
+      hint: expect.stringContaining('docker login'),
+    })
+  })
+
+  it('is asked for an image that the mirror lacks', async () => {
+    const { engine, get, work } = await setUp(MIRROR)
+    engine.registry.set(VENDORS, 'a')
+    await get()
+    expect(work()).toEqual(['pull mirror.test/kv:v1.0', `pull ${VENDORS}`])
+  })
+
+  it.each([VENDORS, 'acme/private:1'])(
+    'is not asked for %s, which the mirror forbids or which names no host',
+    async (image) => {
+      const { engine, get } = await setUp(MIRROR)
+      engine.registry.set('mirror.test/kv:v1.0', 'error: denied').set(image, 'a')
+      await expect(get({ image })).rejects.toMatchObject({ code: 'IMAGE_MISSING' })
+    },
+  )
+
+  it('saves the build of the helper image if it is the mirror', async () => {
+    const { engine, get, work } = await setUp(MIRROR)
+    engine.images.clear()
+    engine.add(VENDORS)
+    engine.registry.set(SHARED_LINKS, 'links')
+    await get()
+    expect([work(), engine.images.has(imageTag(LINKS_IMAGE))]).toEqual([[`pull ${SHARED_LINKS}`], true])
   })
 })
 
