@@ -7,7 +7,7 @@ import { endpointOf, localHost, usualHosts } from '../harness/runtime/docker/eng
 import { contextVariables } from '../harness/runtime/docker/engine/engine-context.ts'
 
 /** An idle Docker Desktop needs up to 10 s to wake. */
-const PATIENCE_MS = 30_000
+const PATIENCE_MS = 15_000
 const [which, root = ''] = process.argv.slice(2)
 const { env } = process
 

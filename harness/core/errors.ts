@@ -3,6 +3,7 @@
  * the system under test is never an error of the harness. It is an outcome in the history.
  */
 
+import { isError } from './built-ins.ts'
 import { hideInOwnText } from './hide-secrets.ts'
 import type { Json } from './json.ts'
 import { visible } from './visible.ts'
@@ -92,5 +93,5 @@ export function invariant(condition: boolean, statement: string, facts: ErrorFac
 }
 
 export function messageOf(error: unknown): string {
-  return hideInOwnText(String(error instanceof Error ? error.message : error))
+  return hideInOwnText(String(isError(error) ? error.message : error))
 }

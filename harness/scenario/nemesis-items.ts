@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto'
 import { isPlan, type Plan } from '../contracts/plan.ts'
+import { isRegExp } from '../core/built-ins.ts'
 import { messageOf } from '../core/errors.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { INLINE } from '../core/plan/text.ts'
@@ -54,7 +55,7 @@ export function itemOfValue(value: unknown, placeOf?: PlaceOf): string {
 function textOf(steps: unknown, placeOf: PlaceOf | undefined): string {
   const plain = (key: string, value: unknown) => {
     if (typeof value === 'function') throw new Error(`'${key}' is a function`)
-    return value instanceof RegExp ? String(value) : value
+    return isRegExp(value) ? String(value) : value
   }
   try {
     return JSON.stringify(steps, plain)

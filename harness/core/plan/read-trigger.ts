@@ -1,4 +1,6 @@
 /** Reads the `when` of a step. */
+
+import { isRegExp } from '../built-ins.ts'
 import { messageOf } from '../errors.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../faults/disk-faults.ts'
 import { MESSAGE_TYPES, type MessagePattern } from '../raft/message.ts'
@@ -73,7 +75,7 @@ function readFile(written: Written, trigger: Written): Trigger {
 }
 
 function readLog(written: Written): { readonly pattern: string; readonly flags?: string } {
-  const text = written.value instanceof RegExp ? undefined : written.text('a text or /PATTERN/')
+  const text = isRegExp(written.value) ? undefined : written.text('a text or /PATTERN/')
   const [, source, letters] = SLASHED.exec(text ?? '') ?? []
   if (text !== undefined && source === undefined) return { pattern: escaped(text) }
   const pattern = source ?? (written.value as RegExp).source
