@@ -27,7 +27,9 @@ export type PreparedRun = ResolvedScenario &
     readonly schedule?: Schedule
     /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
     readonly retriesMissed?: boolean
-    /** For `--nemesis all`, prepares the same run again without the fault types that turned out not to work on the started servers. */
+    /** Sentences on the faults that `all` or the defaults would have had on another engine. */
+    readonly leftOut?: readonly string[]
+    /** For `all` and the defaults, prepares the same run again without the fault types that turned out not to work here. */
     readonly prepareWithout?: (refusals: Refusals) => PreparedRun
     /** For `--nemesis risks`, the risks that are known before a cluster starts, and a function that prepares the run for one of `all`. */
     readonly trials?: {
