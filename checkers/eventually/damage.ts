@@ -13,7 +13,7 @@ import { type Scan, scan } from './scan.ts'
 type Damaged = DamagedInput & { anomaly(): Anomaly }
 
 /** Returns the requests that were lost or handled twice although the delivery guarantee forbids it. One may be listed for both. */
-export function damagedInputs(history: History, run: RunFacts): readonly Damaged[] {
+export function damagedInputs(history: History, run: Partial<RunFacts>): readonly Damaged[] {
   const effects = effectsHistory(history, run.effects ?? USUAL_EFFECT_RULES)
   if (typeof effects === 'string') return []
   const scans = effects.views.map((view) => scan(effects, view))

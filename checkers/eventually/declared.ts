@@ -13,7 +13,7 @@ const facts = (rules: Partial<EffectRules> = {}) => ({ effects: { ...USUAL_EFFEC
 export const EVENTUALLY_ANOMALIES: DeclaredAnomalies = {
   'lost-input': {
     meaning:
-      'the effect of an accepted input is missing, although probes after the last heal had theirs and nothing changes any more',
+      'the effect of an accepted input is missing, although later inputs had theirs and nothing changes any more',
     samples: [{ facts: facts(), invalid: [add(1), ...settles()], valid: [add(1), read(), ...settles(1)] }],
   },
   'overdue-effect': {

@@ -3,6 +3,7 @@ import type { EffectRules } from '../../harness/core/eventually.ts'
 import { type History, NO_NAME, type Operation } from '../../harness/core/history/history.ts'
 import { isFaultChange } from '../../harness/core/history/op.ts'
 import { finalPhaseStart } from '../stats.ts'
+import { type BrokerFacts, brokerFactsOf } from './leftovers.ts'
 
 /** `key` and `node` are indexes into the history's name tables. */
 export type Input = Operation & { readonly number: number; readonly key: number; readonly node: number }
@@ -34,6 +35,7 @@ export type EffectsHistory = {
   readonly final: number
   /** The time at which a fault last began or ended before the final phase. */
   readonly lastFaultNs: number | undefined
+  readonly brokers: BrokerFacts | undefined
 }
 
 /** Returns a description of the problem if the history has values that the workload does not produce. */
@@ -75,7 +77,7 @@ export function effectsHistory(history: History, rules: EffectRules): EffectsHis
     }))
   const final = finalPhaseStart(history) ?? Infinity
   const lastFaultNs = history.columns.time.findLast((_, i) => i < final && isFaultChange(history.op(i)))
-  return { history, rules, inputs, views, final, lastFaultNs }
+  return { history, rules, inputs, views, final, lastFaultNs, brokers: rules.hasBrokerFacts && brokerFactsOf(history) }
 }
 
 export function byCompletion(a: Pick<Operation, 'completion'>, b: Pick<Operation, 'completion'>): number {

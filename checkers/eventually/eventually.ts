@@ -15,7 +15,7 @@ import { type CheckResult, concluded, undecided } from '../../harness/core/verdi
 import { lossTimes } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { EVENTUALLY_ANOMALIES } from './declared.ts'
-import { type EffectsHistory, effectsHistory, namesNodes, placeText } from './effects-history.ts'
+import { type EffectsHistory, effectsHistory, type Input, namesNodes, placeText } from './effects-history.ts'
 import { lostIn, missingIn, overdueIn, STUCK, watchedMs, whyUnsettled } from './missing.ts'
 import { recheckEventually } from './recheck.ts'
 import { whyRevived } from './revived.ts'
@@ -52,7 +52,10 @@ function check(history: History, run: RunFacts): CheckResult {
     ...scans.flatMap(({ findings }) => findings),
   ]
   const anomalies = firstFew(found).map((finding) => anomalyOf(effects, finding))
-  const reason = reasonOf(effects, stats, doubt) ?? whyRevived(effects, scans, run.ownFamilies)
+  const waiting = missing.find(({ number }) => !lostNumbers.has(number))
+  const reason =
+    reasonOf(effects, stats, doubt ?? whyWaiting(effects, waiting)) ??
+    (rules.hasBrokerFacts ? undefined : whyRevived(effects, scans, run.ownFamilies))
   const lostInputs = [...lostNumbers].flatMap((number) => effects.inputs.get(number)?.invocation ?? [])
   const { accepted: acknowledged, handledTwice: duplicated } = stats
   return {
@@ -63,6 +66,12 @@ function check(history: History, run: RunFacts): CheckResult {
     totals: { noun: 'input', verb: 'accepted', acknowledged, lost: stats.lost, unread: outstanding, duplicated },
     ...lossTimes(history, lostInputs),
   }
+}
+
+/** Names the place in which a missing input waits. If duplicates are forbidden, even a handled input must not come again. */
+function whyWaiting({ brokers, rules }: EffectsHistory, missing: Input | undefined): string | undefined {
+  const place = missing ? brokers?.placeOf(missing.number) : rules.each === 'exactly-once' && brokers?.duePlace
+  return place ? `messages still wait in ${place}` : undefined
 }
 
 function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string | undefined): Doubt | undefined {
@@ -76,7 +85,7 @@ function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string
       ? undefined
       : because('delivery-pending', `more effects may still come, because ${doubt}`)
   const why = doubt ?? 'no read began after the time limit'
-  const advice = rules.withinMs === undefined ? ' (--set within=TIME sets a limit)' : ''
+  const advice = rules.withinMs === undefined && !rules.hasBrokerFacts ? ' (--set within=TIME sets a limit)' : ''
   const missing = `${outstanding} of ${accepted} accepted inputs may be lost or only late`
   return because(
     'delivery-pending',
@@ -154,6 +163,8 @@ function sentenceOf(effects: EffectsHistory, { name, number, view, read, earlier
   const accepted = `input ${number} was accepted ${at(input?.completion)}`
   switch (name) {
     case 'lost-input':
+      if (rules.hasBrokerFacts)
+        return `${accepted}, but the results lack it, although the service has ended and the broker will not deliver it again`
       return `${accepted}, but ${aRead} lacks its effect, although every probe had been handled and nothing had changed for ${formatDurationMs(rules.quietMs)}`
     case 'overdue-effect':
       return `${accepted}, but ${aRead} still lacks its effect after the limit of ${formatDurationMs(rules.withinMs ?? 0)}`

@@ -8,10 +8,10 @@ import type { Finding, Scan } from './scan.ts'
 export const STUCK = 'a consumer seems stuck'
 
 /** Returns the accepted requests whose results the last read lacks or, if the final phase has no read, that no read ever showed. */
-export function missingIn({ final }: EffectsHistory, { view, firstShown }: Scan): readonly Input[] {
+export function missingIn({ final, brokers }: EffectsHistory, { view, firstShown }: Scan): readonly Input[] {
   const last = view.reads.at(-1)
   const shown = last !== undefined && last.invocation > final ? new Set(last.shown) : firstShown
-  return view.accepted.filter(({ number }) => !shown.has(number))
+  return view.accepted.filter(({ number }) => !shown.has(number) && !brokers?.isDeadLetter(number))
 }
 
 /** Returns accepted requests whose results the last read lacks although any deadline had passed. They are lost if the system is idle. */
@@ -22,14 +22,22 @@ export function lostIn(effects: EffectsHistory, scan: Scan): readonly Finding[] 
     effects.rules.each === 'at-most-once' ||
     dueNs(effects, input) <= (effects.history.columns.time[read.invocation] as number)
   return missingIn(effects, scan)
-    .filter(isDue)
+    .filter((input) => isDue(input) && effects.brokers?.placeOf(input.number) === undefined)
     .map(({ number }) => ({ name: 'lost-input', number, view, read }))
 }
 
 /** Returns why the system may still be processing accepted requests, or undefined if the run shows that it has finished. */
-export function whyUnsettled(effects: EffectsHistory, scans: readonly Scan[], run: RunFacts): string | undefined {
-  const { history, final, views } = effects
+export function whyUnsettled(
+  effects: EffectsHistory,
+  scans: readonly Scan[],
+  run: Partial<RunFacts>,
+): string | undefined {
+  const { history, final, views, brokers } = effects
   if (final === Infinity) return 'the final phase was never reached'
+  if (brokers !== undefined) {
+    const isRead = views.every(({ reads }) => (reads.at(-1)?.invocation ?? -1) > brokers.index)
+    return brokers.unsettled ?? (isRead ? undefined : 'the results were not read after the service had ended')
+  }
   if (run.isNotRecovered === true) return 'not all nodes are known to have been ready after the last heal'
   const unread = views.find(({ reads }) => (reads.at(-1)?.invocation ?? -1) < final)
   if (unread !== undefined)

@@ -6,6 +6,7 @@ import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.t
 import { type EffectRules, USUAL_EFFECT_RULES } from '../../harness/core/eventually.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isFaultChange, isPhaseOp, type Op } from '../../harness/core/history/op.ts'
+import { type Leftovers, READ_LEFTOVERS } from '../../harness/core/service.ts'
 
 type Add = { readonly call: ClientOp; end?: ClientOp }
 
@@ -28,6 +29,7 @@ class Replay {
   /** Each process's pending operation. For a read, `owed` counts the values that earlier reads returned, which it must return too. */
   readonly #open = new Map<number, { readonly call: ClientOp; readonly owed: number }>()
   #final: Op | undefined
+  #leftovers: ClientOp | undefined
   #changedNs = 0
   #watchUntilNs = 0
 
@@ -38,6 +40,7 @@ class Replay {
   note(op: Op): void {
     if (isPhaseOp(op) && op.value.phase === 'final') this.#final = op
     if (isFaultChange(op) && this.#final === undefined) this.#watchUntilNs = op.time + (this.#rules.watchMs ?? 0) * 1e6
+    if (isClientOp(op) && op.f === READ_LEFTOVERS && op.type === 'ok') this.#leftovers = op
     if (!isClientOp(op) || (op.f !== 'add' && op.f !== 'read')) return
     if (op.type === 'invoke') {
       this.#nodes.add(op.node)
@@ -76,10 +79,19 @@ class Replay {
       const isWatched = last && last.call.time >= this.#watchUntilNs
       return isProbed && isQuiet && isWatched && probes.every(({ call }) => seen.has(call.value as number))
     })
-    if (isRecovered && isSettled)
+    if (this.#rules.hasBrokerFacts) for (const { last } of views) this.#compareWithBrokers(last)
+    else if (isRecovered && isSettled)
       for (const { key, last } of views)
         if (last && this.#lacksDue(last.call, last.shown)) this.#report('lost-input', key)
     return [...this.#found.values()]
+  }
+
+  #compareWithBrokers(last: List['last']): void {
+    if (last === undefined || this.#leftovers === undefined || last.call.index < this.#leftovers.index) return
+    const { unsettled, places } = this.#leftovers.value as Leftovers
+    if (unsettled !== null || places.some(({ kind, nameless }) => nameless > 0 && kind !== 'other')) return
+    if (this.#lacksDue(last.call, last.shown.concat(places.flatMap(({ inputs }) => inputs))))
+      this.#report('lost-input', last.call.key)
   }
 
   #read(call: ClientOp, end: ClientOp, owed: number): void {
@@ -88,7 +100,7 @@ class Replay {
     const shown = end.value as readonly number[]
     const distinct = new Set(shown)
     if (distinct.size < shown.length && this.#rules.each !== 'at-least-once') this.#report('duplicate-effect', key)
-    if (!hasFirst(distinct, list.seen, owed)) this.#report('vanished-effect', key)
+    if (!this.#rules.hasBrokerFacts && !hasFirst(distinct, list.seen, owed)) this.#report('vanished-effect', key)
     const adds = [...distinct].flatMap((number) => this.#adds.get(number) ?? []).filter((add) => add.call.key === key)
     if (adds.length < distinct.size) this.#report('unexpected-effect', key)
     if (this.#rules.isOrdered && isReordered(adds)) this.#report('reordered-effect', key)

@@ -54,7 +54,9 @@ export function scan(effects: EffectsHistory, view: View): Scan {
       }
     }
     // Only the first read from which a message has vanished is examined, as many short reads after a long one would take quadratic time.
-    if (kept < knownBefore(reads, known, read)) vanished ??= vanishedIn(view, read, distinct, firstShown)
+    // A broker may show a service's result before it has stored it, and the service may then write it again.
+    if (!rules.hasBrokerFacts && kept < knownBefore(reads, known, read))
+      vanished ??= vanishedIn(view, read, distinct, firstShown)
     if (rules.isOrdered) reordered ??= reorderedIn(effects, view, read, distinct)
     known.push(firstShown.size)
     if (firstShown.size > before || (read.invocation > final && read.shown.length !== finalLength))

@@ -17,6 +17,7 @@ import type { PeerProxy, PeerProxyLayout } from './peer-proxy.ts'
 import type { PortName } from './ports.ts'
 import type { RaftLogReader } from './raft-log-reader.ts'
 import type { Replica } from './replica.ts'
+import type { ServiceSupport } from './service-support.ts'
 import type { SystemFacts } from './system-facts.ts'
 import type { UsersCluster } from './users-cluster.ts'
 import type { WatchCluster } from './watch.ts'
@@ -246,6 +247,8 @@ export type ContainerSystem = SystemFacts & {
   readonly usersCluster?: UsersCluster
   /** A broker has this if the user's program can send to it in place of its own client. */
   readonly producers?: ProducerSupport
+  /** A broker has this if `--app` can test the user's service against it. */
+  readonly services?: ServiceSupport
   /**
    * Returns the current leader as the nodes report it, or undefined if there is none. A plan that waits for a new leader
    * calls it every few tens of ms, so it should not wait for a silent node once a majority agrees.

@@ -109,4 +109,12 @@ export type DeclaredVerbs = {
   killProcess(nodes: Nodes, options: FaultOptions & Given<{ name: string }>): Verb
   /** Runs a command in the containers of servers, which must exit with 0. */
   exec(nodes: Nodes, options: FaultOptions & Given<{ command: string | readonly string[] }>): Verb
+  /** Holds back the results of your service (--app), while its commits pass. */
+  holdOutputs(nodes: Nodes, options?: FaultOptions): Verb
+  /** Holds back the commits or acknowledgements of your service (--app). */
+  holdCommits(nodes: Nodes, options?: FaultOptions): Verb
+  /** Resets the connections of your service (--app), and drops what was held. */
+  disconnect(nodes: Nodes, options?: FaultOptions): Verb
+  /** Sends your service (--app) up to 100 inputs at once. */
+  backlog(nodes: Nodes, options?: FaultOptions): Verb
 }

@@ -37,3 +37,15 @@ export function sparedBy(
 ): readonly string[] {
   return needs.every((port) => NETWORK_PORTS.includes(port)) ? [] : standInsOf(nodes, roles)
 }
+
+export const FOR_INSTANCES =
+  'Use kill, pause or graceful-stop. A plan also has hold-outputs, hold-commits, disconnect and backlog.'
+
+/**
+ * Returns true if the family's faults work on the instances of the user's service, which are local processes.
+ * @example
+ * canHitInstances({ needs: ['links'] }) // false
+ */
+export function canHitInstances({ needs }: Pick<FaultFamily, 'needs'>): boolean {
+  return needs.every((port) => port === 'process' || port === 'shutdown' || port === 'requests')
+}

@@ -95,6 +95,8 @@ export type Workload = {
    * apply.
    */
   readonly pace?: { readonly workersPerNode: number; readonly rate: number }
+  /** If set, the generator keeps the run's rate by itself. */
+  readonly pacesItself?: true
   /** The figures from which ordeal estimates whether a run fits. Each has a cautious default. */
   readonly cost?: WorkloadCost
   /** If true, the generator fills windows of `inFlight` messages, so a run can have `--in-flight`. */

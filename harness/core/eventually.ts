@@ -17,6 +17,8 @@ export type EffectRules = {
   readonly watchMs?: number
   /** The user's time limit for processing a message, from the start of the final phase or, if later, the message's acknowledgement. */
   readonly withinMs?: number
+  /** If set, the history ends with what the brokers still have, so a loss needs neither probes nor timers. */
+  readonly hasBrokerFacts?: true
 }
 
 export const USUAL_EFFECT_RULES: EffectRules = { each: 'exactly-once', isOrdered: false, consumers: 1, quietMs: 10_000 }
@@ -27,14 +29,25 @@ export const USUAL_EFFECT_RULES: EffectRules = { each: 'exactly-once', isOrdered
  */
 const WATCH_MS = 120_000
 
-export function effectRulesOf(settings: { readonly [setting: string]: string } = {}): EffectRules {
-  const { each, order, consumers, quiet = 'auto', within = '' } = settings
+export function effectRulesOf(
+  settings: { readonly [setting: string]: string } = {},
+  hasBrokerFacts = false,
+): EffectRules {
+  const { each, duplicates, order, consumers, quiet = 'auto', within = '' } = settings
+  const quietMs = parseDurationMs(quiet) ?? USUAL_EFFECT_RULES.quietMs
+  if (hasBrokerFacts)
+    return {
+      ...USUAL_EFFECT_RULES,
+      each: duplicates === 'forbidden' ? 'exactly-once' : 'at-least-once',
+      quietMs,
+      hasBrokerFacts,
+    }
   const withinMs = parseDurationMs(within)
   return {
     each: each === 'at-least-once' || each === 'at-most-once' ? each : USUAL_EFFECT_RULES.each,
     isOrdered: order === 'per-key',
     consumers: Number(consumers) || USUAL_EFFECT_RULES.consumers,
-    quietMs: parseDurationMs(quiet) ?? USUAL_EFFECT_RULES.quietMs,
+    quietMs,
     ...(quiet === 'auto' && { watchMs: WATCH_MS }),
     ...(withinMs !== undefined && { withinMs }),
   }

@@ -13,6 +13,7 @@ const ABILITIES: { readonly [port: string]: string } = {
   connections: "stalling or resetting clients' connections",
   'client-delay': "delaying clients' packets",
   resets: 'resetting the connections between nodes',
+  requests: "holding a service's requests",
   cpu: 'CPU limits',
   disk: 'disk faults',
   admin: 'changes of members or of the leader',

@@ -10,6 +10,7 @@ import type { Typed } from './option-kinds.ts'
 import { dashed, type NamedRow, type OptionName, ROWS, storedValue } from './option-rows.ts'
 import { nodesWithClients, type Roles, roleNames } from './roles.ts'
 import type { AttachedCluster, Scenario } from './scenario.ts'
+import { SERVICE_STEPS } from './service.ts'
 
 /** A scenario's default name lists at most this many fault families, and as many plans. */
 const NAMED_MAX = 5
@@ -70,7 +71,7 @@ export function replayOptions(scenario: Scenario): Written {
     nodes: (roles ?? attached) === undefined ? String(nodes) : undefined,
     time: untilPlansEnd ? undefined : formatDurationMs(timeMs),
     // A shrunk or edited plan takes the place of the crash points, and has their stalls as steps.
-    ...(!scenario.plans?.some((plan) => plan.name === CRASH_POINTS) && { stallTime: undefined }),
+    ...(!scenario.plans?.some((plan) => [CRASH_POINTS, SERVICE_STEPS].includes(plan.name)) && { stallTime: undefined }),
     name: name === scenarioName(scenario) ? undefined : name,
   }
 }

@@ -29,6 +29,6 @@ export function risksCommand(scenario: Scenario, declared: Declared | undefined,
   const cluster = only(replayOptions(scenario), (name) => OF_CLUSTER.test(name))
   const set =
     scenario.configuration?.set ?? only(scenario.settings, (name, value) => value !== declared?.defaults[name])
-  const workload = isOwnCode(scenario) || scenario.producers ? undefined : scenario.workload
+  const workload = isOwnCode(scenario) || scenario.producers || scenario.app ? undefined : scenario.workload
   return `ordeal run ${flagsText({ ...cluster, set: assignmentsOf(set), workload, nemesis })}`
 }

@@ -5,6 +5,7 @@
  */
 import * as v from 'valibot'
 import { nodeCalled, nodeNames, nodesOfScenario } from './node-names.ts'
+import { APP, instancesOf } from './service.ts'
 
 export const nodeRoleSchema = v.strictObject({
   role: v.string(),
@@ -38,9 +39,15 @@ export function nodesNamed(nodes: readonly string[], roles: Roles | undefined, n
 
 /** Returns the names of the cluster's roles and nodes, at which a fault can be aimed. */
 export function namesIn(
-  cluster: Parameters<typeof nodesOfScenario>[0] & { readonly roles?: Roles | undefined },
+  cluster: Parameters<typeof nodesOfScenario>[0] & {
+    readonly roles?: Roles | undefined
+    readonly app?: string | undefined
+  },
 ): readonly string[] {
-  return [...new Set([...roleNames(cluster.roles), ...nodesOfScenario(cluster), ...nodeNames(cluster.nodes)])]
+  const ofService = cluster.app === undefined ? [] : [APP, ...instancesOf(cluster)]
+  return [
+    ...new Set([...roleNames(cluster.roles), ...nodesOfScenario(cluster), ...nodeNames(cluster.nodes), ...ofService]),
+  ]
 }
 
 /** Returns the nodes that clients call. In a cluster without roles, these are all nodes. */

@@ -32,6 +32,7 @@ import { commandsOf, requireMishapsPossible } from '../scenario/mishap-steps.ts'
 import { possiblePart, type Refusals, refusedByEngine, requirePossible } from '../scenario/possible-families.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
+import { withService } from '../service/with-service.ts'
 import { LOG_SCHEMA } from '../workloads/log-schema.ts'
 import { retiring } from '../workloads/retiring.ts'
 import { beginClientCheck } from './check-new-client.ts'
@@ -139,7 +140,10 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       cluster = run.scenario.producers ? await withProducers(cluster, system, run, clients) : clients.observe(cluster)
       cluster = await setUpWorkload(cluster, prepared, progress)
       await clientCheck?.finish(cluster)
-      driven = await runOnServers(run, sparingDisk(cluster, run, room), clients)
+      const tested =
+        run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
+      cluster = tested.cluster
+      driven = await runOnServers(tested.run, sparingDisk(cluster, run, room), clients)
     }
   } finally {
     unsaved = await tearDown(run, cluster)

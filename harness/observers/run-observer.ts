@@ -34,7 +34,10 @@ export type Observation = {
   /** The observations that are passed on to the checkers. */
   readonly facts?: Partial<RunFacts>
   /** Returns what this observer adds to the run's results. It is called after the nodes' logs are stored and the checkers have run. */
-  conclude(run: CheckedRun): { readonly fields: Partial<RunCircumstances>; readonly results?: readonly CheckResult[] }
+  conclude(run: CheckedRun): Pick<RunCircumstances, 'warnings' | 'notChecked'> & {
+    readonly fields: Partial<RunCircumstances>
+    readonly results?: readonly CheckResult[]
+  }
 }
 
 export type CheckedRun = {

@@ -114,8 +114,11 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const impossibleFaults = impossibleIn(subject, seen)
   const exits = seen.servers?.exits ?? []
   const missed = isStopped ? [] : missedFaults({ ...seen, scenario }, ended.faults).notChecked
-  const warnings = idleCutWarnings(ended.faults)
-  const notChecked = [missed, seen.circumstances.notChecked ?? [], seen.servers?.notChecked ?? []].flat()
+  const warnings = [...idleCutWarnings(ended.faults), ...observed.flatMap(({ warnings = [] }) => warnings)]
+  const notChecked = [
+    ...missed,
+    ...[seen.circumstances, seen.servers, ...observed].flatMap((each) => each?.notChecked ?? []),
+  ]
   const fields: Partial<RunCircumstances> = {
     ...(exits.length > 0 && { exits }),
     ...(notChecked.length > 0 && { notChecked }),

@@ -8,6 +8,7 @@ import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
+import type { ServiceSteps } from '../contracts/service-support.ts'
 import { messageOf } from '../core/errors.ts'
 import { beforeClosing, shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
@@ -21,7 +22,7 @@ import type { RunStage } from '../core/results/timings.ts'
 import { successorAt } from '../core/retirement.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observeCluster } from '../observers/index.ts'
-import type { Observation, ObserverOfClients } from '../observers/run-observer.ts'
+import type { Observation, ObserverOfClients, RunObserver } from '../observers/run-observer.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
@@ -112,7 +113,13 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
 type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts
 
 /** `beganNs` is the reading of the monotonic clock at `startedAt`. */
-export type BegunRun = StepParts & { readonly faultSchedule: Schedule; readonly beganNs: number }
+export type BegunRun = StepParts & {
+  readonly faultSchedule: Schedule
+  readonly beganNs: number
+  /** Only the test of a service has these two. */
+  readonly serviceSteps?: ServiceSteps
+  readonly observer?: RunObserver
+}
 
 export type RunResult = { readonly record: RunRecord; readonly history: History }
 
@@ -276,7 +283,7 @@ export async function runOnServers(
 ): Promise<DrivenRun> {
   const run = cluster.isLeaderInferred && !begun.runtime.hasLeader ? aimAtFoundLeader(begun) : begun
   const { store, monotonicNs, onStatus } = run
-  const { observers, driven } = observeCluster(cluster, run, ofClients)
+  const { observers, driven } = observeCluster(cluster, run, run.observer ?? ofClients)
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
   const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })

@@ -22,6 +22,7 @@ import { type FaultPlan, SETTLE_NS, type Trigger } from '../core/plan/step.ts'
 import { placeText, triggerText } from '../core/plan/text.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { instancesOf } from '../core/service.ts'
 import { familyOfPlan } from '../plugins/load-nemeses.ts'
 import { leaderFactsOf } from '../run/judge/election-of.ts'
 import { whyNotWatched } from '../runtime/watchable.ts'
@@ -98,6 +99,7 @@ export function rehearsePlans(
       : noteMishaps(familyOn('containers', family(type)), mishaps)
   const setting = {
     nodes: nodesOfScenario(scenario),
+    instances: instancesOf(scenario),
     roles,
     hasLeader: hasLeader || mayInfer,
     followsLeader: system.followsLeader,

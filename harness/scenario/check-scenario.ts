@@ -36,6 +36,7 @@ import { resolveAll } from './configure.ts'
 import { retirementOf } from './long-run.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 import { wasRunning } from './possible-families.ts'
+import { checkService } from './service-options.ts'
 
 /**
  * Returns the scenario with all settings filled in, since a stored one lacks those that later releases added. `plans` holds the
@@ -51,6 +52,7 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
   const run = { ...parts, scenario }
   // The upper limit is about the clusters that ordeal can configure, so it does not apply to the user's own.
   if (scenario.attached === undefined || scenario.nodes < system.nodes.min) checkNodeCount(system, scenario.nodes)
+  checkService(run, plans)
   checkRoles(scenario, system)
   checkVersion(scenario, system)
   checkFileSystem(scenario, system)

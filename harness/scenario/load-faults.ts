@@ -12,6 +12,7 @@ import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { INLINE } from '../core/plan/text.ts'
 import type { PlanRequest } from '../core/scenario.ts'
+import { serviceStepsPlan } from '../core/service.ts'
 import { parseData } from '../plugins/data-file.ts'
 import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
 import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
@@ -141,7 +142,7 @@ class Loader {
     const script = scriptOf(item)
     if (script !== undefined) return exportedPlan(script, this.files.plansOf(script.from), this.files.own)
     if (FAULT_FAMILIES.some(({ type }) => type === item)) return undefined
-    const search = crashPointsPlan(item)
+    const search = crashPointsPlan(item) ?? serviceStepsPlan(item)
     if (search !== undefined) return { plan: search, from: item }
     const shipped = this.#keptPlans.get(item) ?? shippedPlans().get(item)
     return shipped === undefined ? undefined : this.#file(item, shipped)

@@ -22,6 +22,7 @@ import { AIMED } from '../core/plan/aimed.ts'
 import { RISKS, SAFE_RISKS } from '../core/results/risks.ts'
 import { namesIn, type Roles } from '../core/roles.ts'
 import type { NemesisRequest, Scenario } from '../core/scenario.ts'
+import { APP, SERVICE_STEPS } from '../core/service.ts'
 import { fileWithWord } from '../plugins/import-plugin.ts'
 import type { OwnNemeses } from '../plugins/load-nemeses.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
@@ -73,7 +74,7 @@ export function nemesesOf(
   own: OwnNemeses,
   plans: LoadedPlans = new Map(),
 ): Pick<Scenario, 'nemeses' | 'intensity'> {
-  const names = namesIn(place)
+  const names = namesIn({ ...place, app: options.app })
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
   const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
     if (plans.has(word)) return []
@@ -102,15 +103,19 @@ function requestOf(word: string, names: readonly string[], { system, settings }:
   const [name = ''] = word.split(':').map((part) => part.trim())
   const families = FAULT_FAMILIES.map(({ type }) => type)
   if (families.includes(name)) return parseNemesis(word, names)
-  if (MISHAPS.some(({ type }) => type === name))
+  const verb = MISHAPS.find(({ type }) => type === name)
+  const [nodes, page] = verb?.needs.includes('requests')
+    ? [APP, 'docs/reference/services.md']
+    : ['one', 'docs/reference/mishaps.md']
+  if (verb !== undefined)
     throw new UsageError('UNKNOWN_NEMESIS', `'${name}' is never drawn at random, and runs only as a step of a plan`, {
-      hint: `Give a plan, such as --nemesis '[{ at: 5s, ${name}: one, for: 1s }]'. See docs/reference/mishaps.md.`,
+      hint: `Give a plan, such as --nemesis '[{ at: 5s, ${name}: ${nodes}, for: 1s }]'. See ${page}.`,
     })
   if (name === RISKS)
     throw new UsageError('UNKNOWN_NEMESIS', `'${word}' cannot be used here, because each risk needs a run of its own`, {
       hint: `Give --nemesis ${RISKS} or --nemesis ${SAFE_RISKS} to a run, without other faults.`,
     })
-  const plans = [AIMED, CRASH_POINTS, ...shippedPlans().keys()]
+  const plans = [AIMED, CRASH_POINTS, SERVICE_STEPS, ...shippedPlans().keys()]
   if (!plans.includes(name)) throw unknownNemesis(name, [...families, ...plans], system, { settings })
   throw new UsageError('UNKNOWN_TARGET', `'${name}' is a plan, and its steps choose their own nodes`, {
     hint: `Leave out the target: --nemesis ${name}`,
@@ -120,7 +125,7 @@ function requestOf(word: string, names: readonly string[], { system, settings }:
 /** Returns a scenario's plans. Throws UsageError BAD_OPTION if `--tolerance` or `--stall-time` lacks its kind of plan. */
 export function plansOf({ tolerance, stallTime }: TypedOptions, plans: LoadedPlans): Pick<Scenario, 'plans'> {
   const requests = [...plans.values()].map(({ request }) => request)
-  if (stallTime !== undefined && !requests.some(({ name }) => name === CRASH_POINTS))
+  if (stallTime !== undefined && !requests.some(({ name }) => name === CRASH_POINTS || name === SERVICE_STEPS))
     throw new UsageError('BAD_OPTION', '--stall-time is about crash points, and --nemesis names none', {
       hint: `Leave it out, or use --nemesis ${CRASH_POINTS}.`,
     })

@@ -120,14 +120,16 @@ export function possiblePart(schedule: Schedule, families: readonly FaultFamily[
   return possible.map((planned, id) => ({ ...planned, id }))
 }
 
-export type Cluster = Pick<Scenario, 'settings' | 'attached'> & { readonly refusals?: Refusals | undefined }
+export type Cluster = Pick<Scenario, 'settings' | 'attached' | 'app'> & { readonly refusals?: Refusals | undefined }
 
 /** Returns the reasons why the fault family cannot be injected into this cluster, or an empty list if it can. */
 export function whyNotInjected(
   family: FaultFamily,
   system: System,
-  { settings, attached, refusals }: Cluster,
+  { settings, attached, app, refusals }: Cluster,
 ): readonly string[] {
+  if (family.needs.includes('requests'))
+    return app === undefined ? ['it hits your service, and no --app starts one'] : []
   const refused = attached === undefined ? [] : refusedIfAttached(family, system, wasRunning(attached))
   return refused.length > 0 ? refused : lacking(family, system, settings, refusals)
 }

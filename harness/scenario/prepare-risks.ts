@@ -22,6 +22,10 @@ export async function loadPreparerWithRisks(typed: ScenarioOptions, trustPlugins
     throw new UsageError('NOT_TOGETHER', `--nemesis ${nemesis} cannot see or change the settings of your producer`, {
       hint: 'Leave out --producer, and give its settings with --client-config.',
     })
+  if (options.app !== undefined)
+    throw new UsageError('NOT_TOGETHER', `--nemesis ${nemesis} cannot see or change the settings of your service`, {
+      hint: 'Leave out --nemesis.',
+    })
   if (options.inFlight !== undefined)
     throw new UsageError('NOT_TOGETHER', `--nemesis ${nemesis} chooses the load that exposes each risk`, {
       hint: 'Leave out --in-flight, or choose other faults.',

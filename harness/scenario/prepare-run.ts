@@ -4,6 +4,7 @@ import type { FaultPlan } from '../core/plan/step.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Risk } from '../core/results/risks.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { SERVICE_STEPS } from '../core/service.ts'
 import { attachedSystem, commandWithoutSecrets, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
@@ -18,6 +19,7 @@ import { asksForAll, tryForAll } from './nemesis-option.ts'
 import type { ResolvedScenario } from './parts.ts'
 import { type Refusals, refusedByEngine } from './possible-families.ts'
 import { partsOfOptions, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
+import { serviceWithoutSecrets } from './service-options.ts'
 
 export type PreparedRun = ResolvedScenario &
   VersionChoice<PreparedRun> & {
@@ -68,7 +70,9 @@ export type RunPreparer = {
 /** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
 export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = false): Promise<RunPreparer> {
   const { options: loaded, plugins } = await loadNamed(typed)
-  const named = withClientAsProducer(loaded)
+  const named = withClientAsProducer(
+    loaded.app === undefined ? loaded : { ...loaded, nemesis: loaded.nemesis ?? SERVICE_STEPS },
+  )
   const running = await attachedBy(named)
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
@@ -112,6 +116,7 @@ export function prepareRun(
     scenario: {
       ...scenario,
       ...(attached && { attached: withoutSecrets(attached) }),
+      ...serviceWithoutSecrets(scenario),
       ...(producers && { producers: producers.map(commandWithoutSecrets) }),
     },
     ...parts,

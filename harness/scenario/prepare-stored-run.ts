@@ -21,6 +21,7 @@ import { refuseOtherKinds } from './other-folders.ts'
 import type { Parts } from './parts.ts'
 import { partsOfScenario } from './parts.ts'
 import { type PreparedRun, prepareRun } from './prepare-run.ts'
+import { partsWithService } from './service-options.ts'
 import { differingSchedule, scenarioWith } from './stored-schedule.ts'
 
 const DIGEST_FILE = 'plan.sha256'
@@ -70,7 +71,9 @@ export async function prepareStoredRun(
   )
   const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
   const ownSystems = [attached ?? [], systemsOf(plugins)].flat()
-  const tested = inFile(file, () => partsWithProducers(partsOfScenario(stored, ownSystems), stored.producers))
+  const tested = inFile(file, () =>
+    partsWithService(partsWithProducers(partsOfScenario(stored, ownSystems), stored.producers), stored),
+  )
   if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
     const prepared = await fromWrittenPlan(folder, stored, tested, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'

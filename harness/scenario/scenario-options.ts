@@ -29,6 +29,7 @@ import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
 import { nemesesOf, plansOf, withoutRefused } from './nemesis-option.ts'
 import type { Parts } from './parts.ts'
+import { partsWithService } from './service-options.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
 export type ScenarioOptions = TypedOptions & SystemOptions
@@ -54,7 +55,10 @@ export type RunningCluster = {
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
   const workload = options.workload === undefined ? defaultWorkload(system) : workloadOfOption(system, options.workload)
-  return partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer)
+  return partsWithService(
+    partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer),
+    options,
+  )
 }
 
 /**

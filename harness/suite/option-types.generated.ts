@@ -18,6 +18,20 @@ type OfRunAndCell = {
   readonly settings?: { readonly [name: string]: string }
   /** `--compose`: compose file to start, or running [PROJECT:]SERVICE */
   readonly compose?: string
+  /** `--app`: starts your unmodified service, with {brokers} or {url} */
+  readonly app?: string
+  /** `--from`: topic, queue or exchange:NAME[:KEY] from which it reads */
+  readonly from?: string
+  /** `--to`: topic, queue or exchange:NAME[:KEY] to which it writes */
+  readonly to?: string
+  /** `--results`: in place of --to: prints a line for each result, as an SQL query does */
+  readonly results?: string
+  /** `--message`: file or text of an input, with {id} in it (default: {"id": {id}}) */
+  readonly message?: string
+  /** `--encode`: turns an input's body from text into bytes */
+  readonly encode?: string
+  /** `--decode`: turns a result's body from bytes into text */
+  readonly decode?: string
   /** `--nemesis`: kill:leader,pause or ./plan.yaml, risks, all, none; see `ordeal list nemeses` (default: kill,partition, and kill:all if real
    * nodes keep data; one node: kill,pause) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]

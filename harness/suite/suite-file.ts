@@ -84,7 +84,10 @@ export function withPathsFromHere(options: Cell['options'], file: string): Cell[
     if (name === 'nemesis') return itemsOf(value).map(moved).join() || value
     if (trust === 'command') return inFolder(value)
     if (trust === 'code' || ['system', 'workload', 'scenario'].includes(name)) return moved(value)
-    const isFile = kind.form === 'files' || (trust === 'compose file' && isComposeFile(value))
+    const isFile =
+      kind.form === 'files' ||
+      (name === 'message' && !value.includes('{id}')) ||
+      (trust === 'compose file' && isComposeFile(value))
     return isFile && !isAbsolute(value) ? `./${join(folder, value)}` : value
   }
   const changed = ROWS.flatMap((row) => {

@@ -11,6 +11,7 @@ import { log } from './log.ts'
 import { exactlyOnce } from './log-steps/exactly-once.ts'
 import { logTransactions } from './log-steps/log-transactions.ts'
 import { ownCode, ownMessages, ownRegisters } from './own-code.ts'
+import { ownService } from './own-service.ts'
 import { atLeastOnceQueue } from './plain/at-least-once-queue.ts'
 import { PLAIN_WORKLOADS } from './plain/objects.ts'
 import { PRODUCER_WORKLOADS } from './producer.ts'
@@ -46,14 +47,14 @@ export const WORKLOADS: readonly Workload[] = [
 ]
 
 /** Plugins join `WORKLOADS` later. */
-const SHIPPED = new Set(WORKLOADS.map(({ name }) => name))
+const SHIPPED = new Set([...WORKLOADS, ownService].map(({ name }) => name))
 
 export function isShippedWorkload(name: string): boolean {
   return SHIPPED.has(name)
 }
 
-/** A stored test of the user's own code names one of these. They can be checked again, but not run. */
-const RECORDED = [ownMessages, ownRegisters, ownCode]
+/** A stored test of the user's own code names one of these. They can be checked again, but do not run without that code. */
+const RECORDED = [ownMessages, ownRegisters, ownCode, ownService]
 
 export function isKnownWorkload(name: string): boolean {
   return [...WORKLOADS, ...RECORDED].some((workload) => workload.name === name)

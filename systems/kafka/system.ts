@@ -15,6 +15,7 @@ import { kafkaMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
+import { kafkaServices } from './service/support.ts'
 import { VERSION_COMMAND } from './start.ts'
 
 /**
@@ -121,6 +122,7 @@ export const kafka: ContainerSystem = {
     clientSettings: ['acks', 'idempotent', 'retries', 'client'],
     prepare: async (address) => (await import('./producers.ts')).prepareForProducers(address),
   },
+  services: kafkaServices,
   applicationSupport: async (...cluster) => (await import('./applications.ts')).applicationSupport(...cluster),
   checkedClient: async () => (await import('./checked-client.ts')).kafkaClient,
   clientImage: (settings) => (settings['client'] === 'java' ? JAVA_CLIENT : undefined),

@@ -17,6 +17,7 @@ import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
+import { rabbitmqServices } from './service/support.ts'
 
 export const rabbitmq: ContainerSystem = {
   name: 'rabbitmq',
@@ -70,6 +71,7 @@ export const rabbitmq: ContainerSystem = {
     clientSettings: ['confirms', 'messages', 'ack'],
     prepare: async (address) => ({ port: (await import('./access.ts')).ACCESS.at(address)?.port ?? CLIENT_PORT }),
   },
+  services: rabbitmqServices,
   applicationSupport: async (nodes, _, cluster) =>
     (await import('./applications.ts')).applicationSupport(nodes, cluster, STORES_QUEUES_WITHIN_MS),
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,

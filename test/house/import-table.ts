@@ -96,12 +96,18 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'node:worker_threads',
     ...harness('conductor/', 'generator/', 'run/', 'runtime/sim/', 'trace/'),
   ],
+  'harness/service/': [
+    ...BASE,
+    'checkers/eventually/',
+    'node:',
+    ...harness('generator/', 'observers/', 'plugins/', 'run/', 'runtime/'),
+  ],
   'harness/scenario/': [
     ...BASE,
     'nemesis/',
     'checkers/',
     'node:',
-    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'workloads/'),
+    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'service/', 'workloads/'),
   ],
   'harness/execute/': [
     ...BASE,
@@ -110,7 +116,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'isolation-ts',
     'node:',
     ...harness('campaign/', 'client-check/', 'directed/', 'observers/', 'plugins/', 'run/', 'runtime/'),
-    ...harness('command-client/', 'scenario/', 'trace/', 'workloads/'),
+    ...harness('command-client/', 'scenario/', 'service/', 'trace/', 'workloads/'),
   ],
   'harness/suite/': [
     ...BASE,

@@ -13,6 +13,7 @@ import type { Host, Task } from '../ask.ts'
 import { recordOf } from '../fault-steps.ts'
 import { faultOf, targetFor, targetNamed } from './fault-of-step.ts'
 import { type ActiveFault, isEnding, type PlanFaults } from './faults.ts'
+import { checkInstances } from './instances.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import {
   type ChoiceContext,
@@ -36,6 +37,7 @@ export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
 
 export type Stage = {
   readonly host: Host
+  readonly instances: readonly string[]
   readonly roles: Roles | undefined
   readonly hasLeader: boolean
   readonly random: Random
@@ -62,12 +64,16 @@ export type Chosen = {
   readonly waitedNs: number
 }
 
-export function contextOf({ host, roles, faults, random }: Stage, names: Scope, leader?: string): ScopedContext {
+export function contextOf(
+  { host, instances, roles, faults, random }: Stage,
+  names: Scope,
+  leader?: string,
+): ScopedContext {
   const faulty = [
     ...faults.active.flatMap(({ hit }) => hit),
     ...faults.scheduled().flatMap(({ applied }) => applied.hit),
   ]
-  return { nodes: host.nodes, roles, names, leader, faulty, random }
+  return { nodes: host.nodes, instances, roles, names, leader, faulty, random }
 }
 
 function* askLeader(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
@@ -103,6 +109,7 @@ export function* choose(
     firstNs ??= askedNs
     const leader = yield* askLeader(stage, choices, scope)
     const sides = chooseEach(choices, { ...contextOf(stage, scope, leader), spared })
+    if (sides !== undefined) checkInstances(stage, step.action, sides.flat())
     // The two sides of a cut must together contain at least two different nodes.
     if (sides !== undefined && (!hasSides || new Set(sides.flat()).size > 1 || isUnknowable(stage, choices, scope)))
       return { sides, leader, waitedNs: askedNs - firstNs }
@@ -146,7 +153,7 @@ export function* inject(
   const spared = sparedBy(family, host.nodes, stage.roles)
   const { sides, leader, waitedNs } =
     chosen ?? (yield* choose(stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due, spared))
-  const hit = host.nodes.filter((node) => sides.flat().includes(node))
+  const hit = [...host.nodes, ...stage.instances].filter((node) => sides.flat().includes(node))
   if (hit.some((node) => spared.includes(node)))
     throw new Mistake(`${type} cannot hit the stand-in for EventBridge`, WHY_SPARED)
   requireEarlier(stage, family, hit)
@@ -211,7 +218,7 @@ function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: 
 }
 
 function drawFault(
-  { host, roles }: Stage,
+  { host, instances, roles }: Stage,
   family: FaultFamily,
   action: FaultAction,
   [from = [], to = []]: Chosen['sides'],
@@ -235,7 +242,13 @@ function drawFault(
   }
   const aim =
     action.was === undefined
-      ? { target: targetFor(family, from.length, host.nodes.length) }
+      ? {
+          target: targetFor(
+            family,
+            from.length,
+            (from.some((node) => instances.includes(node)) ? instances : host.nodes).length,
+          ),
+        }
       : targetNamed(action.was, roles)
   return faultOf(family, aim, action.parameters, random, place)
 }
@@ -284,7 +297,7 @@ export function* heal(stage: Stage, what: NodeChoice, due: Due): Task<readonly s
   for (const fault of own)
     if (meant.has(fault)) healing.spawn(faults.heal(fault, { origin: scope.originOf(step), plannedNs: dueNs, isOver }))
   yield* healing.join()
-  return host.nodes.filter((node) => [...meant].some(({ hit }) => hit.includes(node)))
+  return [...host.nodes, ...stage.instances].filter((node) => [...meant].some(({ hit }) => hit.includes(node)))
 }
 
 function faultsMeant(

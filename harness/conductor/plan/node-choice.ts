@@ -4,6 +4,7 @@ import { nodeCalled } from '../../core/node-names.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
 import { nodesLedBy, nodesNamed, nodesWithRole, quorumGroups, type Roles, roleNames } from '../../core/roles.ts'
+import { instancesNamed } from '../../core/service.ts'
 import { Mistake, unknownWord } from './mistake.ts'
 
 /** Looks up the nodes that a plan has named with `as`. The name `it` means the node of the latest trigger. */
@@ -12,6 +13,8 @@ export type Names = { get(name: string): readonly string[] | undefined; keys(): 
 export type ClusterShape = { readonly nodes: readonly string[]; readonly roles?: Roles | undefined }
 
 export type ChoiceContext = ClusterShape & {
+  /** The instances of the user's service, which only their own names select. */
+  readonly instances?: readonly string[]
   readonly names: Names
   readonly leader: string | undefined
   /** A random choice avoids these nodes if it can, since a fault on a node that is already down would test nothing. */
@@ -54,7 +57,7 @@ export function chooseNodes(
     )
   }
   const chosen = chooseEach(choice, context, taken)?.flat()
-  return chosen && context.nodes.filter((node) => chosen.includes(node))
+  return chosen && [...context.nodes, ...(context.instances ?? [])].filter((node) => chosen.includes(node))
 }
 
 /** If the controllers are apart from the servers, draws a majority or a minority of each group. Otherwise it returns undefined. */
@@ -100,11 +103,14 @@ export function candidatesOf(word: string, context: ChoiceContext): readonly str
   return poolOf(word, context).among
 }
 
-function poolOf(word: string, { nodes: every, roles, names, leader, random, spared = [] }: ChoiceContext): Pool {
+function poolOf(word: string, context: ChoiceContext): Pool {
+  const { nodes: every, instances = [], roles, names, leader, random, spared = [] } = context
   const named = names.get(word)
   if (word === IT && named?.length === 0)
     throw new Mistake("'it' names no node after an operation of a client that follows the leader", 'Use `leader`.')
   if (named !== undefined) return { among: named, count: 'all' }
+  const ofService = instancesNamed(instances, word)
+  if (ofService.length > 0) return { among: ofService, count: 'all' }
   const node = nodeCalled(word, every)
   if (node !== undefined) return { among: [node], count: 'all' }
   const nodes = every.filter(
@@ -134,15 +140,19 @@ function poolOf(word: string, { nodes: every, roles, names, leader, random, spar
   if (roleNames(roles).includes(word)) return { among: nodesWithRole(every, roles, word), count: 1 }
   if (word === IT)
     throw new Mistake("'it' names the node at which a trigger fired, but no trigger comes before it", 'Add `when`.')
-  throw unknownWord('node', word, [...names.keys(), ...every, ...roleNames(roles), ...NODE_WORDS])
+  throw unknownWord('node', word, [...names.keys(), ...every, ...instances, ...roleNames(roles), ...NODE_WORDS])
 }
 
-function draw({ among, count }: Pool, { nodes, faulty, random }: ChoiceContext, taken: readonly string[]) {
+function draw(
+  { among, count }: Pool,
+  { nodes, instances = [], faulty, random }: ChoiceContext,
+  taken: readonly string[],
+) {
   if (count === 'all') return among.length === 0 ? undefined : among
   if (among.length < count) return undefined
   const cost = (node: string): number => (taken.includes(node) ? 2 : 0) + (faulty.includes(node) ? 1 : 0)
   const drawn = random.shuffle(among).sort((a, b) => cost(a) - cost(b))
-  return nodes.filter((node) => drawn.slice(0, count).includes(node))
+  return [...nodes, ...instances].filter((node) => drawn.slice(0, count).includes(node))
 }
 
 /** The history records this as the target of a scripted fault, instead of 'leader' etc. The step's record says how nodes were chosen. */

@@ -16,6 +16,7 @@ import type { EventSource } from './triggers.ts'
 
 export type RehearsalSetting = {
   readonly nodes: readonly string[]
+  readonly instances?: readonly string[]
   readonly roles?: Roles | undefined
   readonly hasLeader: boolean
   /** If true, clients find the leader themselves, so operations name no node. */

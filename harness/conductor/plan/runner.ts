@@ -1,4 +1,6 @@
 /** Runs the plans of one run beside its clients, and knows when they have ended. */
+
+import type { ServiceSteps } from '../../contracts/service-support.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Steering } from '../../core/outages/steering.ts'
@@ -11,6 +13,7 @@ import type { Holder } from '../fault-steps.ts'
 import type { InForce, PlansBeside } from '../nemesis-script.ts'
 import type { Stage } from './actions.ts'
 import { PlanFaults } from './faults.ts'
+import { runServiceSteps } from './instances.ts'
 import { dropResult, Interpreter } from './interpreter.ts'
 import { Mistake } from './mistake.ts'
 import { trueTarget } from './node-choice.ts'
@@ -35,6 +38,9 @@ export type PlanSetting = {
   readonly toleranceNs?: number | undefined
   /** The services that `--nemesis crash-points` tests (absent in a dry run) and, with `--workload eventually`, the consumer count. */
   readonly application?: { readonly services: readonly Service[]; readonly consumers: number | undefined }
+  /** The instances of the user's service, and what carries out `--nemesis service-steps`, which a dry run lacks. */
+  readonly instances?: readonly string[]
+  readonly serviceSteps?: ServiceSteps | undefined
   /** How long each crash point stalls its link, if the user chose a time. */
   readonly stallNs?: number | undefined
   /** The source of made-up trigger events during a dry run of the plans. */
@@ -79,6 +85,7 @@ export class PlanRunner implements PlansBeside {
     const isOver = (): boolean => this.#isStopped || host.nowNs() >= this.endNs
     this.#stage = {
       host,
+      instances: setting.instances ?? [],
       roles,
       hasLeader,
       random: Random.stream(seed, 'plan'),
@@ -111,9 +118,11 @@ export class PlanRunner implements PlansBeside {
 
   /** The end of the main phase, in whole milliseconds. It is infinite while the run waits for a plan to end. */
   get endNs(): number {
-    const { timeNs, untilPlansEnd } = this.#setting
+    const { timeNs, untilPlansEnd, serviceSteps } = this.#setting
     if (untilPlansEnd !== true) return timeNs
-    return Math.max(timeNs, Math.ceil(((this.#endedNs ?? Number.POSITIVE_INFINITY) + SETTLE_NS) / 1e6) * 1e6)
+    // The test of a service waits for the service itself, and needs no fixed time for that.
+    const settleNs = serviceSteps === undefined ? SETTLE_NS : 0
+    return Math.max(timeNs, Math.ceil(((this.#endedNs ?? Number.POSITIVE_INFINITY) + settleNs) / 1e6) * 1e6)
   }
 
   /** Starts watching for the events that the fault plans wait for (found by a dry run), then starts all plans concurrently. */
@@ -157,7 +166,8 @@ export class PlanRunner implements PlansBeside {
 
   #taskOf(plan: FaultPlan): Task {
     const { interpreter, log } = this
-    const { application } = this.#setting
+    const { application, serviceSteps } = this.#setting
+    if (plan.serviceSteps && serviceSteps) return runServiceSteps(plan, serviceSteps, this.#stage, interpreter)
     const scope = new Scope(plan)
     if (plan.crashPoints === undefined || application === undefined)
       return dropResult(interpreter.body(plan.body, scope))

@@ -45,6 +45,11 @@ export const IDLE_CLIENTS = {
     meaning: 'The history lacks the operations that would test the guarantee.',
     remedy: 'Let the clients run longer, or send more requests.',
   },
+  'no-results': {
+    meaning: 'Inputs of a service had no result even without a fault, so ordeal injected none.',
+    remedy:
+      'Give a --message that the service neither filters out nor rejects. If it is only slow, give a longer --set quiet=TIME.',
+  },
   'client-broken': {
     meaning: "A client's answers broke its contract.",
     remedy: 'Fix the client, and test it with `ordeal client-check`.',

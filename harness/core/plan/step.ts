@@ -6,6 +6,7 @@
 import type { CallMoment, FileCall } from '../faults/disk-faults.ts'
 import type { Json } from '../json.ts'
 import type { MessagePattern } from '../raft/message.ts'
+import type { StepName } from '../service.ts'
 import type { ParameterValues } from './declaration.ts'
 import type { NodeVerbs } from './grammar.ts'
 
@@ -172,6 +173,8 @@ export type FaultPlan = {
   readonly isAimed?: true
   /** If set, the plan kills services in mid-call. Its steps are generated once the run has seen which services call each other. */
   readonly crashPoints?: PointChoice
+  /** If set, the plan tries these steps on the user's service, and waits for the service in between. */
+  readonly serviceSteps?: readonly StepName[]
 }
 
 /**

@@ -124,6 +124,7 @@ const OF_FAILURES = new Map([
   ['node-crashed', 'A node threw an exception'],
   ['never-ready', 'The cluster never became ready'],
   ['stuck-client', 'A client stayed broken after the cluster had recovered'],
+  ['stuck-service', 'The service stood still until it was restarted'],
   ['client-crashed', 'A client crashed'],
 ])
 

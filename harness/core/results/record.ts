@@ -24,6 +24,7 @@ import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
 import type { RiskTrials, RiskWarnings } from './risks.ts'
+import type { ServiceRecord } from './service.ts'
 import type { StepRecord } from './step-record.ts'
 import type { RunTimings } from './timings.ts'
 
@@ -104,6 +105,8 @@ export type RunRecord = {
   readonly links?: readonly ServiceLink[]
   /** The outcomes of `--nemesis crash-points`. */
   readonly crashPoints?: CrashPointsRecord
+  /** What became of the user's service, in a run with `--app`. */
+  readonly app?: ServiceRecord
   /** The outages and the successes over the whole run. It is absent for elections, and in the records of earlier releases. */
   readonly service?: Service
   /** When a connected majority was alive. It is absent for the cases of campaigns, and in the records of earlier releases. */
@@ -217,6 +220,7 @@ export const CIRCUMSTANCES = [
   'steps',
   'links',
   'crashPoints',
+  'app',
 ] as const
 
 export type RunCircumstances = Pick<RunRecord, (typeof CIRCUMSTANCES)[number]> & {

@@ -1,4 +1,6 @@
 /** What a run stores about the test of a service. See docs/guide/test-a-service.md. */
+import type { StepName } from '../service.ts'
+import type { Damage } from './crash-points.ts'
 
 /** Outputs carry the service's results. Commits give its inputs up, as a commit of offsets or an acknowledgement does. */
 export type HeldRequests = 'outputs' | 'commits'
@@ -17,3 +19,53 @@ export type Habit =
   | 'transient'
   /** It has handed inputs back to the broker, or has told the broker to drop them. */
   | 'rejects'
+
+/** The mistake to which the damage of a step points. */
+export type ServiceMistake =
+  | Habit
+  /** It gives an input up before the result is stored. */
+  | 'early-commit'
+  /** It waits for its result to be stored, but gives the input up even if that fails. */
+  | 'ignored-error'
+  /** It skips what a partition held before its group's first commit there. */
+  | 'starts-at-latest'
+  /** It stood still until it was restarted. */
+  | 'stuck'
+  /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
+  | 'not-idempotent'
+
+/** `twice` also has the duplicates that are allowed. Times are in ns since the run's start. */
+export type TriedStep = Damage & {
+  /** 'faults' stands for all faults of a run that has a plan or random faults in place of the steps. */
+  readonly name: StepName | 'faults'
+  /** 'nothing-to-hold' means that the service sends no such requests. The rest of the step was done. */
+  readonly outcome: 'reached' | 'nothing-to-hold' | 'not-reached' | 'not-tried'
+  /** The reason why the step was not reached or not tried. */
+  readonly why?: string
+  readonly beganNs?: number
+  /** From this time on, new inputs gave results again. */
+  readonly recoveredNs?: number
+  /** The instances stood still, so ordeal restarted them at this time, and the fresh ones worked. */
+  readonly stuckNs?: number
+  /** This many commits reached the broker while outputs were held. */
+  readonly commitsPassed: number
+  /** This many of those commits overtook an output on their own connection. */
+  readonly overtaking: number
+  /** It is absent if the step did no forbidden damage, or if no cause is known. */
+  readonly mistake?: ServiceMistake
+}
+
+export type ServiceRecord = {
+  /** The inputs of the phase without faults. It precedes the history, so the totals do not count them. */
+  readonly calm: { readonly inputs: number; readonly handled: number }
+  readonly steps: readonly TriedStep[]
+  readonly habits: readonly Habit[]
+  /** How often an instance exited by itself, and was started again. */
+  readonly exits: number
+  /** The timeouts that ordeal did not wait for once an instance was dead, such as 'session.timeout.ms'. */
+  readonly shortened: readonly string[]
+  /** A result counts as missing only after nothing has moved for this long. */
+  readonly quietMs: number
+  /** The service counts as stuck only after it has stood still for this long. */
+  readonly patienceMs: number
+}

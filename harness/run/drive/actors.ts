@@ -7,6 +7,7 @@ import { Nemesis } from '../../conductor/nemesis-script.ts'
 import { PlanRunner } from '../../conductor/plan/runner.ts'
 import { WorkWatch } from '../../conductor/plan/work-watch.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { ServiceSteps } from '../../contracts/service-support.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isFaultChange, type Op } from '../../core/history/op.ts'
@@ -15,6 +16,7 @@ import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
+import { instancesOf } from '../../core/service.ts'
 import { Closing, type ClosingParts } from '../closing/closing.ts'
 import { ExitLog } from '../exits/exit-log.ts'
 import { Restarts } from '../judge/effort.ts'
@@ -54,7 +56,10 @@ export type Actors = {
 }
 
 /** Only a run on real servers has these parts. */
-type OnServers = Pick<ClosingParts, 'keptClients'> & { readonly drawFor?: DrawFor }
+type OnServers = Pick<ClosingParts, 'keptClients'> & {
+  readonly drawFor?: DrawFor
+  readonly serviceSteps?: ServiceSteps
+}
 
 export function createActors(
   parts: ActorParts & OnServers,
@@ -74,7 +79,7 @@ export function createActors(
   const progress = new Progress(
     plannedEndNs,
     nemesis,
-    () => plans?.search?.doing,
+    () => (plans?.search ?? parts.serviceSteps)?.doing,
     (value) => workload.awaited?.(value),
     overtime,
     () => closing.awaited,
@@ -150,12 +155,17 @@ function outageActors(
   return { conditions, prober: sendsProbes ? new Prober(parts, called, conditions, isReal) : undefined }
 }
 
-function runnerOf({ scenario, workload, families, runtime }: ActorParts, host: Host): PlanRunner {
+function runnerOf(
+  { scenario, workload, families, runtime, serviceSteps }: ActorParts & OnServers,
+  host: Host,
+): PlanRunner {
   const { roles, seed, timeMs, untilPlansEnd, toleranceMs, stallMs } = scenario
   const drawing = families.map((family) => familyOn(runtime.kind, family))
   const consumers = workload.checkers.includes(EVENTUALLY) ? effectRulesOf(scenario.settings).consumers : undefined
   return new PlanRunner(host, {
     application: { services: servicesOf(scenario), consumers },
+    instances: instancesOf(scenario),
+    serviceSteps,
     steering: steeringOf(workload.schema, runtime.kind !== 'sim'),
     roles,
     hasLeader: runtime.hasLeader,

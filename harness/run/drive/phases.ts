@@ -58,7 +58,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
   const nodeOf = (worker: number): string => nodes[worker % nodes.length] as string
   const context = (name: string) => contextOf(subject, nodes, name, live)
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
-  const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
+  const paced = workload.pacesItself ? asked : rate(Random.stream(seed, 'rate'), scenario.rate, asked)
   const steering = steeringOf(workload.schema, system?.runtime === 'containers')
   // A transaction can be a read too, as the empty one is.
   const hasReads = Object.keys(workload.schema).some((f) => isPlainRead({ f, value: [] }, steering))

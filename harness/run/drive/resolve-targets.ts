@@ -27,13 +27,14 @@ import {
   roleNames,
 } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
+import { instancesNamed, instancesOf } from '../../core/service.ts'
 
 const LINK_PORTS: readonly PortName[] = ['links', 'quality', 'rate']
 /** Other faults may leave no server to hit, so the draws must end. */
 const DRAWS_MAX = 100
 
 export function resolveTargets(
-  { seed, intensity, beyondPromises, roles, attached }: Scenario,
+  { seed, intensity, beyondPromises, roles, attached, app }: Scenario,
   cluster: readonly string[],
   families: readonly FaultFamily[],
   system: System | undefined,
@@ -74,6 +75,8 @@ export function resolveTargets(
     })
   }
   const resolve: ResolveTarget = (fault, leader, ...rest) => {
+    const instances = instancesNamed(instancesOf({ app }), fault.role)
+    if (instances.length > 0) return instances
     const isByGroup = quorums.length > 1 && fault.role === undefined && ['minority', 'majority'].includes(fault.target)
     const drawn = isByGroup ? quorums.flatMap((group) => resolveAmong(group, fault, leader, ...rest) ?? []) : []
     const hit = drawn.length > 0 ? drawn : resolveAmong(choiceOf(fault, leader, cluster, roles), fault, leader, ...rest)

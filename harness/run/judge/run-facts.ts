@@ -9,6 +9,7 @@ import { TRANSACTION } from '../../core/history/op.ts'
 import type { Declared } from '../../core/results/declared.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
+import { READ_LEFTOVERS } from '../../core/service.ts'
 import { windowsOf } from '../../core/windows.ts'
 import type { Subject } from '../subject.ts'
 
@@ -67,7 +68,9 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(scenario.settings['fencing'] === 'off' && { isUnfenced: true }),
     ...(scenario.settings['overlap'] === 'forbidden' && { forbidsOverlap: true }),
     ...(check === 'durability' && workload.options?.['check'] && { asksOnlyDurability: true }),
-    ...(workload.checkers.includes(EVENTUALLY) && { effects: effectRulesOf(scenario.settings) }),
+    ...(workload.checkers.includes(EVENTUALLY) && {
+      effects: effectRulesOf(scenario.settings, READ_LEFTOVERS in workload.schema),
+    }),
     ...(scenario.maxOutageMs !== undefined && { maxOutageMs: scenario.maxOutageMs }),
     ...(notRecovered !== undefined && { isNotRecovered: true }),
   }

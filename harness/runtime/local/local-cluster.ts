@@ -117,7 +117,7 @@ function requirePlatform(name: string, version: string): void {
 }
 
 /** Starts the keeper process (keeper-main.ts), and returns a function that notifies it of started and ended servers. */
-async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
+export async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
   const entry = fileURLToPath(entryPoint('harness/runtime/local/keeper-main'))
   // The cleanup process is detached, so that a signal to the terminal's process group, such as Ctrl-C, does not end it
   // along with ordeal.

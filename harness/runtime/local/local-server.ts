@@ -10,10 +10,10 @@ import type { Ending } from '../../contracts/watch.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
-import { endTree, killTree, pauseTree, resumeTree, treeOf } from './process-tree.ts'
+import { endTree, killTree, pauseTree, resumeTree, shutDownTree, treeOf } from './process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }
-type OnProcess = (event: 'started' | 'ended', pid: number) => void
+export type OnProcess = (event: 'started' | 'ended', pid: number) => void
 
 const LAST_LINES = 10
 
@@ -29,6 +29,7 @@ export class LocalServer {
   #running: { readonly pid: number; readonly ended: Promise<void> } | undefined
   #lastEnd = ''
   #isRemoved = false
+  #shuttingDown: Promise<boolean> | undefined
 
   /** Creates the node's data and log folders. Throws EnvironmentError NO_USER if the server's user does not exist. */
   constructor({ name, folder }: LocalNode, spec: ProcessSpec, log: string, onProcess: OnProcess) {
@@ -66,6 +67,7 @@ export class LocalServer {
     }
     this.#onProcess('started', pid)
     const ended = once(child, 'exit').then(async ([code, signal]) => {
+      await this.#shuttingDown // A shell ends at once at SIGTERM, while its child still has work to do.
       await killTree(pid)
       this.#lastEnd = signal ?? `exit code ${code}`
       this.#running = undefined
@@ -79,6 +81,14 @@ export class LocalServer {
 
   async kill(): Promise<void> {
     if (this.#running !== undefined) await Promise.all([this.#running.ended, killTree(this.#running.pid)])
+  }
+
+  /** Sends SIGTERM, and returns false if a process had to be killed after `graceMs`. */
+  async shutDown(graceMs: number): Promise<boolean> {
+    if (this.#running === undefined) return true
+    this.#shuttingDown = shutDownTree(this.#running.pid, graceMs)
+    const [hasEnded] = await Promise.all([this.#shuttingDown, this.#running.ended])
+    return hasEnded
   }
 
   async pause(): Promise<void> {

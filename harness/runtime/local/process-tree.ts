@@ -55,6 +55,29 @@ export async function endTree(leader: number): Promise<void> {
   await killTree(...sessions)
 }
 
+/** Sends SIGTERM to every process, as systemd does, since a wrapper may not pass it on. Returns whether all ended within `graceMs`. */
+export async function shutDownTree(leader: number, graceMs: number): Promise<boolean> {
+  const tree = treeOf(leader)
+  const pids = tree.map(({ pid }) => pid)
+  resumeTree(leader)
+  for (const pid of pids) send(pid, 'SIGTERM')
+  await until(graceMs, () => haveEnded(pids))
+  const hasEnded = haveEnded(pids)
+  await killTree(...tree.map(({ session }) => session))
+  return hasEnded
+}
+
+/** Kills the processes whose environment has this assignment. That finds a daemon which has left its tree, but only on Linux. */
+export function killMarked(assignment: string): void {
+  if (process.platform !== 'linux') return
+  for (const { pid } of allProcesses())
+    try {
+      if (readFileSync(`/proc/${pid}/environ`).includes(`${assignment}\0`)) send(pid, 'SIGKILL')
+    } catch {
+      // The process has just exited, or belongs to another user.
+    }
+}
+
 function haveEnded(pids: readonly number[]): boolean {
   if (process.platform === 'linux') return pids.every((pid) => processOf(pid) === undefined)
   return !allProcesses().some(({ pid }) => pids.includes(pid))

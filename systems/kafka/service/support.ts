@@ -12,6 +12,8 @@ export const kafkaServices: ServiceSupport = {
     'server.group.consumer.heartbeat.interval.ms': '500',
   },
   holdMs: 6_500,
+  // max.poll.interval.ms, metadata.max.age.ms and librdkafka's message.timeout.ms are 5 minutes by default.
+  patienceMs: 330_000,
   victims: 'leader',
   placeholders: (addresses) => ({ brokers: addresses.map(({ host, port }) => `${host}:${port}`).join(',') }),
   checkPlace(option, place) {

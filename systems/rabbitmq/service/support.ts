@@ -5,6 +5,8 @@ import { parsePlace } from './place.ts'
 export const rabbitmqServices: ServiceSupport = {
   settings: {},
   holdMs: 1_500,
+  // A client may notice a dead connection only after two heartbeats of 60 s.
+  patienceMs: 130_000,
   victims: 'all',
   placeholders(addresses) {
     const brokers = addresses.map(({ host, port }) => `${host}:${port}`)

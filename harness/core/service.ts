@@ -1,0 +1,60 @@
+/** `--app` tests the user's unmodified service. This is what its options, steps, checker and reports share. See docs/guide/test-a-service.md. */
+import * as v from 'valibot'
+import { unknownName } from './nearest.ts'
+import type { FaultPlan } from './plan/step.ts'
+
+/** In a plan, this word means all instances, because a healthy instance would hide a stuck one. */
+export const APP = 'app'
+const INSTANCES: readonly string[] = ['app1', 'app2']
+
+export function instancesOf({ app }: { readonly app?: string | undefined }): readonly string[] {
+  return app === undefined ? [] : INSTANCES
+}
+
+export function instancesNamed(instances: readonly string[], word: string | undefined): readonly string[] {
+  return instances.filter((name) => word === APP || word === name)
+}
+
+export const SERVICE_STEPS = 'service-steps'
+
+/** The steps of `--nemesis service-steps`, in their order. */
+export const STEP_TITLES = {
+  disconnect: 'hold the outputs, and reset the connections',
+  'kill-before-output': 'hold the outputs, and kill the service',
+  'kill-before-commit': 'hold the commits, and kill the service',
+  shutdown: 'send a backlog, and stop the service with SIGTERM',
+  'kill-brokers': 'kill brokers, and start them again',
+} as const
+
+export type StepName = keyof typeof STEP_TITLES
+
+/** Returns the plan for an item of `--nemesis`, or undefined if the item means something else. Throws UsageError UNKNOWN_TARGET. */
+export function serviceStepsPlan(item: string): FaultPlan | undefined {
+  const [name, ...chosen] = item.split(/[:+]/).map((part) => part.trim())
+  if (name !== SERVICE_STEPS) return undefined
+  const all = Object.keys(STEP_TITLES) as StepName[]
+  const unknown = chosen.find((step) => !Object.hasOwn(STEP_TITLES, step))
+  if (unknown !== undefined) throw unknownName('UNKNOWN_TARGET', 'step', unknown, all)
+  const serviceSteps = all.filter((step) => chosen.length === 0 || chosen.includes(step))
+  const uses = ['hold-outputs', 'hold-commits', 'disconnect', 'backlog', 'kill', 'graceful-stop']
+  return { name, body: [], uses, serviceSteps }
+}
+
+/** After the instances have ended, this operation returns what the brokers still have. The last read of the results follows it. */
+export const READ_LEFTOVERS = 'read-leftovers'
+
+export const leftoversSchema = v.object({
+  /** Why the service may still owe results, if it may. The places then prove nothing. */
+  unsettled: v.nullable(v.string()),
+  /** `inputs` are those that the place's messages name, and `nameless` counts the messages that name none. */
+  places: v.array(
+    v.object({
+      place: v.string(),
+      kind: v.picklist(['due', 'dead', 'other']),
+      inputs: v.array(v.number()),
+      nameless: v.number(),
+    }),
+  ),
+})
+
+export type Leftovers = v.InferOutput<typeof leftoversSchema>

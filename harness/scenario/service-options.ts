@@ -1,0 +1,116 @@
+/** Resolves and checks the options that put the user's service under test. */
+
+import { faultFamily } from '../../nemesis/index.ts'
+import type { ServiceSupport } from '../contracts/service-support.ts'
+import type { System } from '../contracts/system.ts'
+import { canHitInstances, FOR_INSTANCES } from '../contracts/takes-out.ts'
+import { UsageError } from '../core/errors.ts'
+import type { FaultPlan } from '../core/plan/step.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { LOOPBACK } from '../core/server-address.ts'
+import { instancesNamed, instancesOf, SERVICE_STEPS } from '../core/service.ts'
+import { commandWithoutSecrets } from '../plugins/attached-system.ts'
+import { brokerPlaceholders, placeholdersIn, relayedBy } from '../service/commands.ts'
+import { readTemplate } from '../service/template.ts'
+import { ownService } from '../workloads/own-service.ts'
+import type { Parts, ResolvedScenario } from './parts.ts'
+
+const EXAMPLE = "Example: --system kafka --app 'BROKERS={brokers} ./billing' --from orders --to invoices"
+const COMMANDS = ['app', 'results', 'encode', 'decode'] as const
+
+function supportOf(system: System): ServiceSupport {
+  if (system.runtime === 'containers' && system.services !== undefined) return system.services
+  throw refused(`ordeal cannot test a service against ${system.name}`, 'Give --system kafka or --system rabbitmq.')
+}
+
+/** Adapts the system and the workload to the user's service, if there is one. Throws UsageError NOT_TOGETHER. */
+export function partsWithService(
+  parts: Parts,
+  given: { readonly app?: string | undefined; readonly workload?: string | undefined },
+): Parts {
+  if (given.app === undefined) return parts
+  const { system } = parts
+  const { settings } = supportOf(system)
+  if (given.workload !== undefined && parts.workload !== ownService)
+    throw refused(`a service cannot run the workload '${parts.workload.name}'`, 'Leave out --workload.')
+  const usual = { ...system.usual, settings: (nodes: number) => ({ ...system.usual?.settings?.(nodes), ...settings }) }
+  return {
+    ...parts,
+    workload: ownService,
+    system: { ...system, usual, functions: Object.keys(ownService.schema), followsLeader: true },
+  }
+}
+
+/** Returns the service's commands in the form in which a run may store them. */
+export function serviceWithoutSecrets(scenario: Scenario): Partial<Scenario> {
+  const given = COMMANDS.filter((name) => scenario[name] !== undefined)
+  return Object.fromEntries(given.map((name) => [name, commandWithoutSecrets(scenario[name] ?? '')]))
+}
+
+/** Throws UsageError if the run could not test a service as the options ask. */
+export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[]): void {
+  const { scenario, system, workload } = run
+  const { app, from, to, results, decode, message, nemeses } = scenario
+  const hasSteps = plans.some(({ serviceSteps }) => serviceSteps !== undefined)
+  if (app === undefined) {
+    const stray = ([...COMMANDS, 'from', 'to', 'message'] as const).find((name) => scenario[name] !== undefined)
+    const what =
+      stray === undefined ? (hasSteps && SERVICE_STEPS) || (workload === ownService && workload.name) : `--${stray}`
+    if (what) throw refused(`${what} is about your service, and no --app starts one`, EXAMPLE)
+    return
+  }
+  const support = supportOf(system)
+  if (from === undefined) throw refused('--app needs --from, which says where the service reads its inputs', EXAMPLE)
+  if ((to === undefined) === (results === undefined))
+    throw refused('--app needs either --to or --results, which say where its results are', EXAMPLE)
+  if (to === from) throw refused('--from and --to are the same, so each input would count as its own result', EXAMPLE)
+  if (decode !== undefined && to === undefined)
+    throw refused('--decode is about the messages of --to', 'Let the command of --results print text.')
+  support.checkPlace('--from', from)
+  if (to !== undefined) support.checkPlace('--to', to)
+  const names = Object.keys(brokerPlaceholders(support, [{ host: LOOPBACK, port: 1 }]))
+  if (!placeholdersIn(app).some((name) => names.includes(name)))
+    throw refused(
+      '--app does not tell the service where the brokers are',
+      `Put one of these into the command: {${names.join('}, {')}}.`,
+    )
+  relayedBy(app)
+  readTemplate(message)
+  if (hasSteps && plans.length + nemeses.length > 1)
+    throw refused(
+      `${SERVICE_STEPS} runs alone, because other faults would hide which step did the damage`,
+      `Join steps with +, as in ${SERVICE_STEPS}:disconnect+shutdown.`,
+    )
+  const unfit = nemeses.find(
+    ({ family, role }) =>
+      instancesNamed(instancesOf(scenario), role).length > 0 && !canHitInstances(faultFamily(family, run.families)),
+  )
+  if (unfit !== undefined) throw refused(`${unfit.family} cannot hit an instance of your service`, FOR_INSTANCES)
+  refuseOthers(run, plans)
+}
+
+function refuseOthers({ scenario, system }: ResolvedScenario, plans: readonly FaultPlan[]): void {
+  const { attached, settings, producers, maxOutageMs, configuration } = scenario
+  if (attached !== undefined)
+    throw refused(
+      '--app needs brokers that ordeal configures itself',
+      'Give only --system, and the settings of your brokers with --server-config.',
+    )
+  if (plans.some(({ crashPoints }) => crashPoints !== undefined))
+    throw refused('crash points lie between containers, and your service runs in none', 'Leave out --nemesis.')
+  const ofClient = (system.runtime === 'containers' && system.producers?.clientSettings) || []
+  const setting = Object.keys(settings).find(
+    (name) =>
+      name.startsWith('client.') || (ofClient.includes(name) && settings[name] !== system.options[name]?.default),
+  )
+  const other =
+    (producers && '--producer') ??
+    (maxOutageMs && '--max-outage') ??
+    (configuration?.files?.client && '--client-config') ??
+    setting
+  if (other) throw refused(`${other} is about another client, and would not reach your service`, 'Leave it out.')
+}
+
+function refused(message: string, hint: string): UsageError {
+  return new UsageError('NOT_TOGETHER', message, { hint })
+}

@@ -1,0 +1,73 @@
+/** Fills in the placeholders of the user's commands, and runs those that encode, decode or print results. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { buffer, text } from 'node:stream/consumers'
+import type { ServiceSupport } from '../contracts/service-support.ts'
+import { within } from '../contracts/within.ts'
+import { EnvironmentError, UsageError } from '../core/errors.ts'
+import { hideSecrets } from '../core/hide-secrets.ts'
+import { restoreSecrets } from '../core/secrets.ts'
+import type { ServerAddress } from '../core/server-address.ts'
+import { killTree } from '../runtime/local/process-tree.ts'
+
+/** `${name}` belongs to the shell. */
+const PLACEHOLDER = /(?<!\$)\{([a-z-]+(?::[^{}\s]*)?)\}/g
+const DEADLINE_MS = 30_000
+
+export function placeholdersIn(command: string): readonly string[] {
+  return [...command.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
+}
+
+/** Returns the placeholders that lead to the brokers at these addresses. */
+export function brokerPlaceholders(
+  support: ServiceSupport,
+  addresses: readonly ServerAddress[],
+): { [name: string]: string } {
+  return { ...support.placeholders(addresses), 'broker-port': String(addresses[0]?.port) }
+}
+
+/** Other text in braces stays, since it may be JSON or a program. */
+export function filledIn(command: string, values: { readonly [name: string]: string }): string {
+  const filled = command.replace(PLACEHOLDER, (whole, name: string) =>
+    Object.hasOwn(values, name) ? String(values[name]) : whole,
+  )
+  return restoreSecrets(filled, process.env)
+}
+
+/** Returns the servers that the command names with `{relay:HOST:PORT}` or `{relay-port:HOST:PORT}`. Throws UsageError BAD_OPTION. */
+export function relayedBy(command: string): readonly ServerAddress[] {
+  const named = placeholdersIn(command).flatMap((name) => /^relay(?:-port)?(?::|$)(.*)/.exec(name)?.[1] ?? [])
+  return [...new Set(named)].map((address) => {
+    const [, host, port] = /^([\w.-]+):([1-9]\d*)$/.exec(address) ?? []
+    if (host !== undefined && Number(port) < 2 ** 16) return { host, port: Number(port) }
+    throw new UsageError('BAD_OPTION', `--app asks for a relay to '${address}', which is not a host with a port`, {
+      hint: 'Write it as in {relay:localhost:5432}.',
+    })
+  })
+}
+
+/** Returns what the command prints. It is killed when `signal` aborts. Rejects with EnvironmentError COMMAND_FAILED. */
+export async function outputOf(option: string, command: string, signal: AbortSignal, input?: Buffer): Promise<Buffer> {
+  signal.throwIfAborted()
+  const child = spawn('sh', ['-c', restoreSecrets(command, process.env)], { detached: true })
+  child.stdin.on('error', () => {}).end(input) // A command need not read its input.
+  const ending = Promise.all([once(child, 'close', { signal }), buffer(child.stdout), text(child.stderr)])
+  const ended = await within(
+    DEADLINE_MS,
+    ending.catch(() => undefined),
+    undefined,
+  )
+  if (ended === undefined && child.pid !== undefined) await killTree(child.pid)
+  if (ended !== undefined && child.exitCode === 0) return ended[1]
+  const how = ended
+    ? `ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`
+    : `did not end within ${DEADLINE_MS / 1000} s`
+  const said = hideSecrets(ended?.[2] ?? '')
+    .replace(/\s+/g, ' ')
+    .trim()
+    .slice(-300)
+  throw new EnvironmentError('COMMAND_FAILED', `${option} ${how}${said && `: ${said}`}`, {
+    hint: `Try the command in a shell: ${command}`,
+    facts: { option, command },
+  })
+}

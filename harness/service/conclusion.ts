@@ -1,0 +1,113 @@
+/** Adds to a run's record what only the running test knows: the steps with their damage, a stuck service, and what was not tested. */
+import { damagedInputs } from '../../checkers/eventually/damage.ts'
+import type { Doubt } from '../core/doubts/doubt.ts'
+import { formatDurationMs } from '../core/duration.ts'
+import { effectRulesOf } from '../core/eventually.ts'
+import type { History } from '../core/history/history.ts'
+import { listed } from '../core/listed.ts'
+import type { ServiceRecord, TriedStep } from '../core/results/service.ts'
+import { APP } from '../core/service.ts'
+import { type Anomaly, concluded } from '../core/verdict.ts'
+import type { Observation } from '../observers/run-observer.ts'
+import type { Calm } from './calm-phase.ts'
+import { GRACE_MS } from './instance.ts'
+import type { Load } from './load.ts'
+import { mistakeOf } from './mistakes.ts'
+import { countOf, type Service } from './service.ts'
+import type { Steps } from './steps.ts'
+
+export type Tested = { readonly service: Service; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
+
+export function conclusionOf(tested: Tested, history: History): ReturnType<Observation['conclude']> {
+  const { service, calm, steps } = tested
+  const { instances, broker, quietMs, patienceMs } = service
+  const app: ServiceRecord = {
+    calm: { inputs: calm.inputs, handled: calm.handled },
+    steps: stepsWithDamage(tested, history),
+    habits: broker.habits(),
+    exits: instances.reduce((sum, { exits }) => sum + exits, 0),
+    shortened: [...new Set(instances.flatMap(({ shortened }) => [...shortened]))],
+    quietMs,
+    patienceMs,
+  }
+  const anomalies = app.steps.flatMap(({ stuckNs }) => (stuckNs === undefined ? [] : stuck(stuckNs, patienceMs)))
+  const doubts = calm.doubt === undefined ? steps.doubts : [withPlaces(calm.doubt, tested)]
+  return {
+    fields: { app },
+    warnings: calm.doubt === undefined ? warningsOf(tested) : [],
+    notChecked: calm.doubt === undefined ? notCheckedIn(tested) : [],
+    results: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
+  }
+}
+
+function stepsWithDamage({ service, steps, load }: Tested, history: History): readonly TriedStep[] {
+  const { ledger, broker, feed, scenario, forbidsDuplicates } = service
+  ledger.charge(steps.lastIndex, Infinity)
+  const damaged = damagedInputs(history, { effects: effectRulesOf(scenario.settings, true) })
+  const lost = damaged.flatMap(({ kind, number }) => (kind === 'lost' ? number : []))
+  const twice = [...ledger.inputs.values()].filter(({ id, results }) => id > load.afterId && results > 1)
+  const blamed = steps.tried.map((step, i) => ({
+    ...step,
+    lost: lost.filter((id) => ledger.inputs.get(id)?.missingSince === i),
+    twice: twice.flatMap(({ id, twiceSince }) => (twiceSince === i ? id : [])),
+  }))
+  const evidence = { steps: blamed, habits: broker.habits(), forbidsDuplicates, firstOfSpare: feed.firstOfSpare }
+  return blamed.map((step) => {
+    const mistake = mistakeOf(step, evidence)
+    return { ...step, ...(mistake && { mistake }) }
+  })
+}
+
+function stuck(stuckNs: number, patienceMs: number): Anomaly {
+  return {
+    name: 'stuck-service',
+    sentence: `new inputs waited ${formatDurationMs(patienceMs)} in vain for their results, although the brokers worked and the instances ran`,
+    cause: `The service is at fault: ordeal restarted it at ${(stuckNs / 1e9).toFixed(1)} s, and the fresh instances worked.`,
+    ops: [],
+  }
+}
+
+/** Returns the places that have inputs after `afterId` whose results are missing, each with the number of those. */
+function placesOfMissing({ service: { ledger }, load }: Tested, afterId: number) {
+  const isMissing = (id: number) => id > afterId && ledger.inputs.get(id)?.results === 0
+  const places = load.leftovers?.places ?? []
+  return places
+    .map((each) => ({ ...each, count: each.inputs.filter(isMissing).length }))
+    .filter(({ count }) => count > 0)
+}
+
+function withPlaces(doubt: Doubt, tested: Tested): Doubt {
+  const places = placesOfMissing(tested, 0).flatMap(({ place, kind }) => (kind === 'due' ? [] : place))
+  return places.length === 0
+    ? doubt
+    : { ...doubt, sentence: `${doubt.sentence}; such inputs went to ${listed(places)}` }
+}
+
+function warningsOf(tested: Tested): readonly string[] {
+  const { instances } = tested.service
+  const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
+  return [
+    ...dead.map(
+      ({ place, count }) =>
+        `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,
+    ),
+    instances.some(({ ignoredSigterm }) => ignoredSigterm) &&
+      `The service still ran ${GRACE_MS / 1000} s after SIGTERM, so ordeal killed it.`,
+    instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand) &&
+      'The service outlived its command, and may still run. Start it directly, and not through a daemon as `docker run` does.',
+  ].filter((warning) => warning !== false)
+}
+
+function notCheckedIn({ service, calm }: Tested): readonly string[] {
+  const { feed, broker, scenario } = service
+  const isRelayed = countOf(service, scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
+  return [
+    !isRelayed &&
+      "The results did not pass through ordeal, so no step could hold them, and an early commit may have gone unnoticed. Give the database's address as {relay:HOST:PORT} in --app.",
+    calm.resultsEach > 1 &&
+      `Even without faults, each input had at least ${calm.resultsEach} results. Ordeal did not check that none of them is missing.`,
+    feed.partitions.length === 1 &&
+      broker.partitions > 2 &&
+      'All inputs had the same key, so only one partition was tested.',
+  ].filter((sentence) => sentence !== false)
+}

@@ -1,0 +1,102 @@
+/** All requests of one instance pass through its gate, which can hold back the outputs while the commits pass, or the reverse. */
+import { Transform } from 'node:stream'
+import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
+import type { HeldRequests } from '../core/results/service.ts'
+
+/** Whatever the service sends to its database counts as an output. */
+export const DATABASE: RequestReader = { lengthOf: ({ length }) => length, read: () => ({ kind: 'outputs' }) }
+
+type Waiting = ServiceRequest & { readonly frame: Buffer }
+
+/** `mayBeOvertaken` says that a commit may pass all that waits. */
+type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean }
+
+export class Gate {
+  /** These counts only grow. `toDatabases` counts connections, and `commitsPassed` counts only while outputs are held. */
+  readonly counts = { outputs: 0, commits: 0, consume: 0, other: 0, toDatabases: 0, commitsPassed: 0, overtaking: 0 }
+  /** The kind of request that each fault in force holds, and how many it has held. */
+  readonly #holds = new Map<number, { readonly kind: HeldRequests; held: number }>()
+  readonly #connections = new Set<Connection>()
+
+  hold(fault: number, kind: HeldRequests): void {
+    if (!this.#holds.has(fault)) this.#holds.set(fault, { kind, held: 0 })
+  }
+
+  heldBy(fault: number): number {
+    return this.#holds.get(fault)?.held ?? 0
+  }
+
+  release(fault: number): void {
+    this.#holds.delete(fault)
+    for (const connection of this.#connections)
+      for (const request of connection.waiting.splice(0)) this.#offer(connection, request)
+  }
+
+  /** Returns the stream for one connection. What it holds when the connection ends is dropped, as if it had never been sent. */
+  pass(reader: RequestReader): Transform {
+    const framesOf = splitter(reader)
+    if (reader === DATABASE) this.counts.toDatabases += 1
+    const take = async (chunk: Buffer): Promise<void> => {
+      for (const frame of framesOf(chunk)) {
+        const request = reader.read(frame)
+        if (!request.continues) this.counts[request.kind] += 1
+        if (request.after !== undefined) await request.after
+        this.#offer(connection, { ...request, frame })
+      }
+    }
+    const forget = () => this.#connections.delete(connection)
+    const stream = new Transform({
+      transform: (chunk, _, done) => void take(chunk).then(() => done(), done),
+      flush(done) {
+        forget()
+        done()
+      },
+    })
+    const connection: Connection = { stream, waiting: [], mayBeOvertaken: true }
+    this.#connections.add(connection)
+    return stream.once('close', forget)
+  }
+
+  #offer(connection: Connection, request: Waiting): void {
+    const { kind, continues, mayOvertakeOutputs = false, frame } = request
+    const { waiting, stream } = connection
+    // The rest of a request that has begun to pass must follow it.
+    const holds = continues ? [] : this.#holdsOn(kind)
+    for (const hold of holds) hold.held += 1
+    const isFirst = waiting.length === 0
+    if (holds.length > 0 || !(isFirst || (mayOvertakeOutputs && connection.mayBeOvertaken))) {
+      connection.mayBeOvertaken = (isFirst || connection.mayBeOvertaken) && kind === 'outputs'
+      waiting.push(request)
+      return
+    }
+    if (kind === 'commits' && this.#holdsOn('outputs').length > 0) {
+      this.counts.commitsPassed += 1
+      if (!isFirst) this.counts.overtaking += 1
+    }
+    stream.push(frame)
+  }
+
+  #holdsOn(kind: ServiceRequest['kind']): readonly { held: number }[] {
+    return [...this.#holds.values()].filter((hold) => hold.kind === kind)
+  }
+}
+
+/** Returns a function that yields the frames which a chunk completes. It joins the chunks of a large frame only once. */
+function splitter(reader: RequestReader): (chunk: Buffer) => Iterable<Buffer> {
+  let chunks: Buffer[] = []
+  let missing = 0
+  return function* (chunk) {
+    chunks.push(chunk)
+    missing -= chunk.length
+    if (missing > 0) return
+    let rest: Buffer = Buffer.concat(chunks)
+    while (rest.length > 0) {
+      const length = reader.lengthOf(rest) ?? rest.length + 1
+      missing = length - rest.length
+      if (missing > 0) break
+      yield rest.subarray(0, length)
+      rest = rest.subarray(length)
+    }
+    chunks = [rest]
+  }
+}

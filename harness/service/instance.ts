@@ -1,0 +1,166 @@
+/** One instance of the user's service: a local process that reaches the brokers and its database only through its own entrances. */
+import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
+import type { ContainerSystem } from '../contracts/container-system.ts'
+import type { FollowedInstance, ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
+import type { WatchCluster } from '../contracts/watch.ts'
+import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
+import { Entrances } from '../runtime/entrances/entrances.ts'
+import type { UndoList } from '../runtime/host/cleanup.ts'
+import { sealLog } from '../runtime/host/log-secrets.ts'
+import { LocalServer, type OnProcess } from '../runtime/local/local-server.ts'
+import { killMarked } from '../runtime/local/process-tree.ts'
+import { reservePorts } from '../runtime/local/reserve-ports.ts'
+import { bypassProxy } from '../runtime/proxy-bypass.ts'
+import { brokerPlaceholders, filledIn, relayedBy } from './commands.ts'
+import { DATABASE, Gate } from './gate.ts'
+import { until } from './until.ts'
+
+/** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
+const RESTART_MS = 1_000
+/** Kubernetes too kills a process this long after its SIGTERM. */
+export const GRACE_MS = 30_000
+const CLOSE_MS = 5_000
+
+export type InstanceParts = {
+  readonly command: string
+  readonly support: ServiceSupport
+  readonly advertising: ContainerSystem['advertising']
+  readonly watch: WatchCluster | undefined
+  readonly broker: ServiceBroker
+  /** A temporary folder, and the run's folder of logs. */
+  readonly folder: string
+  readonly logs: string
+  readonly onProcess: OnProcess
+  readonly made: UndoList
+  readonly signal: AbortSignal
+}
+
+type Own = {
+  readonly server: LocalServer
+  readonly gate: Gate
+  readonly followed: FollowedInstance
+  readonly entrances: readonly Entrances[]
+  /** An assignment in the environment of all its processes, by which those that left its session are found. */
+  readonly mark: string
+}
+
+/** Opens the entrances of the instance with this index, and starts nothing yet. */
+export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
+  const { command, support, advertising, watch, broker, made } = parts
+  const [gate, followed, databases] = [new Gate(), broker.follow(), relayedBy(command)]
+  const toBrokers = await Entrances.open(broker.addresses, {
+    advertising,
+    watch,
+    requests: () => gate.pass(followed.reader()),
+  })
+  made.add(async () => toBrokers.close())
+  const toDatabases = await Entrances.open(databases, { requests: () => gate.pass(DATABASE) })
+  made.add(async () => toDatabases.close())
+  const { port, release } = await reservePorts()
+  made.add(release)
+  const { addresses } = toBrokers
+  const values = brokerPlaceholders(support, [...addresses.slice(index), ...addresses.slice(0, index)])
+  for (const [i, far] of databases.entries()) {
+    const near = toDatabases.addresses[i] as ServerAddress
+    values[`relay:${far.host}:${far.port}`] = `${near.host}:${near.port}`
+    values[`relay-port:${far.host}:${far.port}`] = String(near.port)
+  }
+  const script = filledIn(command, { ...values, instance: String(index + 1), port: String(port) })
+  const token = randomUUID()
+  const environment = { ...process.env, ORDEAL_INSTANCE: token }
+  bypassProxy([LOOPBACK], environment)
+  const server = new LocalServer(
+    { name, address: LOOPBACK, port, folder: join(parts.folder, name) },
+    { command: ['sh', '-c', script], environment, workingFolder: process.cwd() },
+    join(parts.logs, name, 'server.log'),
+    parts.onProcess,
+  )
+  const mark = `ORDEAL_INSTANCE=${token}`
+  made.add(() => sealLog(server.log))
+  made.add(() => server.remove().finally(() => killMarked(mark)))
+  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], mark }, parts.signal)
+}
+
+export class Instance {
+  readonly name: string
+  readonly server: LocalServer
+  readonly gate: Gate
+  /** How often it has exited by itself. */
+  exits = 0
+  startedMs = 0
+  ignoredSigterm = false
+  hasOutlivedCommand = false
+  readonly shortened: Set<string> = new Set()
+  readonly #own: Own
+  readonly #signal: AbortSignal
+  #shouldRun = false
+  #consumedBefore = 0
+  #buried: Promise<void> = Promise.resolve()
+
+  constructor(own: Own, signal: AbortSignal) {
+    this.#own = own
+    this.#signal = signal
+    this.name = own.server.name
+    this.server = own.server
+    this.gate = own.gate
+    own.server.listeners.push((change) => {
+      this.#consumedBefore = own.gate.counts.consume
+      if (change === 'start') this.startedMs = performance.now()
+      // This fails only when the test is over, or when no process can be started, which then shows as a lack of results.
+      else this.#afterExit().catch(() => {})
+    })
+  }
+
+  /** True if the present process has asked for inputs. Until then, it is starting or standing by. */
+  get consumes(): boolean {
+    return this.gate.counts.consume > this.#consumedBefore
+  }
+
+  get connections(): number {
+    return this.#own.entrances.reduce((sum, { connections }) => sum + connections, 0)
+  }
+
+  /** A wrapper such as `docker run` can die while the program lives, which its connections then show. */
+  state(): ReturnType<LocalServer['state']> | 'still connected' {
+    const state = this.server.state()
+    return state === 'dead' && this.connections > 0 ? 'still connected' : state
+  }
+
+  async start(): Promise<void> {
+    this.#shouldRun = true
+    await this.#buried
+    if (this.#shouldRun) await this.server.start()
+  }
+
+  async kill(): Promise<void> {
+    this.#shouldRun = false
+    await this.server.kill()
+    await this.#buried
+  }
+
+  async shutDown(): Promise<void> {
+    this.#shouldRun = false
+    if (!(await this.server.shutDown(GRACE_MS))) this.ignoredSigterm = true
+    await this.#buried
+  }
+
+  /** Resets all its connections, and returns their number. */
+  disconnect(): number {
+    return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
+  }
+
+  async #afterExit(): Promise<void> {
+    const isOwnExit = this.#shouldRun
+    if (isOwnExit) this.exits += 1
+    this.#buried = this.#bury()
+    await Promise.all([this.#buried, isOwnExit && until(this.#signal, RESTART_MS)])
+    if (isOwnExit && this.#shouldRun) await this.start()
+  }
+
+  async #bury(): Promise<void> {
+    killMarked(this.#own.mark)
+    if (!(await until(this.#signal, CLOSE_MS, () => this.connections === 0))) this.hasOutlivedCommand = true
+    else for (const timeout of await this.#own.followed.expire()) this.shortened.add(timeout)
+  }
+}

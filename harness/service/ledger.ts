@@ -1,0 +1,99 @@
+/** Knows, while the test runs, which inputs have had their results. The steps wait on it, but the verdict comes from the history. */
+
+export type Input = {
+  readonly id: number
+  readonly partition: number
+  readonly sentMs: number
+  isAccepted: boolean
+  results: number
+  /** The index of the step since which the result is missing, and of the step in which a second one came. */
+  missingSince?: number | undefined
+  twiceSince?: number | undefined
+}
+
+/** The pace of the service is measured over this time. */
+const RECENT_MS = 10_000
+
+/** Ids rise with time, so they also mark moments. */
+export class Ledger {
+  readonly inputs: Map<number, Input> = new Map()
+  /** The accepted inputs without a result. */
+  readonly missing: Set<Input> = new Set()
+  /** The id in each result, as last read. */
+  shown: readonly number[] = []
+  newestId = 0
+  changedMs = 0
+  slowestMs = 0
+  /** For each partition in use, its newest input with a result, and the time at which it last had a new result. */
+  readonly #partitions = new Map<number, { handledId: number; movedMs: number }>()
+  #recentMs: number[] = []
+
+  noteSent(id: number, partition: number): Input {
+    const input = { id, partition, sentMs: performance.now(), isAccepted: false, results: 0 }
+    this.inputs.set(id, input)
+    this.newestId = Math.max(this.newestId, id)
+    if (!this.#partitions.has(partition)) this.#partitions.set(partition, { handledId: 0, movedMs: 0 })
+    return input
+  }
+
+  noteAccepted(input: Input): void {
+    input.isAccepted = true
+    if (input.results === 0) this.missing.add(input)
+  }
+
+  /** Takes the whole list each time, because a restart of the brokers can also remove results. */
+  noteResults(shown: readonly number[]): void {
+    const nowMs = performance.now()
+    const byInput = Map.groupBy(shown, (id) => id)
+    this.shown = shown
+    for (const input of this.inputs.values()) {
+      const results = byInput.get(input.id)?.length ?? 0
+      if (results > input.results) this.#noteResult(input, nowMs)
+      input.results = results
+      if (results === 0 && input.isAccepted) this.missing.add(input)
+    }
+  }
+
+  /** Every partition has had a result for an input with at least this id. */
+  get handledId(): number {
+    const ids = [...this.#partitions.values()].map(({ handledId }) => handledId)
+    return ids.length === 0 ? 0 : Math.min(...ids)
+  }
+
+  /** Returns the last progress of the partitions that have not come past this id, so that a healthy one cannot hide a stuck one. */
+  movedMs(id: number): number {
+    return Math.max(0, ...this.#partitions.values().map((each) => (each.handledId <= id ? each.movedMs : 0)))
+  }
+
+  /** The number of inputs that the service has yet to reach. Those that it has passed may be lost, and must not hold up the test. */
+  get ahead(): number {
+    return [...this.missing].filter(({ id, partition }) => id > (this.#partitions.get(partition)?.handledId ?? 0))
+      .length
+  }
+
+  get recentlyHandled(): number {
+    this.#recentMs = this.#recentMs.filter((timeMs) => timeMs > performance.now() - RECENT_MS)
+    return this.#recentMs.length
+  }
+
+  missingBetween(afterId: number, lastId = Infinity): readonly Input[] {
+    return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
+  }
+
+  /** Charges to this step the duplicates, and the missing results up to `lastId`, that no earlier step was charged with. */
+  charge(step: number, lastId: number): void {
+    for (const input of this.missingBetween(0, lastId)) input.missingSince ??= step
+    for (const input of this.inputs.values()) if (input.results > 1) input.twiceSince ??= step
+  }
+
+  #noteResult(input: Input, nowMs: number): void {
+    this.changedMs = nowMs
+    if (input.results > 0) return
+    const { handledId = 0 } = this.#partitions.get(input.partition) ?? {}
+    this.#partitions.set(input.partition, { handledId: Math.max(handledId, input.id), movedMs: nowMs })
+    this.#recentMs.push(nowMs)
+    this.slowestMs = Math.max(this.slowestMs, nowMs - input.sentMs)
+    this.missing.delete(input)
+    input.missingSince = undefined
+  }
+}

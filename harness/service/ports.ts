@@ -1,0 +1,71 @@
+/** Injects the faults that hit a service's instances, and passes all others on to the brokers' cluster. */
+import { type AsyncPorts, type Measurement, noSuchPort, type StepOf } from '../contracts/ports.ts'
+import type { Instance } from './instance.ts'
+import { countOf, type Service } from './service.ts'
+import { until } from './until.ts'
+import { SLOWEST_COMMIT_MS } from './waits.ts'
+
+export function portsWithInstances(ofBrokers: AsyncPorts, service: Service): AsyncPorts {
+  const measured = new Map<number, Measurement>()
+  const instancesIn = (part: object) =>
+    service.instances.filter(({ name }) => 'nodes' in part && (part.nodes as string[]).includes(name))
+  return {
+    ...ofBrokers,
+    names: [...ofBrokers.names, 'requests'],
+    async perform(step) {
+      const hit = instancesIn(step)
+      if (hit.length === 0) {
+        await service.broker.awaitStored?.()
+        return ofBrokers.perform(step)
+      }
+      if (step.port === 'requests') measured.set(step.fault, await actOnRequests(service, step, hit))
+      else if (step.port === 'shutdown') {
+        await Promise.all(hit.map((each) => each.shutDown()))
+        if (hit.length === service.instances.length) await service.feed.openSpare()
+      } else if (step.port === 'process' && step.do !== 'power') {
+        const { do: what } = step
+        await Promise.all(
+          hit.map((each) => (what === 'pause' || what === 'resume' ? each.server[what]() : each[what]())),
+        )
+      } else throw noSuchPort(step.port)
+    },
+    async measure(check) {
+      if (check.port === 'requests') return measured.get(check.fault) ?? { holds: false, detail: null }
+      const states = instancesIn(check).map((each) => [each.name, each.state()] as const)
+      if (states.length === 0) return ofBrokers.measure(check)
+      const wanted = check.port === 'process' ? check.state : 'dead'
+      return { holds: states.every(([, state]) => state === wanted), detail: Object.fromEntries(states) }
+    },
+  }
+}
+
+async function actOnRequests(
+  service: Service,
+  step: StepOf<'requests'>,
+  hit: readonly Instance[],
+): Promise<Measurement> {
+  const total = (count: (instance: Instance) => number) => hit.reduce((sum, each) => sum + count(each), 0)
+  switch (step.do) {
+    case 'backlog':
+      return { holds: await service.feed.sendBacklog(), detail: null }
+    case 'disconnect': {
+      const connections = total((each) => each.disconnect())
+      return { holds: connections > 0, detail: { connections } }
+    }
+    case 'pass':
+      for (const { gate } of hit) gate.release(step.fault)
+      return { holds: false, detail: null }
+    case 'hold': {
+      const { fault, kind } = step
+      const held = () => total(({ gate }) => gate.heldBy(fault))
+      const sendsNone = () => countOf(service, kind) === 0
+      for (const { gate } of hit) gate.hold(fault, kind)
+      // The results so far show whether outputs pass through the entrances, but the first commit may be yet to come.
+      const isKnown = kind === 'outputs' || service.broker.habits().includes('auto-ack')
+      const limitMs = service.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, service.quietMs)
+      await until(service.signal, isKnown && sendsNone() ? 0 : limitMs, () => held() > 0)
+      if (sendsNone()) return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
+      return { holds: held() > 0, detail: { held: held() } }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+/** The parts of a service under test, and their start. */
+import { rm } from 'node:fs/promises'
+import type { ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
+import { effectRulesOf } from '../core/eventually.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { instancesOf } from '../core/service.ts'
+import { makeTemporaryFolder } from '../runtime/host/temporary-folders.ts'
+import { startKeeper } from '../runtime/local/local-cluster.ts'
+import { Feed } from './feed.ts'
+import { type Instance, type InstanceParts, prepareInstance } from './instance.ts'
+import { Ledger } from './ledger.ts'
+import { Results } from './results.ts'
+import { readTemplate } from './template.ts'
+
+export type Service = {
+  readonly scenario: Scenario
+  readonly support: ServiceSupport
+  readonly broker: ServiceBroker
+  readonly instances: readonly Instance[]
+  readonly ledger: Ledger
+  readonly feed: Feed
+  readonly results: Results
+  /** It aborts when the test ends, and with it every wait. */
+  readonly signal: AbortSignal
+  readonly patienceMs: number
+  readonly forbidsDuplicates: boolean
+  /** The phase without faults adapts this to the service. */
+  quietMs: number
+  /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
+  start: { readonly consumers: number; readonly timeMs: number }
+}
+
+type ServicePlace = Omit<InstanceParts, 'command' | 'broker' | 'folder' | 'onProcess'> & {
+  readonly hosts: readonly string[]
+}
+
+/** Connects to the brokers and prepares the instances. Whatever must be removed later is added to `made`. */
+export async function prepareService(scenario: Scenario, place: ServicePlace): Promise<Service> {
+  const { app: command = '', from = '', to, results, message, encode, decode, settings } = scenario
+  const { support, hosts, made, signal } = place
+  const broker = await support.connect(hosts, from, to)
+  made.add(() => broker.close())
+  const folder = await makeTemporaryFolder('nodes')
+  made.add(() => rm(folder, { recursive: true, force: true }))
+  const parts = { ...place, command, broker, folder, onProcess: await startKeeper(folder, made) }
+  const instances: Instance[] = []
+  for (const [i, name] of instancesOf(scenario).entries()) instances.push(await prepareInstance(name, i, parts))
+  const ledger = new Ledger()
+  const { each, quietMs } = effectRulesOf(settings, true)
+  return {
+    scenario,
+    support,
+    broker,
+    instances,
+    ledger,
+    feed: new Feed({ broker, ledger, template: readTemplate(message), encode, signal }),
+    results: new Results({ broker, ledger, results, decode, signal }),
+    signal,
+    patienceMs: scenario.recoveryMs ?? support.patienceMs,
+    forbidsDuplicates: each === 'exactly-once',
+    quietMs,
+    start: { consumers: instances.length, timeMs: 0 },
+  }
+}
+
+export function countOf({ instances }: Service, name: keyof Instance['gate']['counts']): number {
+  return instances.reduce((sum, { gate }) => sum + gate.counts[name], 0)
+}
+
+export function consumersOf({ instances }: Service): number {
+  return instances.filter(({ consumes }) => consumes).length
+}

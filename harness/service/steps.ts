@@ -1,0 +1,140 @@
+/** Carries out `--nemesis service-steps`. The service must work again after each step, so each loss has one step to blame. */
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { StepStage } from '../contracts/service-support.ts'
+import { because, type Doubt } from '../core/doubts/doubt.ts'
+import type { HeldRequests, TriedStep } from '../core/results/service.ts'
+import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
+import { countOf, type Service } from './service.ts'
+import { until } from './until.ts'
+import { awaitRecovery } from './waits.ts'
+
+const SHORT_HOLD_MS = 1_000
+/** A killed leader stays dead until another broker leads, but for no longer than this. */
+const FAILOVER_MS = { every: 500, most: 20_000 }
+
+const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
+  disconnect: 'outputs',
+  'kill-before-output': 'outputs',
+  'kill-before-commit': 'commits',
+}
+
+export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
+
+export class Steps {
+  readonly tried: Step[] = []
+  /** Why the service does not work, once that is so. */
+  failure: Doubt | undefined
+  /** A text for the status line. */
+  doing: string | undefined
+  readonly #service: Service
+  readonly #cluster: AsyncCluster
+  #passedId: number
+
+  constructor(service: Service, cluster: AsyncCluster) {
+    this.#service = service
+    this.#cluster = cluster
+    this.#passedId = service.ledger.newestId
+  }
+
+  async run(names: readonly StepName[], stage: StepStage): Promise<void> {
+    const service = { ...this.#service, signal: AbortSignal.any([this.#service.signal, stage.over]) }
+    const steps = names.map(
+      (name): Step => ({ name, outcome: 'not-tried', why: 'the run ended first', commitsPassed: 0, overtaking: 0 }),
+    )
+    this.tried.push(...steps)
+    try {
+      for (const [i, step] of steps.entries()) {
+        this.doing = `step ${i + 1} of ${steps.length}: ${STEP_TITLES[step.name as StepName]}`
+        // Each further step might have to wait out the same standstill.
+        if (this.failure !== undefined || steps.some(({ stuckNs }) => stuckNs !== undefined))
+          step.why = 'the service had stopped working'
+        else await this.#try(step, service, stage)
+      }
+    } catch (error) {
+      if (!stage.over.aborted) throw error
+    }
+    this.doing = undefined
+  }
+
+  /** Waits for the service after the last fault, also after the faults of the user's own plan. */
+  async finish(nowNs: () => number): Promise<void> {
+    if (this.tried.length === 0)
+      this.tried.push({ name: 'faults', outcome: 'reached', beganNs: 0, ...passedIn(this.#service) })
+    const last = this.tried[this.lastIndex]
+    if (this.failure === undefined && last !== undefined) await this.#recover(last, this.#service, nowNs)
+  }
+
+  get lastIndex(): number {
+    return this.tried.findLastIndex(({ beganNs }) => beganNs !== undefined)
+  }
+
+  get doubts(): readonly Doubt[] {
+    const missed = this.tried.filter(({ why }) => why !== undefined)
+    const [first] = missed
+    if (first === undefined || this.failure !== undefined) return [this.failure ?? []].flat()
+    const which = missed.length === 1 ? `the step ${first.name} was` : `${missed.length} steps were`
+    return [
+      because(
+        'plan-not-followed',
+        `${which} not reached, because ${first.why}`,
+        'See the table of steps for what was tested',
+      ),
+    ]
+  }
+
+  async #try(step: Step, service: Service, stage: StepStage): Promise<void> {
+    const before = passedIn(service)
+    Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
+    const why = await this.#strike(step.name, service, stage)
+    const after = passedIn(service)
+    step.commitsPassed = after.commitsPassed - before.commitsPassed
+    step.overtaking = after.overtaking - before.overtaking
+    service.signal.throwIfAborted()
+    const held = HELD[step.name]
+    if (why !== undefined) step.why = why
+    else {
+      step.outcome = held !== undefined && countOf(service, held) === 0 ? 'nothing-to-hold' : 'reached'
+      delete step.why
+    }
+    await stage.act({ do: 'heal', what: 'all' })
+    this.doing = `waiting for the service to work after step ${this.lastIndex + 1}`
+    await this.#recover(step, service, stage.nowNs)
+  }
+
+  /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
+  async #strike(name: Step['name'], service: Service, stage: StepStage): Promise<string | undefined> {
+    const { scenario, support, signal } = service
+    const inject = (family: string, nodes: string = APP) => stage.act({ do: 'fault', family, nodes, parameters: {} })
+    const held = HELD[name]
+    if (held !== undefined) {
+      if (!(await inject(`hold-${held}`))) return `no ${held} came that could be held`
+      await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? support.holdMs : SHORT_HOLD_MS))
+    }
+    if (name === 'disconnect') return (await inject('disconnect')) ? undefined : 'the service had no connection'
+    if (name === 'kill-brokers') {
+      const leader = await this.#cluster.leader?.()
+      if (!(await inject('kill', support.victims))) return 'no measurement confirmed the kill'
+      const endMs = performance.now() + (support.victims === 'leader' && scenario.nodes >= 3 ? FAILOVER_MS.most : 0)
+      do await until(signal, FAILOVER_MS.every)
+      while (performance.now() < endMs && ((await this.#cluster.leader?.()) ?? leader) === leader)
+      return undefined
+    }
+    if (name === 'shutdown' && !(await inject('backlog'))) return 'the broker did not take the backlog'
+    const hasEnded = await inject(name === 'shutdown' ? 'graceful-stop' : 'kill')
+    return hasEnded ? undefined : "the service's connections outlived its command, so the program itself was not hit"
+  }
+
+  async #recover(step: Step, service: Service, nowNs: () => number): Promise<void> {
+    const { passedId = Infinity, wasStuck, doubt } = await awaitRecovery(service, this.#passedId)
+    service.ledger.charge(this.lastIndex, passedId)
+    this.#passedId = passedId
+    this.failure = doubt
+    if (doubt === undefined) step.recoveredNs ??= nowNs()
+    if (wasStuck)
+      step.stuckNs = nowNs() - Math.round((performance.now() - (service.instances[0]?.startedMs ?? 0)) * 1e6)
+  }
+}
+
+function passedIn(service: Service): Pick<Step, 'commitsPassed' | 'overtaking'> {
+  return { commitsPassed: countOf(service, 'commitsPassed'), overtaking: countOf(service, 'overtaking') }
+}

@@ -1,0 +1,58 @@
+/** Makes the service's inputs from the user's template, and finds their ids in its results. */
+import { existsSync, statSync } from 'node:fs'
+import type { Message } from '../contracts/service-support.ts'
+import { UsageError } from '../core/errors.ts'
+import { readUsersText } from '../plugins/data-file.ts'
+
+const ID = '{id}'
+const USUAL = `{"id": ${ID}}`
+const FRONT_MATTER = /^\s*---[ \t]*\n([\s\S]*?)(?<=\n)---[ \t]*(?:\n|$)/
+
+/** An id has nine digits, so it fits a 32-bit integer, and can be found in a text of any format. */
+export const IDS = { min: 100_000_000, max: 900_000_000 }
+/** Zeros may pad an id, as in a UUID. The nine decimals of a timestamp are no id. */
+const ID_IN_TEXT = /(?<!\d|:\d\d\.)0*([1-9]\d{8})(?!\d)/g
+
+export type Template = { readonly body: string; readonly key: string; readonly headers: Message['headers'] }
+
+/** Reads `--message`, which is a file or the template itself. Throws UsageError BAD_OPTION. */
+export function readTemplate(given: string = USUAL): Template {
+  const refuse = (why: string) =>
+    new UsageError('BAD_OPTION', `--message ${given}: ${why}`, {
+      hint: `Give a file or a text that has one of your inputs, with ${ID} in place of its id, such as ${USUAL}.`,
+    })
+  if (!given.includes(ID) && (!existsSync(given) || statSync(given).isDirectory()))
+    throw refuse('there is no such file')
+  const text = given.includes(ID) ? given : readUsersText(given, refuse)
+  if (!text.includes(ID)) throw refuse(`the file has no ${ID}, so no result could be matched with its input`)
+  const [front = '', lines = ''] = FRONT_MATTER.exec(text) ?? []
+  const fields = (lines.match(/\S.*/g) ?? [])
+    .filter((line) => !line.startsWith('#'))
+    .map((line): [string, string] => {
+      const [, name, value = ''] = /^([^\s:]+)\s*:(.*)$/.exec(line) ?? []
+      if (name === undefined) throw refuse(`the line '${line}' between the two --- does not have the form NAME: VALUE`)
+      return [name, value.trim().replace(/^(["'])(.*)\1$/, '$2')]
+    })
+  const { key = ID, ...headers } = Object.fromEntries(fields)
+  return { body: text.slice(front.length).trim(), key, headers }
+}
+
+export function hasOneKey({ key }: Template): boolean {
+  return !key.includes(ID)
+}
+
+export function messageFor({ body, key, headers }: Template, id: number): Message & { readonly key: Buffer } {
+  const filled = (text: string) => text.replaceAll(ID, String(id))
+  return {
+    body: Buffer.from(filled(body)),
+    key: Buffer.from(filled(key)),
+    headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, filled(value)])),
+  }
+}
+
+/** Returns the inputs that the body names or, if it names none, those in the key and the headers. */
+export function idsIn({ body, key, headers }: Message, isInput: (id: number) => boolean): readonly number[] {
+  const search = (text: string) => [...new Set(text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id)))].filter(isInput)
+  const inBody = search(body.toString('latin1'))
+  return inBody.length > 0 ? inBody : search([key?.toString('latin1'), ...Object.values(headers)].join(' '))
+}

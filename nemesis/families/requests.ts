@@ -1,0 +1,44 @@
+/** The faults between the user's service and its brokers. They hit only the instances of `--app`. */
+import type { HeldRequests } from '../../harness/core/results/service.ts'
+import type { PlanFamily } from './built-in-family.ts'
+
+function onRequests(type: string, summary: string, sentence: string): Omit<PlanFamily, 'apply'> {
+  return {
+    type,
+    summary,
+    sentence,
+    needs: ['requests'],
+    targets: ['one', 'all'],
+    plan: (_random, target) => ({ type, target, parameters: {} }),
+    verify: ({ id }) => [{ port: 'requests', fault: id }],
+    heal: () => [],
+  }
+}
+
+function holding(kind: HeldRequests, summary: string): PlanFamily {
+  return {
+    ...onRequests(`hold-${kind}`, summary, `The ${kind} of {nodes} were held`),
+    apply: ({ id, hit }) => [{ port: 'requests', do: 'hold', kind, fault: id, nodes: hit }],
+    heal: ({ id, hit }) => [{ port: 'requests', do: 'pass', fault: id, nodes: hit }],
+  }
+}
+
+function instant(type: 'disconnect' | 'backlog', summary: string, sentence: string): PlanFamily {
+  return {
+    ...onRequests(type, summary, sentence),
+    isInstant: true,
+    endsAtOnce: true,
+    apply: ({ id, hit }) => [{ port: 'requests', do: type, fault: id, nodes: hit }],
+  }
+}
+
+export const REQUEST_FAMILIES: readonly PlanFamily[] = [
+  holding('outputs', 'holds back the results of your service (--app), while its commits pass'),
+  holding('commits', 'holds back the commits or acknowledgements of your service (--app)'),
+  instant(
+    'disconnect',
+    'resets the connections of your service (--app), and drops what was held',
+    'The connections of {nodes} were reset',
+  ),
+  instant('backlog', 'sends your service (--app) up to 100 inputs at once', '{nodes} got a backlog of inputs'),
+]
