@@ -37,6 +37,8 @@ export type Observation = {
   conclude(run: CheckedRun): Pick<RunCircumstances, 'warnings' | 'notChecked'> & {
     readonly fields: Partial<RunCircumstances>
     readonly results?: readonly CheckResult[]
+    /** These results explain the checkers' doubts, and so come before them. */
+    readonly causes?: readonly CheckResult[]
   }
 }
 

@@ -102,6 +102,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const observed = observations.map((each) => each.conclude(ended))
   const results = [
     ...failureRows(seen.failures ?? []),
+    ...observed.flatMap(({ causes = [] }) => causes),
     ...checked,
     ...(seen.servers?.results ?? []),
     ...(seen.closingResults ?? []),

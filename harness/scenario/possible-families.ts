@@ -10,6 +10,7 @@ import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
+import { canHitInstances } from '../contracts/takes-out.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { abilityOf } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
@@ -128,8 +129,8 @@ export function whyNotInjected(
   system: System,
   { settings, attached, app, refusals }: Cluster,
 ): readonly string[] {
-  if (family.needs.includes('requests'))
-    return app === undefined ? ['it hits your service, and no --app starts one'] : []
+  if (app !== undefined && canHitInstances(family)) return []
+  if (family.needs.includes('requests')) return ['it hits your service, and no --app starts one']
   const refused = attached === undefined ? [] : refusedIfAttached(family, system, wasRunning(attached))
   return refused.length > 0 ? refused : lacking(family, system, settings, refusals)
 }

@@ -36,7 +36,7 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
     fields: { app },
     warnings: calm.doubt === undefined ? warningsOf(tested) : [],
     notChecked: calm.doubt === undefined ? notCheckedIn(tested) : [],
-    results: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
+    causes: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
   }
 }
 

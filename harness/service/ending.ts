@@ -21,7 +21,7 @@ export async function endService(service: Service, afterId: number, works: boole
   const endedMs = performance.now()
   const isRead = works && (await until(signal, READ_MS, () => results.completeMs > endedMs))
   const [unsettled = null] = [
-    !works && 'the service did not work at the end',
+    !works && 'the service was not known to work',
     !isAtRest && 'the service never came to rest',
     instances.some(({ connections }) => connections > 0) &&
       'the service was still connected after its command had ended',

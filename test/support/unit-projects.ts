@@ -24,6 +24,7 @@ const OWN_PROCESS = [
   // They register plugins.
   'test/harness/fixture/cluster.slow.test.ts',
   'test/harness/cli/servers.slow.test.ts',
+  'test/harness/service/runs.slow.test.ts',
   'test/harness/cli/workload-settings.slow.test.ts',
   'test/harness/execute/check-new-client.slow.test.ts',
   'test/harness/execute/try-risks.slow.test.ts',

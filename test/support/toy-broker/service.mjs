@@ -1,0 +1,24 @@
+// A service for the toy broker: `node service.mjs HOST:PORT STYLE`. A frame is a letter and a nine-digit id.
+import { connect } from 'node:net'
+import { createInterface } from 'node:readline'
+
+const [address, style] = process.argv.slice(2)
+
+function serve(isFirst) {
+  const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
+  const send = (letter, id) => socket.write(`${letter}${id}\n`)
+  if (isFirst || style !== 'no-resubscribe') send('S', '000000000')
+  const lines = createInterface({ input: socket }).on('error', () => {})
+  lines.on('line', (line) => {
+    const id = line.slice(1)
+    if (line.startsWith('C')) return style !== 'early-ack' && send('A', id)
+    if (style === 'filter' && id % 5 === 0) return send('A', id)
+    if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
+      return send(style === 'park' ? 'W' : 'D', id)
+    if (style === 'early-ack') send('A', id)
+    send('P', id)
+  })
+  socket.on('close', () => (style === 'exits' ? process.exit(1) : setTimeout(serve, 50, false)))
+}
+
+serve(true)

@@ -1,0 +1,91 @@
+/**
+ * A queue in the test's own process, against which `--app` runs without containers. A service sends S to subscribe, P to publish, A to
+ * acknowledge, and D or W to move an input to the dead letters or to another queue. It gets I for an input, R for a redelivery and C for a confirm.
+ */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { createInterface } from 'node:readline'
+import { defineSystem } from '../../../harness/index.ts'
+
+export const toyService = (style) => `'${process.execPath}' '${import.meta.dirname}/service.mjs' {brokers} ${style}`
+
+const KINDS = { S: 'consume', P: 'outputs', A: 'commits' }
+const messageOf = (id) => ({ body: Buffer.from(id), headers: {} })
+
+async function connect() {
+  const [ready, lists, consumers] = [[], { P: [], D: [], W: [] }, new Map()]
+  let turn = 0
+  const deliver = () => {
+    for (const line of consumers.size === 0 ? [] : ready.splice(0)) {
+      const [socket, open] = [...consumers][turn++ % consumers.size]
+      open.add(line.slice(1))
+      socket.write(`${line}\n`)
+    }
+  }
+  const server = createServer({ noDelay: true }, (socket) => {
+    const open = new Set()
+    const lines = createInterface({ input: socket }).on('error', () => {})
+    lines.on('line', (line) => {
+      const [letter, id] = [line[0], line.slice(1)]
+      lists[letter]?.push(messageOf(id))
+      if (letter === 'S') consumers.set(socket, open)
+      else if (letter === 'P') socket.write(`C${id}\n`)
+      else open.delete(id)
+      deliver()
+    })
+    socket.on('error', () => {})
+    socket.on('close', () => {
+      consumers.delete(socket)
+      ready.unshift(...[...open].map((id) => `R${id}`))
+      deliver()
+    })
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const reader = { lengthOf: () => 11, read: (frame) => ({ kind: KINDS[String(frame)[0]] ?? 'other' }) }
+  return {
+    addresses: [{ host: '127.0.0.1', port: server.address().port }],
+    partitions: 1,
+    partitionOf: () => 0,
+    async send({ body }) {
+      ready.push(`I${/\d{9}/.exec(String(body))[0]}`)
+      deliver()
+      return true
+    },
+    results: async () => ({ messages: [...lists.P], isAtEnd: true }),
+    backlog: async () => ready.length,
+    leftovers: async () => [
+      { place: 'the queue orders', kind: 'due', messages: ready.map(messageOf) },
+      { place: 'the queue orders.dead', kind: 'dead', messages: lists.D },
+      { place: 'the queue orders.parked', kind: 'other', messages: lists.W },
+    ],
+    leaderOf: async () => 0,
+    follow: () => ({ reader: () => reader, expire: async () => [] }),
+    habits: () => [],
+    close: async () => void server.close(),
+  }
+}
+
+const idle = defineSystem({
+  name: 'toy-broker',
+  local: true,
+  start: () => ({ command: ['sleep', '600'] }),
+  ready: async () => {},
+  client: () => ({
+    invoke: async () => ({ type: 'fail', value: null, error: { code: 'UNUSED', message: 'no run calls this client' } }),
+    close: async () => {},
+  }),
+})
+
+export const toyBroker = {
+  ...idle,
+  plainValues: false,
+  services: {
+    settings: {},
+    holdMs: 200,
+    patienceMs: 30_000,
+    victims: 'all',
+    placeholders: ([{ host, port }]) => ({ brokers: `${host}:${port}` }),
+    checkPlace() {},
+    connect,
+  },
+}
