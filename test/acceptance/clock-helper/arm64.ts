@@ -1,5 +1,5 @@
 /**
- * Boots Debian's arm64 kernels under QEMU, without a network or an engine, and skews a C program and a Go program with the
+ * Boots Debian's arm64 kernels under QEMU, without a network or an engine, and skews programs of glibc, musl and Go with the
  * real helper and gate. The emulated processor has branch target identification and pointer authentication. The case
  * needs Go, and Debian's packages gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, cpio and qemu-system-arm.
  */
@@ -24,7 +24,7 @@ function fit(readings, { offsetUs, ratePpm, sinceUs }) {
   return readings.every(([before, wall, , after]) => wall >= shown(before) - 3 && wall <= shown(after) + 3)
 }
 
-async function skewWitness(helper, nextLine) {
+async function skewWitness(helper, nextLine, witness) {
   const readings = async (fromUs) => {
     const found = []
     while (found.length < 6) {
@@ -39,8 +39,11 @@ async function skewWitness(helper, nextLine) {
     await helper.set([skew])
     return fit(await readings(fromUs ?? (await now())), skew)
   }
+  // The helper can lead a shared musl to the vDSO only after the loader has run.
+  const isLate = witness === 'witness-musl'
+  if (isLate) await helper.set([]).then(() => readings(0))
   const seen = {
-    jumpFromFirstReading: await sees({ offsetUs: HOUR_US }, 0),
+    [isLate ? 'jump' : 'jumpFromFirstReading']: await sees({ offsetUs: HOUR_US }, isLate ? undefined : 0),
     jumpBack: await sees({ offsetUs: -24 * HOUR_US }),
     slowDrift: await sees({ ratePpm: -500_000 }),
     fastDrift: await sees({ ratePpm: 1_000_000 }),
@@ -81,7 +84,7 @@ async function inGuest(out, kernel, witness) {
     const firstInstructions = ['clock_gettime', 'gettimeofday'].map((name) =>
       vdso.readUInt32LE(functionsOf(vdso).get(`__kernel_${name}`)).toString(16),
     )
-    return { kernel, witness, firstInstructions, seen: await skewWitness(helper, nextLine) }
+    return { kernel, witness, firstInstructions, seen: await skewWitness(helper, nextLine, witness) }
   } finally {
     qemu.kill()
   }
@@ -95,7 +98,8 @@ export async function onArm64(out) {
   execFileSync('sh', [join(import.meta.dirname, 'guest/build.sh')], { cwd: out, stdio: 'pipe' })
   const guests = []
   for (const kernel of readdirSync(join(out, 'boot')))
-    for (const witness of ['witness', 'witness-go']) guests.push(await inGuest(out, kernel, witness))
+    for (const witness of ['witness', 'witness-go', 'witness-musl', 'witness-musl-static'])
+      guests.push(await inGuest(out, kernel, witness))
   return {
     figures: { isStubCurrent, guests },
     met: isStubCurrent && guests.every(({ seen }) => Object.values(seen).every(Boolean)),

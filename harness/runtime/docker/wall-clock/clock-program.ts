@@ -23,6 +23,7 @@ const REASONS: { readonly [errno: string]: string } = {
   EINPROGRESS: 'still waits to be traced',
   EIO: 'has a vDSO that the kernel lets nobody change',
   ENOEXEC: 'is a 32-bit program',
+  EOPNOTSUPP: 'has a build of musl that ordeal cannot lead to the vDSO of this kernel',
   EEXIST: 'has a vDSO that another tool has changed',
   ETIMEDOUT: 'does not stop for the patch',
 }

@@ -39,6 +39,11 @@ export class MonotonicClockPort {
     const found = await Promise.all(check.nodes.map((name) => this.#measureNode(name, check)))
     const byNode = Object.fromEntries(check.nodes.map((name, i) => [name, found[i]?.detail ?? 0]))
     const detail = { ['jumpedBy' in check ? 'jumpedUs' : 'ratePpm']: byNode }
+    // The readings may be those of a start script alone, if the helper could not patch the server itself.
+    const failures = (await Promise.all(check.nodes.map((name) => this.#node(name).whyNotPatched()))).flatMap(
+      (why) => why ?? [],
+    )
+    if (failures.length > 0) return { holds: false, detail: { ...detail, failures } }
     return { holds: found.length > 0 && found.every(({ holds }) => holds), detail }
   }
 

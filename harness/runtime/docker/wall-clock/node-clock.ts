@@ -80,6 +80,11 @@ export class NodeClock {
     return this.#readings(this.#program?.read())
   }
 
+  /** Resolves with the reason if a process of the server still has the true clocks. A dead server has no such process. */
+  async whyNotPatched(): Promise<string | undefined> {
+    return this.#program?.whyNotPatched().catch(() => undefined)
+  }
+
   /** Ends the helper. Its container is removed with the cluster. */
   stop(): Promise<void> {
     this.#isStopped = true
@@ -116,7 +121,7 @@ export class NodeClock {
       })
       return this.#program
     })
-    return program?.whyNotPatched().catch(() => undefined)
+    return program && this.whyNotPatched()
   }
 
   async #join(server: Running): Promise<void> {

@@ -1,5 +1,5 @@
 /* ordeal-clock: skews the clocks of the server whose process namespace it shares, by keeping a patch in the vDSO of each
- * of its processes. It knows no machine code: all processes of a kernel have the same vDSO, so it shows its own, and
+ * of its processes. It writes no code of its own: all processes of a kernel have the same vDSO, so it shows its own, and
  * wall-clock/patch.ts plans the writes. Each line of input gets one line of JSON. Times are in microseconds.
  *
  *   vdso                    Prints the vDSO in hex.
@@ -31,6 +31,7 @@
 #include <unistd.h>
 
 #include "held-threads.h"
+#include "musl-pointer.h"
 
 enum { SLOTS = 4, HOOKS_MAX = 3, STROBES_MAX = 256, FOLLOW_US = 20000, WRITE_US = 5000, RESTORE_US = 3000000 };
 /* The kernel gives its first process namespace this inode (PROC_PID_INIT_INO). */
@@ -40,16 +41,17 @@ enum { SLOTS = 4, HOOKS_MAX = 3, STROBES_MAX = 256, FOLLOW_US = 20000, WRITE_US 
 /* A clock shows true + off + (true - t0) * rate / 2^32, in ns. */
 struct line { int64_t off, rate, t0; };
 struct slot { struct line wall, monotonic; };
-/* The stub begins with this. A change fills an unused slot and then points `sel` to it, so no thread sees half of it. */
-struct block { char magic[8]; uint64_t sel; char unused[48]; struct slot slots[SLOTS]; };
-struct process { pid_t pid; int memory, hooks; uintptr_t vdso; struct block block; };
+/* The stub begins with this. A change fills an unused slot and then points `sel` to it, so no thread sees half of it.
+ * `musl_pointer` is kept here because a fork inherits it and an exec clears it. */
+struct block { char magic[8]; uint64_t sel, musl_pointer; char unused[40]; struct slot slots[SLOTS]; };
+struct process { pid_t pid; int memory, hooks; uintptr_t vdso, entry, loader; struct block block; };
 
 static const unsigned char *own_vdso;
 static struct write { size_t at, size; unsigned char bytes[1024]; } stub, hooks[HOOKS_MAX];
 static struct strobe { int64_t offset, period, since; } strobes[STROBES_MAX];
 static int hook_count, strobe_count, is_skewing, is_restoring;
 static struct line wall;
-static int64_t monotonic_rate;
+static int64_t monotonic_rate, hidden_at;
 static volatile sig_atomic_t is_ending;
 
 static int64_t rounded(double value) { return value + (value < 0 ? -0.5 : 0.5); }
@@ -105,6 +107,8 @@ static int look(struct process *process) {
   if (vector[0].a_type >> 32) return ENOEXEC; /* The entries of a 32-bit program have half the size. */
   for (int i = 0; i < 64; i++)
     if (vector[i].a_type == AT_SYSINFO_EHDR) process->vdso = vector[i].a_un.a_val;
+    else if (vector[i].a_type == AT_ENTRY) process->entry = vector[i].a_un.a_val;
+    else if (vector[i].a_type == AT_BASE) process->loader = vector[i].a_un.a_val;
   if (!holds(process, 0, own_vdso, sizeof(Elf64_Ehdr))) return ESRCH;
   for (struct write *hook = hooks; hook < hooks + hook_count; hook++)
     if (holds(process, hook->at, hook->bytes, hook->size)) process->hooks++;
@@ -112,12 +116,18 @@ static int look(struct process *process) {
   return pread(process->memory, &process->block, sizeof process->block, process->vdso + stub.at) > 0 ? error : ESRCH;
 }
 
+static int add_stub(const struct process *process) {
+  uint64_t pointer = 0, at = process->vdso + stub.at;
+  int error = hidden_at ? find_musl_pointer(process->pid, process->memory, process->loader ? 0 : process->entry, &pointer) : 0;
+  return error ?: poke(process->pid, at, stub.bytes, stub.size) ?: poke(process->pid, at + offsetof(struct block, musl_pointer), &pointer, sizeof pointer);
+}
+
 /* Adds or removes the jumps, and leaves the process held. The stub is never removed, since a thread may be inside it. */
 static int set_hooks(struct process *process, int is_adding) {
   int error = hold_all(process->pid) ?: look(process);
   for (int i = 0; i < hook_count && !error; i++)
     if (is_inside(process->vdso + hooks[i].at, hooks[i].size)) error = EAGAIN;
-  if (!error && is_adding && !process->hooks) error = poke(process->pid, process->vdso + stub.at, stub.bytes, stub.size);
+  if (!error && is_adding && !process->hooks) error = add_stub(process);
   for (struct write *hook = hooks; hook < hooks + hook_count && !error; hook++)
     error = poke(process->pid, process->vdso + hook->at, is_adding ? hook->bytes : own_vdso + hook->at, hook->size);
   return error ?: look(process);
@@ -139,6 +149,17 @@ static int update(struct process *process, struct line wall_now, int64_t jump_us
   return error ?: look(process);
 }
 
+/* Gives musl the function that it would have found by itself in another vDSO, so this is never undone. */
+static int lead_musl_to_vdso(struct process *process) {
+  int64_t at = process->block.musl_pointer, wanted = process->vdso + hidden_at, found;
+  if (!at) return 0;
+  if (pread(process->memory, &found, sizeof found, at) != sizeof found) return ESRCH;
+  if (found == wanted) return 0;
+  if (found && labs(found - at) >> 32) return EINPROGRESS; /* The loader has yet to add the base address to this value. */
+  /* The kernel may copy the value byte by byte, so no thread may run meanwhile. An exec before the stop clears the address. */
+  return hold_all(process->pid) ?: look(process) ?: process->block.musl_pointer ? poke(process->pid, at, &wanted, sizeof wanted) : EINPROGRESS;
+}
+
 static int follow(struct process *process, struct line wall_now, int64_t jump_us) {
   if (!is_skewing) {
     if (!is_restoring) return 0;
@@ -150,7 +171,7 @@ static int follow(struct process *process, struct line wall_now, int64_t jump_us
     seize(process->pid, PTRACE_O_TRACEEXEC);
     return EINPROGRESS;
   }
-  return (process->hooks < hook_count ? set_hooks(process, 1) : 0) ?: update(process, wall_now, jump_us);
+  return (process->hooks < hook_count ? set_hooks(process, 1) : 0) ?: update(process, wall_now, jump_us) ?: lead_musl_to_vdso(process);
 }
 
 /* Brings every process of the server up to date, and returns the number of failures. */
@@ -228,6 +249,7 @@ static void set(void) {
 static void obey(const char *command) {
   if (!strcmp(command, "vdso")) print_vdso();
   else if (!strcmp(command, "patch")) {
+    hidden_at = hidden_from_musl(own_vdso);
     take_write(&stub);
     for (hook_count = 0; hook_count < HOOKS_MAX && take_write(&hooks[hook_count]);) hook_count++;
     puts("{}");
