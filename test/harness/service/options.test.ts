@@ -1,0 +1,63 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { replayOptions } from '../../../harness/core/replay-command.ts'
+import { demandsOf } from '../../../harness/plugins/demands.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { filledIn } from '../../../harness/service/commands.ts'
+import { idsIn, readTemplate } from '../../../harness/service/template.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+const USUAL = { system: 'kafka', app: './billing {brokers}', from: 'orders', to: 'invoices' }
+const scenarioOf = async (options) => (await loadRunPreparer({ ...USUAL, ...options })).prepareOffline(1).scenario
+
+it.each([
+  [{ system: 'etcd' }, 'cannot test a service against etcd'],
+  [{ app: undefined }, '--from is about your service'],
+  [{ app: './billing {broker}' }, 'does not tell the service where the brokers are'],
+  [{ app: './billing {brokers} {relay:5432}' }, 'not a host with a port'],
+  [{ to: undefined }, 'either --to or --results'],
+  [{ to: 'orders' }, 'would count as its own result'],
+  [{ message: 'absent.json' }, 'there is no such file'],
+  [{ set: ['acks=1'] }, 'would not reach your service'],
+  [{ maxOutage: '5s' }, 'would not reach your service'],
+  [{ nemesis: 'service-steps,kill' }, 'runs alone'],
+  [{ nemesis: 'service-steps:shutdwn' }, 'shutdwn'],
+  [{ nemesis: 'partition:app' }, 'cannot hit an instance'],
+  [{ nemesis: '[{ isolate: app1 }]' }, 'cannot hit an instance'],
+  [{ nemesis: '[{ hold-outputs: n1 }]' }, 'hits only your service'],
+  [{ nemesis: '[{ kill: [n1, app1] }]' }, 'both servers and instances'],
+  [{ app: undefined, from: undefined, to: undefined, nemesis: '[{ backlog: all }]' }, 'no --app starts one'],
+])('refuses %j before anything starts', async (options, message) => {
+  await expect(scenarioOf(options)).rejects.toThrow(message)
+})
+
+it.each(['kafka', 'rabbitmq'])(
+  'repeats the test on %s from its replay command, and asks for trust in its commands',
+  async (system) => {
+    const scenario = await scenarioOf({ system, to: undefined, results: 'cat rows', stallTime: '9s' })
+    expect(await scenarioOf({ to: undefined, ...replayOptions(scenario) })).toMatchObject({
+      ...scenario,
+      ...(scenario.configuration && { configuration: {} }),
+    })
+    expect(demandsOf(scenario)).toEqual(['run the command "./billing {brokers}"', 'run the command "cat rows"'])
+  },
+)
+
+it("leaves the shell's own braces in a command", () => {
+  expect(filledIn(`{port} \${port} {constructor} {"a":{port}}`, { port: '7' })).toBe(`7 \${port} {constructor} {"a":7}`)
+})
+
+it.each(['utf8', 'utf16le'])('reads a key and headers from a file that Windows saved as %s', (encoding) => {
+  const file = join(temporaryFolder(), 'order.json')
+  writeFileSync(file, '\uFEFF--- \r\nkey: "c-{id}"\r\n\r\ntype: a:b\r\n---\r\n{"id": {id}}\r\n', encoding)
+  expect(readTemplate(file)).toEqual({ key: 'c-{id}', headers: { type: 'a:b' }, body: '{"id": {id}}' })
+})
+
+it.each([
+  ['INV-123456789 of 123456789', [123456789]],
+  ['8000-000123456789', [123456789]],
+  ['1123456789, 1234567891 at 10:00:00.123456789', [555555555]],
+])('finds the ids in the result %j, or else in its key', (body, ids) => {
+  expect(idsIn({ body: Buffer.from(body), key: Buffer.from('555555555'), headers: {} }, () => true)).toEqual(ids)
+})
