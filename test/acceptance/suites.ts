@@ -28,6 +28,7 @@ import { CASES as firstStart } from './first-start.ts'
 import { CASES as installation } from './installation.ts'
 import { CASES as isolation } from './isolation/cases.ts'
 import { CASES as kafka } from './kafka/cases.ts'
+import { CASES as laptop } from './laptop/cases.ts'
 import { CASES as largeRuns } from './large-runs/cases.ts'
 import { CASES as linkFaults } from './link-faults/cases.ts'
 import { CASES as mishaps } from './mishaps.ts'
@@ -79,6 +80,7 @@ export const SUITES = {
   installation,
   isolation,
   kafka,
+  laptop,
   'large-runs': largeRuns,
   'link-faults': linkFaults,
   outages,
