@@ -236,3 +236,17 @@ describe('the bundled build', { timeout: 3 * MINUTE_MS }, () => {
     expect(paths.filter((path) => !readFileSync(join(clone, path)).equals(readFileSync(join(ROOT, path))))).toEqual([])
   })
 })
+
+it(
+  'the entry point for CommonJS loads in a sandbox like Jest’s, and shows it the exemptions from a proxy',
+  () => {
+    const script = `
+    const __filename = require.resolve('ordeal')
+    const sandbox = { __filename, module: {}, process: { env: {} }, require: process.getBuiltinModule }
+    vm.runInNewContext(fs.readFileSync(__filename, 'utf8'), sandbox)
+    process.env.no_proxy = 'n1'
+    console.log(typeof sandbox.module.exports.cluster, sandbox.process.env.no_proxy)`
+    expect(run(process.execPath, ['--eval', `{${script}}`], APP)).toBe('function n1\n')
+  },
+  MINUTE_MS,
+)
