@@ -18,7 +18,7 @@ import type { Row } from './labelled-rows.ts'
 export type BlamedPoint = Application['points'][number]
 
 /** Returns a text such as '12 lost, 3 handled twice'. It is empty without damage. */
-function damageText({ lost, twice }: Damage): string {
+export function damageText({ lost, twice }: Damage): string {
   const parts = [
     lost.length > 0 && `${count(lost.length)} lost`,
     twice.length > 0 && `${count(twice.length)} handled twice`,
@@ -56,6 +56,14 @@ export function pointsSummary(record: RunRecord): string | undefined {
   const reached = points.filter(({ outcome }) => outcome === 'reached').length
   const harm = damaging.length === 0 ? '' : `, ${count(damaging.length)} did damage`
   return `${count(reached)} of ${counted(points.length, 'crash point')} reached${harm}`
+}
+
+/** Says what crash points cannot find, unless the run has found a violation. */
+export function blindSpotRows({ crashPoints, verdict }: RunRecord): readonly Row[] {
+  const text =
+    'A stall blocks both the outputs and the commits that a service sends to one broker, so it hides an early commit. ' +
+    'To find that on Kafka or RabbitMQ, use --app (docs/guide/test-a-service.md).'
+  return crashPoints === undefined || verdict === 'invalid' ? [] : [{ label: 'note', text }]
 }
 
 /** Says how to rerun only the kill that lost or duplicated the most requests. Undefined if none did, or if the run had just one. */

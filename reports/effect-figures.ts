@@ -4,8 +4,9 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 
-/** Returns no rows for other workloads. */
+/** Returns no rows for other workloads, or for a service, whose delays would only measure ordeal's holds and reads. */
 export function effectRows(record: RunRecord): readonly Row[] {
+  if (record.app !== undefined) return []
   const { delayMs } = effectFiguresOf(record.results) ?? {}
   const [median, p99, longest] = delayMs ? [delayMs.median, delayMs.p99, delayMs.longest].map(delayText) : []
   const watched = watchedText(record)

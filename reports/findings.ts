@@ -3,6 +3,7 @@
  * monitors saw inside the nodes are attached to the first finding.
  */
 
+import { EVENTUALLY } from '../harness/core/eventually.ts'
 import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { checksFailingWith, consequencesOfLoss } from '../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -64,10 +65,10 @@ export function brokenKeySentences({ results }: RunRecord): readonly string[] {
 
 /**
  * Returns the value by which anomalies are grouped. An anomaly without a key concerns the whole system, so it is
- * grouped only with those that have the same sentence.
+ * grouped only with those that have the same sentence. Inputs have no keys, and each has a sentence of its own.
  */
 function kindOf({ checkers, anomaly: { name, key, sentence } }: DistinctAnomaly): string {
-  return JSON.stringify([checkers[0], name, key === undefined ? sentence : ''])
+  return JSON.stringify([checkers[0], name, key === undefined && checkers[0] !== EVENTUALLY ? sentence : ''])
 }
 
 /**
@@ -78,7 +79,8 @@ function realCount({ results }: RunRecord, { checkers, anomaly: { name } }: Dist
   const counts = results
     .filter(({ checker }) => checkers.includes(checker))
     .flatMap(({ stats, anomalies }) => [
-      stats[name] ?? stats[name.replace(/-(write|read|element)$/, '')],
+      stats[name] ?? stats[name.replace(/-(write|read|element|input)$/, '')],
+      name === 'duplicate-effect' && stats['handledTwice'],
       // The queue checker counts lost messages by position: 'lost prefix', 'lost middle' and 'lost postfix'.
       Object.entries(stats).reduce((sum, [figure, n]) => sum + (figure.startsWith(`${name} `) ? Number(n) || 0 : 0), 0),
       fieldsOf(stats['anomalies'] ?? null)[name],

@@ -15,6 +15,7 @@ const HOLDS: Readonly<Record<string, string>> = {
   'queue-order': 'a consumer receives the messages of one publisher in order, except redelivered ones',
   pubsub: 'every confirmed event reaches every subscriber that was bound before it, and no other event does',
   eventually: 'every accepted input has its effect as often as asked, and no other effect appears or vanishes',
+  app: 'the service does not stand still after a fault',
   delivery: 'every acknowledged message arrives, and only once and in order if the test asks for that',
   leadership: 'the election keeps the promises of its system, and one leader remains after the last heal',
   'lease-expiry': 'a key lives at least for the TTL of its lease, counted from the last acknowledged keep-alive',

@@ -20,7 +20,9 @@ import { livenessRow } from './liveness-sentences.ts'
 import { hasFaults, isWorthShrinking } from './plan-steps.ts'
 import { expectationText, shrinkCommand } from './run-sentences.ts'
 import { LOG_LINES } from './server-log.ts'
-import { totalsText } from './total-sentences.ts'
+import { conditionRows } from './service-conditions.ts'
+import { serviceCause } from './service-steps.ts'
+import { damagesOf, totalsText } from './total-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
 export type Case = {
@@ -39,7 +41,7 @@ const MESSAGE_LENGTH = 500
 /** `planFile` is given if the run's folder has a plan.yaml. Failures then point to it. */
 export function junitReport(record: RunRecord, planFile?: { readonly folder: string | undefined }): string {
   const next = planFile === undefined || !hasFaults(record) ? [] : nextSteps(record, planFile.folder)
-  const totals = totalsText(totalsOf(record))
+  const totals = totalsText(totalsOf(record), damagesOf(record))
   const cases = casesOf(record).map((each) =>
     each.result === 'failure' || each.result === 'error'
       ? { ...each, text: [`Totals: ${totals}`, each.text, ...next].join('\n') }
@@ -61,7 +63,7 @@ export function junitReport(record: RunRecord, planFile?: { readonly folder: str
     ...properties.map(([name, text]) => `      <property name="${attribute(name)}" value="${attribute(text)}"/>`),
     '    </properties>',
     ...cases.map((testCase) => caseLines(testCase, `${scenario.system}.${runName(record).replaceAll('.', '_')}`)),
-    `    <system-out>Totals: ${content([totals, ...unchecked].join('\n'))}</system-out>`,
+    `    <system-out>Totals: ${content([totals, ...unchecked, ...conditionRows(record).map(({ text }) => text)].join('\n'))}</system-out>`,
     '  </testsuite>',
     '</testsuites>',
   ]
@@ -130,7 +132,13 @@ function caseOf(result: CheckResult, record: RunRecord): Case {
       text: `${verdict}, within what was expected (${expectationText(record)}): ${message}`,
     }
   }
-  const text = [...sentences(result), ...remediesFor(record, doubtsOf(alone)), `Replay: ${record.replay}`].join('\n')
+  const cause = Object.values(serviceCause(record, first?.name) ?? {})
+  const text = [
+    ...cause,
+    ...sentences(result),
+    ...remediesFor(record, doubtsOf(alone)),
+    `Replay: ${record.replay}`,
+  ].join('\n')
   if (verdict === 'unknown') return { name, result: 'error', type: 'unknown', message, text }
   return { name, result: 'failure', type: first?.name ?? 'invalid', message, text }
 }

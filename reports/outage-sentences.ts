@@ -148,6 +148,8 @@ function suspensionNotes({ scenario: { maxOutageMs }, conditions, durationNs }: 
 
 /** Returns the terminal's rows on outages. If the run has an `anomaly` to explain, there is only one row. */
 export function outageRows(record: RunRecord, anomaly?: string): readonly Row[] {
+  // Outages are measured at ordeal's own client, and say nothing about a service.
+  if (record.app !== undefined) return []
   const line = outageLine(record)
   if (line === undefined || anomaly === LONG_OUTAGE)
     return shortenedNotes(record).map((text) => ({ label: 'note', text }))

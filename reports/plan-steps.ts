@@ -109,8 +109,9 @@ export function momentsText({ results }: RunRecord): string | undefined {
   )
 }
 
-/** Returns true if the run had faults that plan.yaml can replay. It cannot replay those of `--nemesis crash-points`. */
-export function hasFaults({ faults, crashPoints }: RunRecord): boolean {
+/** Returns true if the run had faults that plan.yaml can replay. It cannot replay crash points or a service's steps, which wait for traffic. */
+export function hasFaults({ faults, crashPoints, app }: RunRecord): boolean {
+  if (app?.steps.some(({ name }) => name !== 'faults')) return false
   return crashPoints === undefined && faults.some(({ phases }) => phases.applied !== undefined)
 }
 

@@ -29,6 +29,7 @@ export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = 
 export function runFacts(record: RunRecord): readonly string[] {
   const { scenario, versions } = record
   const isOwn = isOwnCode(scenario)
+  const load = scenario.app === undefined ? `${scenario.workload} workload` : 'your service'
   const plans = isOwn ? undefined : plansText(record)
   const test = scenario.name === scenario.system ? 'your own code' : `test “${scenario.name}”`
   // The scenario's version is ordeal's default, which a user's own servers need not have.
@@ -36,7 +37,7 @@ export function runFacts(record: RunRecord): readonly string[] {
   const second = scenario.upgradeTo === undefined ? '' : ` and ${scenario.upgradeTo}`
   return [
     version === undefined ? scenario.system : `${scenario.system} ${version}${second}`,
-    isOwn ? test : `${scenario.workload} workload`,
+    isOwn ? test : load,
     `${scenario.nodes} ${scenario.nodes === 1 ? 'node' : 'nodes'}${withoutClientsText(record)}`,
     ...(plans === undefined ? [] : [plans]),
     `seed ${scenario.seed}`,

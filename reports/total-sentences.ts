@@ -8,6 +8,13 @@ export const DAMAGES = [
   { name: 'stale', label: 'read stale', plural: 'stale reads' },
 ] as const
 
+export type Damages = readonly (typeof DAMAGES)[number][]
+
+/** A service answers no reads, so none can be stale. */
+export function damagesOf({ app }: { readonly app?: object }): Damages {
+  return DAMAGES.filter(({ name }) => app === undefined || name !== 'stale')
+}
+
 export function amountText(amount: Count | undefined): string {
   if (amount === undefined) return 'not checked'
   if (amount.isExact) return count(amount.count)
@@ -21,19 +28,21 @@ export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | 
 }
 
 /** Returns a text such as '1 650 records acknowledged, 0 lost, 0 duplicated; stale reads not checked'. */
-export function totalsText(totals: Totals): string {
+export function totalsText(totals: Totals, damages: Damages = DAMAGES): string {
   const { noun, verb, acknowledged } = totals
-  const parts = DAMAGES.filter(({ name }) => totals[name]).map(({ name, label, plural }) => {
-    const remark = remarkOn(totals, name)
-    const isOpen = totals[name]?.count === 0 && !totals[name].isExact
-    // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
-    const doubt = name === 'stale' && totals.lost?.count ? 'not counted separately' : 'neither proved nor ruled out'
-    const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`
-    return `${amount}${remark ? ` (${remark})` : ''}`
-  })
+  const parts = damages
+    .filter(({ name }) => totals[name])
+    .map(({ name, label, plural }) => {
+      const remark = remarkOn(totals, name)
+      const isOpen = totals[name]?.count === 0 && !totals[name].isExact
+      // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
+      const doubt = name === 'stale' && totals.lost?.count ? 'not counted separately' : 'neither proved nor ruled out'
+      const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`
+      return `${amount}${remark ? ` (${remark})` : ''}`
+    })
   if (acknowledged)
     parts.unshift(`${acknowledged.isExact ? '' : 'at least '}${counted(acknowledged.count, noun)} ${verb}`)
-  const unchecked = listed(DAMAGES.filter(({ name }) => !totals[name]).map(({ plural }) => plural))
+  const unchecked = listed(damages.filter(({ name }) => !totals[name]).map(({ plural }) => plural))
   return [parts.join(', '), unchecked && `${unchecked} not checked`].filter(Boolean).join('; ')
 }
 

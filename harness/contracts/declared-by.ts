@@ -20,7 +20,8 @@ type Declaring = {
  */
 export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> & ConfiguredRun): Declared {
   const { system, workload, own = [] } = parts
-  const defaults = defaultsOf(parts)
+  const services = run.app !== undefined && system?.runtime === 'containers' ? system.services : undefined
+  const defaults = { ...defaultsOf(parts), ...services?.settings }
   const mayDiffer = (run.configuration ?? run.attached ?? run.readBack) !== undefined
   const real = mayDiffer
     ? system?.configuration && settingsInForce(system.configuration, system.promises, defaults, run)
@@ -43,13 +44,19 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
   const all = { ...defaults, ...settings }
   const isolation = calls(TRANSACTION) && system?.isolation?.(all)
   const election = calls('leads') && system?.election?.(all)
-  const shortened = system?.configuration?.shortened?.(run.settings, run.attached !== undefined) ?? []
+  const shortened = [
+    ...(system?.configuration?.shortened?.(run.settings, run.attached !== undefined) ?? []),
+    ...Object.entries(services?.shortened ?? {}).flatMap(([name, text]) =>
+      settings[name] === defaults[name] ? text : [],
+    ),
+  ]
   return {
     defaults,
     meanings: Object.fromEntries(meanings),
     ...(promises && { promises }),
     ...(real && { inForce: real.inForce }),
     ...(shortened.length > 0 && { shortened }),
+    ...(services?.fixes && { serviceFixes: services.fixes }),
     ...(system?.readsMayBeOld?.(all) === true && { readsMayBeOld: true }),
     ...(system?.hasOneLog && calls('write') && { hasOneLog: true }),
     ...(system?.bindingsMayLag?.({ ...run, settings: { ...run.settings, ...settings } }) === true && {

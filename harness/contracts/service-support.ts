@@ -1,13 +1,17 @@
 /** What a broker adds to `--app`, which tests the user's unmodified service. See docs/guide/test-a-service.md. */
 
 import type { Action } from '../core/plan/step.ts'
-import type { Habit, HeldRequests } from '../core/results/service.ts'
+import type { Habit, HeldRequests, ServiceMistake } from '../core/results/service.ts'
 import type { ServerAddress } from '../core/server-address.ts'
 import type { StepName } from '../core/service.ts'
 
 export type ServiceSupport = {
   /** The settings that such a test needs, unless the user chooses others. */
   readonly settings: { readonly [name: string]: string }
+  /** For each of those settings that shortens a time, the words with which reports name it. */
+  readonly shortened?: { readonly [name: string]: string }
+  /** How to fix each mistake, with the settings of this broker's clients. Reports have general advice for the others. */
+  readonly fixes?: { readonly [mistake in ServiceMistake]?: string }
   /** Outputs are held for this long, which outlasts the interval at which libraries commit by themselves. */
   readonly holdMs: number
   /** By default a service may stand still for this long, which outlasts the timeouts of the usual libraries. */

@@ -18,6 +18,7 @@ export type ConfiguredRun = {
   readonly configuration?: Configuration | undefined
   readonly attached?: object | undefined
   readonly readBack?: ReadBack | undefined
+  readonly app?: string | undefined
 }
 
 /** The value of an ordeal setting, and the system's native setting (such as Kafka's `acks`) from which it is derived. */
@@ -58,7 +59,7 @@ export function settingsInForce(
   { aliases, ofServers, risks }: Configurable,
   all: readonly PromiseRow[],
   defaults: Settings,
-  { settings, configuration, attached, readBack }: ConfiguredRun,
+  { settings, configuration, attached, readBack, app }: ConfiguredRun,
 ): { readonly settings: Settings; readonly promises: readonly PromiseRow[]; readonly inForce: InForce } {
   const unused = [...(attached ? ofServers : []), ...(readBack?.ignored ?? [])]
   const given = only(settings, (name) => !unused.includes(name))
@@ -99,7 +100,10 @@ export function settingsInForce(
     settings: row.settings.map(spelled),
     ...(row.instead !== undefined && { instead: spelled(row.instead) }),
   }))
-  const safety = configuration?.safety?.filter(({ name }) => !readBack?.ignored.includes(name))
+  // A service brings its own client, whose settings ordeal does not know.
+  const safety = configuration?.safety?.filter(
+    ({ name }) => !readBack?.ignored.includes(name) && !(app && partOf(name) === 'client'),
+  )
   const inForce = { applied, chosen: [...new Set(chosen)], ...(readBack && { readBack }), ...(safety && { safety }) }
   return { settings: real, promises: [...promises, ...risky], inForce }
 }

@@ -10,6 +10,7 @@ import type { FormAttempts } from '../../reports/form-attempts.ts'
 import { capitalized } from '../../reports/format.ts'
 import type { ReportedForm } from '../../reports/guarantee-cases.ts'
 import { LONGEST_ROW } from '../../reports/labelled-rows.ts'
+import { conditionRows } from '../../reports/service-conditions.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
@@ -154,7 +155,8 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
   const isReported = lead.anomaly === ofRun?.lead.anomaly && !lead.anomaly.wasHidden
   const why = record.inside === undefined || isReported ? diagnosis.why : undefined
-  const witness = [lead.anomaly.sentence, ...witnessLines(record, history, lead.anomaly)].join('\n')
+  const conditions = conditionRows(record).map(({ text }) => text)
+  const witness = [lead.anomaly.sentence, ...conditions, ...witnessLines(record, history, lead.anomaly)].join('\n')
   const cause = [`${headline}.`, ...(record.warnings ?? []).map((text) => `Note: ${text}`), what, why, diagnosis.next]
     .filter(Boolean)
     .join(' ')

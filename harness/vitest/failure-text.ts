@@ -5,6 +5,7 @@ import { findingLines, leadFinding, otherReasons, remediesFor } from '../../repo
 import { capitalized } from '../../reports/format.ts'
 import { againCommand, expectationText, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { LOG_LINES } from '../../reports/server-log.ts'
+import { conditionRows } from '../../reports/service-conditions.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { totalsText } from '../../reports/total-sentences.ts'
 import { visibleLine } from '../../reports/visible.ts'
@@ -66,6 +67,7 @@ function whatBroke(record: RunRecord, history: History): readonly string[] {
   return [
     visibleLine(`Broken: ${checkers.join(' and ')}, by a ${anomaly.name}`),
     ...diagnosisRows(diagnosis).map(({ label, text }) => visibleLine(`${capitalized(label)}: ${text}`)),
+    ...conditionRows(record).map(({ text }) => visibleLine(text)),
     ...witnessLines(record, history, anomaly).map(visibleLine),
     ...findings,
   ]

@@ -19,6 +19,7 @@ import { isolationHeadline, levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { type OperationView, operationsOf, operationView } from '../operation-view.ts'
 import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
+import { serviceCause, serviceHeadline } from '../service-steps.ts'
 import { countingHeadline } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import { type Contradiction, contradictionOf } from './contradiction.ts'
@@ -100,8 +101,9 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...consumerSentences(record, history, lead.anomaly, rows),
   ]
   const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence, promises })
-  const guess = patternGuess(record)
-  const counted = countingHeadline(totalsOf(record), worst.anomaly.name)
+  const ofService = serviceCause(record, lead.anomaly.name)
+  const guess = ofService ? undefined : patternGuess(record)
+  const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly.name)
   return {
     headline: counted ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,
@@ -112,6 +114,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
         : contradictionText(lead.anomaly.key, contradiction, isLost),
     ...(why && { why }),
     next: safeSettingsStep(isApart ? [] : rows) ?? generalStep(record, lead.anomaly),
+    ...ofService,
     ...(guess === undefined ? {} : { guess }),
     lead,
     ...(contradiction === undefined ? {} : { contradiction }),

@@ -35,6 +35,7 @@ import {
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
+import { damagesOf } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import {
   bulletList,
@@ -59,6 +60,7 @@ import { outageFigure, outageSentences } from './outages.ts'
 import { partitionPictures } from './partition-picture.ts'
 import { risks } from './risks.ts'
 import { serviceChartOf } from './service-chart.ts'
+import { serviceFigure, serviceSteps } from './service-steps.ts'
 import { servicesPicture } from './services-picture.ts'
 import { safetySummary } from './settings.ts'
 import { type Column, table } from './table.ts'
@@ -96,8 +98,8 @@ export function banner(
     tag('setting', clipped(setting, 60)),
   ])
   const subtitle = [runFacts(record).join(' · '), settings]
-  const backlog = backlogFigure(record, history, faults, colour)
-  const served = outageFigure(record, history, colour)
+  const backlog = (record.app ? serviceFigure : backlogFigure)(record, history, faults, colour)
+  const served = !record.app && outageFigure(record, history, colour)
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
   const typed = (line: string): string => line.replace(/^ordeal(?= )/, () => command)
   const example = diagnosis && !isOfOutage && !backlog && causePicture(record, history, diagnosis, colour)
@@ -108,27 +110,32 @@ export function banner(
   const partitions = diagnosis && record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)
   const isAboutRisks = diagnosis === undefined || record.riskTrials !== undefined
   const first = verdictCard(record.verdict, headline, subtitle, [
-    totalFigures(totalsOf(record)),
+    totalFigures(totalsOf(record), damagesOf(record)),
     diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, diagnosis),
     diagnosis === undefined && [
       findingBlocks(record),
       skipped(record),
       reasons(record),
       warnings(record),
-      outageSentences(record),
+      !record.app && outageSentences(record),
     ],
     safetySummary(record),
     isAboutRisks ? [risks(record, typed), picture] : [picture, risks(record, typed, diagnosis?.next)],
-    [expectation(record), diagnosis && [findingBlocks(record), warnings(record)], clientPrograms(record)],
+    [
+      serviceSteps(record),
+      expectation(record),
+      diagnosis && [findingBlocks(record), warnings(record)],
+      clientPrograms(record),
+    ],
   ])
   const second = ownLines(
     diagnosis !== undefined && [skipped(record), reasons(record)],
     [otherPictures, partitions || servicesPicture(record), eventBridge(record), stopped(record)],
-    diagnosis !== undefined && !isOfOutage && outageSentences(record),
+    diagnosis !== undefined && !isOfOutage && !record.app && outageSentences(record),
     effectRows(record).map(({ label, text }) => note(`${capitalized(label)}: ${text}.`)),
     guarantees(record),
     confirmationList(record),
-    figures(record, faults),
+    !record.app && figures(record, faults),
     isOwnCode(record.scenario)
       ? repeatOwnCode(record, hasPlanFile)
       : [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record, typed(shrinkCommand(folder)))],
@@ -164,6 +171,8 @@ function meaning(record: RunRecord): string {
   if (record.verdict === 'unknown' && isPlanInDoubt(record))
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'
+  if (record.app)
+    return 'The service lost no input in this run, and still worked at its end. Another run may find a mistake.'
   const judged = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable').length
   const faults = faultsText(record, MOST_KINDS)
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`

@@ -2,7 +2,14 @@
 import { itemOfPoint } from '../../harness/core/crash-points.ts'
 import { damageCount } from '../../harness/core/results/crash-points.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { type BlamedPoint, NO_DAMAGE_TEXT, pointOutcome, pointsSummary, pointTitle } from '../crash-points.ts'
+import {
+  type BlamedPoint,
+  blindSpotRows,
+  NO_DAMAGE_TEXT,
+  pointOutcome,
+  pointsSummary,
+  pointTitle,
+} from '../crash-points.ts'
 import { capitalized, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { card, note, scrollable, tag } from './blocks.ts'
@@ -38,6 +45,7 @@ export function crashPointSection(record: RunRecord): Content {
     scrollable('Table of the crash points', table(columns(record), points.slice(0, MOST_POINTS)), 'flowing'),
     points.length > MOST_POINTS && note('The other points are in record.json.'),
     note(html`To run one point alone, give its name to <code>--nemesis</code> in the command of this run.`),
+    ...blindSpotRows(record).map(({ text }) => note(text)),
   )
   return card('crash-points', 'Crash points', body)
 }

@@ -36,14 +36,6 @@ export function outageFigure(record: RunRecord, history: History, colour: BandCo
   const chart = serviceChartOf(record)
   if (chart === undefined || record.durationNs === 0) return undefined
   const { durationNs, service } = record
-  const { at, decimals } = ticks(0, (0.95 * durationNs) / 1e9, 6)
-  const axis = at.map((time) =>
-    svgText(
-      'faint',
-      { anchor: time === 0 ? 'start' : 'middle', x: `${px((1e11 * time) / durationNs)}%`, y: 13 },
-      seconds(time * 1e9, decimals),
-    ),
-  )
   // Clients send nothing while the cluster recovers. Without a mark, that gap would look like an outage.
   const recovery = phasesOf(history).find(({ name }) => name === 'recovery')
   const key = legend([
@@ -55,9 +47,23 @@ export function outageFigure(record: RunRecord, history: History, colour: BandCo
   ])
   const label = `Successes over ${seconds(durationNs, 1)}, with the faults and the outages`
   const plot = serviceChart(chart, label, recovery && recovery.atNs / durationNs)
+  return html`${stretchedFigure(record, colour, [plot, rateAxis(record)], key)}${outageTable(record)}`
+}
+
+/** Puts a plot of the whole run between the names of the faults and a time axis. The figure fits any width. */
+export function stretchedFigure(record: RunRecord, colour: BandColour, plot: Content, key: Content): Content {
+  const { durationNs } = record
+  const { at, decimals } = ticks(0, (0.95 * durationNs) / 1e9, 6)
+  const axis = at.map((time) =>
+    svgText(
+      'faint',
+      { anchor: time === 0 ? 'start' : 'middle', x: `${px((1e11 * time) / durationNs)}%`, y: 13 },
+      seconds(time * 1e9, decimals),
+    ),
+  )
   const names = faultLabels(faultViews(record).map(fromItsBeginning), durationNs, colour)
-  const drawn = html`<svg class="plot">${plot}${rateAxis(record)}</svg><svg class="times" aria-hidden="true">${axis}</svg>`
-  return html`<figure class="served">${names}${drawn}${key}</figure>${outageTable(record)}`
+  const drawn = html`<svg class="plot">${plot}</svg><svg class="times" aria-hidden="true">${axis}</svg>`
+  return html`<figure class="served">${names}${drawn}${key}</figure>`
 }
 
 function outageTable(record: RunRecord): Content {

@@ -8,7 +8,7 @@ import { isOwnCode } from '../../harness/core/own-code.ts'
 import { type OpCounts, PLAN_CHECKER, type RunRecord } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
-import { ownSettings } from '../declared.ts'
+import { chosenSettings, ownSettings } from '../declared.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
 import { planNames } from '../plan-steps.ts'
@@ -162,7 +162,8 @@ function shareBar({ ok, fail, info }: OpCounts): Markup {
 
 export function tested(record: RunRecord): Markup {
   const { scenario, versions, startedAt } = record
-  const settings = ownSettings(scenario, record.declared)
+  // Most defaults are about ordeal's own client, which a service does not use.
+  const settings = (record.app ? chosenSettings : ownSettings)(scenario, record.declared)
   const nemeses = scenario.nemeses.map(({ family, target, role = target }) =>
     role === undefined ? family : `${family} ${role}`,
   )
@@ -182,7 +183,9 @@ export function tested(record: RunRecord): Markup {
         : settings.map((setting, i) => [i > 0 && ', ', html`<code>${clipped(setting, 200)}</code>`]),
     ],
     ['Nodes', nodesText(scenario)],
-    ['Workload', scenario.workload],
+    scenario.app === undefined
+      ? ['Workload', scenario.workload]
+      : ['Service', html`<code>${clipped(scenario.app, 600)}</code>`],
     ...(isOwnCode(scenario)
       ? [['Clients', 'your own code'] as const]
       : ([

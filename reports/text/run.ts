@@ -12,7 +12,7 @@ import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import { clientRows } from '../client-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
-import { pointsSummary, worstPointRow } from '../crash-points.ts'
+import { blindSpotRows, pointsSummary, worstPointRow } from '../crash-points.ts'
 import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
@@ -48,11 +48,14 @@ import {
 } from '../run-sentences.ts'
 import { safetyRows } from '../safety-sentences.ts'
 import { LOG_LINES } from '../server-log.ts'
+import { conditionRows } from '../service-conditions.ts'
+import { fixedSteps } from '../service-steps.ts'
 import { stageTimes, totalTime } from '../timings.ts'
-import { totalsText } from '../total-sentences.ts'
+import { damagesOf, totalsText } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 import { pointLines } from './crash-points.ts'
 import { hints } from './hints.ts'
+import { serviceStepLines } from './service-steps.ts'
 import { otherAnomalyRows, shortRows } from './short-verdict.ts'
 import { stepLines, wentAsWritten } from './steps.ts'
 import { tableLines } from './table.ts'
@@ -94,9 +97,15 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const clients = clientRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const settings = safetyRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const ending = [
+    ...serviceStepLines(record, diagnosis?.lead.anomaly.name, WIDTH - LABEL_WIDTH - 2).map((text, i) =>
+      row(i === 0 ? 'steps' : '', text, paint),
+    ),
+    ...shortLines([...conditionRows(record), ...blindSpotRows(record)], 0, paint),
     ...settings,
     ...clients,
-    ...idleCutWarnings(record.faults).flatMap((text) => rows('warning', text, paint)),
+    ...((record.app && record.warnings) ?? idleCutWarnings(record.faults)).flatMap((text) =>
+      rows('warning', text, paint),
+    ),
     ...riskRows(record, diagnosis?.next, paint),
     ...pathLines(record, options, paint),
   ]
@@ -106,7 +115,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
   const all = [...shortRows(record, history, diagnosis), ...planFileRows(record, options)]
   const needed = all.filter(({ isOptional }) => !isOptional)
-  const short = shortLines(record.crashPoints === undefined ? all : needed, room, paint)
+  const short = shortLines((record.crashPoints ?? record.app) === undefined ? all : needed, room, paint)
   const body = [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint, true), ...ending]
   return `${[...head, ...body].join('\n')}\n`
 }
@@ -168,6 +177,7 @@ function wallTimeLines({ timings }: RunRecord, paint: Paint): readonly string[] 
 
 /** Lists a plan's steps or crash points. The list needs the whole width, so it starts under the column of labels. */
 function planLines(record: RunRecord, height: number, paint: Paint, isShort = false): readonly string[] {
+  if (isShort && fixedSteps(record).length > 0) return []
   const points = pointsSummary(record)
   if (points !== undefined) {
     const worst = worstPointRow(record)
@@ -250,7 +260,7 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
     outcomeOf(record),
     expected === undefined || record.expectationMet === undefined ? word : `${word}, ${met}`,
   )
-  const totals = rows('totals', totalsText(totalsOf(record)), paint)
+  const totals = rows('totals', totalsText(totalsOf(record), damagesOf(record)), paint)
   const happened = diagnosis?.headline ?? leadFinding(record)?.sentence
   if (happened === undefined) return [`${verdict}  ${facts}`, ...totals]
   const below = wrapped(facts, WIDTH - 2).map((part) => `  ${part}`)

@@ -58,7 +58,10 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...eventBridgeRows(record),
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
-    ...outageRows(record, diagnosis?.lead.anomaly.name).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
+    ...outageRows(record, diagnosis?.lead.anomaly.name).map((row) => ({
+      ...row,
+      isOptional: diagnosis !== undefined,
+    })),
     ...skippedChecks(record, false).map((text) => ({ label: 'not judged', text, isOptional: diagnosis !== undefined })),
     ...notCheckedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
@@ -87,7 +90,7 @@ function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): 
           : `the operations that prove it: ${operations.map((each) => witnessLabel(record, each)).join('; ')}`,
       isOptional: true,
     },
-    { label: 'broken', text: brokenText(record, names.join(', ')) },
+    { label: 'broken', text: brokenText(record, names.join(', ')), isOptional: record.app !== undefined },
     ...otherAnomalyRows(record, [...names, ...consequencesOfLoss(record.results)]),
   ]
 }
@@ -105,6 +108,13 @@ function figureRows(record: RunRecord): readonly Row[] {
     leftOut,
   } = record
   const faults = faultsText(record, MOST_KINDS)
+  const ofFaults = { label: 'faults', text: faults === '' ? whyNoFaults(record) : `injected: ${faults}` }
+  // The other figures are about ordeal's own client, and say nothing about a service.
+  if (record.app)
+    return [
+      { ...ofFaults, isOptional: record.app.steps[0]?.name !== 'faults' },
+      { label: 'left out', text: leftOut.join('; ') },
+    ]
   const leadership = leadershipRows(record)
   return [
     { label: 'checked', text: checkedText(record) },
@@ -114,7 +124,7 @@ function figureRows(record: RunRecord): readonly Row[] {
       text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
     },
     ...leadership,
-    { label: 'faults', text: faults === '' ? whyNoFaults(record) : `injected: ${faults}` },
+    ofFaults,
     { label: 'coverage', text: effortText(record) ?? '' },
     { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
     {

@@ -12,6 +12,7 @@ import { inPlainWords } from '../../core/plain-words.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { riskSentence } from '../../core/results/risks.ts'
+import { STEP_TITLES, serviceStepsPlan } from '../../core/service.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import type { Repetition } from '../../execute/repetition.ts'
 import { Room } from '../../execute/room.ts'
@@ -31,6 +32,8 @@ const SEARCH_TEXT = `  The crash points depend on the links that the run observe
   For each link, direction and victim, the run drops the packets of that direction
   for --stall-time, kills the victim, heals, and waits until the application works.
 `
+
+const STEPS_TEXT = 'A phase without faults comes first. Each step waits until the service works.'
 
 export async function printDryRun(task: Repetition, out: string, isJson: boolean): Promise<void> {
   if (task.kind === 'run') {
@@ -116,6 +119,7 @@ async function trialsPreview(
 function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks }: Timeline): string {
   const { name, seed, timeMs, untilPlansEnd, plans } = scenario
   const time = formatDurationMs(timeMs)
+  const steps = plans?.flatMap(({ from = '' }) => serviceStepsPlan(from)?.serviceSteps ?? []) ?? []
   const length = untilPlansEnd
     ? `at least ${time}, until ${formatDurationMs(SETTLE_NS / 1e6)} after the last step`
     : time
@@ -126,7 +130,9 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
       ? [`${timeline.length - ROWS_MAX} more lines are left out. --json prints all.`]
       : []),
     ...(isEndless ? ['A step repeats until the run ends.'] : []),
-    ...(plans === undefined || isSearch ? [] : ['Nodes that depend on a role or a trigger are examples.']),
+    ...(plans === undefined || isSearch || steps.length > 0
+      ? []
+      : ['Nodes that depend on a role or a trigger are examples.']),
     ...(timeline.some(({ did }) => did === 'trigger')
       ? ['Triggers fire here as early as they can, so a run is later.']
       : []),
@@ -145,6 +151,8 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
     rows.length === 0 ? (isSearch ? SEARCH_TEXT : '  no faults\n') : table([['time', 'step', 'nodes', 'from'], ...rows])
   const safety = scenario.configuration?.safety?.map(({ name, value, origin }) => [name, value, origin]) ?? []
   const settings = safety.length === 0 ? '' : `${table([['setting', 'value', 'from'], ...safety])}\n`
+  if (steps.length > 0)
+    return `${name}, seed ${seed}\n\n${table(steps.map((step) => [step, STEP_TITLES[step]]))}\n${[STEPS_TEXT, ...notes].join('\n')}\n`
   return `${name}, seed ${seed}, ${length}\n\n${settings}${faults}\n${notes.join('\n')}\n`
 }
 

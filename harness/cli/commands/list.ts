@@ -24,6 +24,7 @@ import { declaredParameters, helpText, validValuesText } from '../../core/plan/d
 import { VERBS } from '../../core/plan/grammar.ts'
 import { shortName } from '../../core/plan/quantity.ts'
 import { RISKS } from '../../core/results/risks.ts'
+import { SERVICE_STEPS, STEP_TITLES } from '../../core/service.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { loadPlanFile, readPlanText } from '../../plugins/plan-file.ts'
@@ -70,6 +71,11 @@ const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
     ...planListings().map((plan) => ({ ...plan, summary: `a plan that ${plan.summary}` })),
     { name: AIMED, summary: 'strikes at rare moments, such as elections, snapshots and restarts' },
     CRASH_POINTS_LISTING,
+    {
+      name: SERVICE_STEPS,
+      summary: 'tries the steps at which a service loses inputs; the default with --app',
+      details: `steps (--nemesis ${SERVICE_STEPS}:STEP+STEP runs only those)\n${table(Object.entries(STEP_TITLES))}`,
+    },
     {
       name: RISKS,
       summary: 'tries each risky setting with the plan that exposes it; risks:safe tries the safe values',

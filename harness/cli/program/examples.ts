@@ -2,7 +2,10 @@
 
 export const EXAMPLES: { readonly [command: string]: readonly [string, string] } = {
   '': ['run --nemesis kill,partition --time 20s', 'guarantees --system etcd'],
-  run: ['run --system etcd --nemesis kill:leader,partition --time 30s', 'run --nemesis failover --dry-run'],
+  run: [
+    'run --system etcd --nemesis kill:leader,partition --time 30s',
+    "run --system kafka --app './billing {brokers}' --from in --to out",
+  ],
   guarantees: ['guarantees --system raft-kv', 'guarantees --compose compose.yaml --port 8080 --client ./client.py'],
   elections: ['elections --seeds 100', 'elections --real --time 30s'],
   'client-check': [

@@ -91,6 +91,8 @@ export type Declared = {
   readonly inForce?: InForce
   /** The timeouts that ordeal shortened, such as 'request.timeout.ms from 30 s to 1 s'. */
   readonly shortened?: readonly string[]
+  /** In the test of a service, how to fix each mistake on this broker. */
+  readonly serviceFixes?: { readonly [mistake: string]: string }
   readonly readsMayBeOld?: true
   readonly hasOneLog?: true
   readonly bindingsMayLag?: true

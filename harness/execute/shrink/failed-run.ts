@@ -3,6 +3,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
 import { faultFamily, isUsersFamily, MISHAPS } from '../../../nemesis/index.ts'
+import { aloneOption, worstStep } from '../../../reports/service-steps.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
@@ -43,7 +44,7 @@ export type FailedRun = {
 
 export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
 
-/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid, and whatever `ordeal run FOLDER` would throw. */
+/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid or had fixed steps, and whatever `ordeal run FOLDER` would throw. */
 export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): Promise<FailedRun> {
   const folder = run.directory
   const stored = await prepareStoredRun(folder, options.trustPlugins === true, undefined, false)
@@ -51,6 +52,15 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
+  const step = worstStep(record, anomaly.name) ?? record.app?.steps[0]
+  if (step !== undefined && step.name !== 'faults')
+    throw new UsageError(
+      'NOTHING_TO_SHRINK',
+      `${folder} tested a service in fixed steps, which cannot be made smaller`,
+      {
+        hint: `To run one step alone, repeat your command with ${aloneOption(step)}.`,
+      },
+    )
   const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   if (options.trustPlugins !== true) requireTrustedCommands(folder, written, stored.families.filter(isUsersFamily))

@@ -86,7 +86,11 @@ export function resolveTargets(
     )
     return isOnLinks && hit?.length !== 1 && quorums.flat().every((node) => hit?.includes(node)) ? cluster : hit
   }
-  return serversFirst(resolve, families, (hit) => hit.length > 0 && mayBeUnrelated(hit, cluster, { roles, attached }))
+  const misses = (hit: readonly string[]) => hit.length > 0 && mayBeUnrelated(hit, cluster, { roles, attached })
+  const workers = nodesOfKind(cluster, roles).filter(
+    (node) => misses([node]) && roles?.[cluster.indexOf(node)]?.needed === 'unknown',
+  )
+  return serversThenWorkers(resolve, families, misses, workers)
 }
 
 /** Returns the nodes on which the faults in force would keep this one from being confirmed, or from testing anything. */
@@ -109,18 +113,29 @@ function nodesToAvoid(
   )
 }
 
-/** A short run may have only one kill or pause. So the first of each is drawn again until it hits a node that clients depend on. */
-function serversFirst(
+/**
+ * A short run has few kills and pauses. So the first of each is drawn again until it hits a node that clients depend on. The next ones are
+ * drawn again until each of the `workers`, such as a consumer that no client calls, has been hit.
+ */
+function serversThenWorkers(
   resolve: ResolveTarget,
   families: readonly FaultFamily[],
   misses: (hit: readonly string[]) => boolean,
+  workers: readonly string[],
 ): ResolveTarget {
-  const pending = new Set(families.filter(({ needs }) => needs.includes('process')).map(({ type }) => type))
+  const hitBy = new Map(
+    families.filter(({ needs }) => needs.includes('process')).map(({ type }) => [type, new Set<string>()]),
+  )
   return (fault, ...rest) => {
     let hit = resolve(fault, ...rest)
-    if (hit === undefined || fault.role !== undefined || !pending.has(fault.type)) return hit
-    for (let draws = 1; misses(hit) && draws < DRAWS_MAX; draws++) hit = resolve(fault, ...rest) ?? hit
-    if (!misses(hit)) pending.delete(fault.type)
+    const before = hitBy.get(fault.type)
+    if (hit === undefined || fault.role !== undefined || before === undefined) return hit
+    const spared = workers.filter((node) => !before.has(node))
+    const isFirst = before.size === 0 || misses([...before])
+    const fits = (nodes: readonly string[]) =>
+      isFirst ? !misses(nodes) : spared.length === 0 || nodes.some((node) => spared.includes(node))
+    for (let draws = 1; !fits(hit) && draws < DRAWS_MAX; draws++) hit = resolve(fault, ...rest) ?? hit
+    for (const node of hit) before.add(node)
     return hit
   }
 }

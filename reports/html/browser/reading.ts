@@ -51,7 +51,9 @@ export function clocksAt(run: Run, atNs: number, { duration }: Tools): string {
 }
 
 export function faultsAt(run: Run, fromNs: number, toNs: number): string {
-  const acting = run.bands.filter((band) => band.fromNs < toNs && band.toNs >= fromNs)
+  const within = run.bands.filter((band) => band.fromNs < toNs && band.toNs >= fromNs)
+  // The rows of a service's instances repeat faults.
+  const acting = [...new Map(within.map((band) => [`${band.fromNs} ${band.label}`, band])).values()]
   if (acting.length === 0) return run.bands.length === 0 ? '' : 'no fault'
   const more = acting.length > 4 ? ` and ${acting.length - 4} more` : ''
   return `${acting.length === 1 ? 'fault' : 'faults'} ${acting

@@ -4,6 +4,7 @@
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { instancesOf } from '../../../harness/core/service.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { caughtAt } from '../../log-window.ts'
 import { nodesCalled } from '../../nodes-called.ts'
@@ -68,13 +69,22 @@ export function chartData(
   endNs: number,
 ): ChartData {
   const names = kindsOf(faults)
+  const lanes = faultLanes(names, bandsOf(faults, names), colour)
+  // Each instance of a service gets a row that repeats the faults which hit it.
+  const instances = instancesOf(record.scenario)
+  const ofInstances = instances.flatMap((name, i) => {
+    const own = faults.filter(({ summary }) => summary.nodes.includes(name))
+    return bandsOf(own, names).map((band) => ({ ...band, row: lanes.faultRows.length + i }))
+  })
   return {
     endNs,
     hasTimes: hasTimes(history),
     latencyDecades: LATENCY_DECADES,
     levels: levelsOf(history, endNs),
     cloud: cloudOf(history, endNs),
-    ...faultLanes(names, bandsOf(faults, names), colour),
+    ...lanes,
+    faultRows: [...lanes.faultRows, ...instances],
+    bands: [...lanes.bands, ...ofInstances],
     phases: phasesOf(history).map(({ name, atNs }) => ({ name: shortened(name, 12), atNs })),
     witnesses: witnessesOf(record, history),
     leaders: leaderLanes(record, nodesCalled(record, history), record.durationNs).map(({ node, spans }) => ({

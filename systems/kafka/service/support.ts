@@ -11,6 +11,22 @@ export const kafkaServices: ServiceSupport = {
     'server.group.consumer.min.heartbeat.interval.ms': '500',
     'server.group.consumer.heartbeat.interval.ms': '500',
   },
+  shortened: { 'server.group.consumer.heartbeat.interval.ms': 'group.consumer.heartbeat.interval.ms (5 s to 0.5 s)' },
+  fixes: {
+    'early-commit':
+      'Commit an offset only after its result is stored: flush the producer and check each send, or commit to the database first. Set enable.auto.commit=false.',
+    'timed-commits':
+      'Set enable.auto.commit=false, and commit an offset only after its result is stored. If a worker thread handles the inputs, commit only those that it has finished.',
+    'ignored-error':
+      'Check the outcome of each write, because flush() does not report a failed send. After a failure, retry or exit, and do not commit.',
+    'no-confirms': "Set the producer's acks=all in place of acks=0, and wait for each send before you commit.",
+    'leader-acks': "Set the producer's acks=all in place of acks=1.",
+    'starts-at-latest': "Set the consumer's auto.offset.reset=earliest.",
+    'not-idempotent':
+      "Write results and offsets in one transaction (transactional.id, sendOffsetsToTransaction), or store each result under its input's id.",
+    stuck:
+      'After an error, keep polling, replace the failed consumer or producer, or exit so that the service is restarted.',
+  },
   holdMs: 6_500,
   // max.poll.interval.ms, metadata.max.age.ms and librdkafka's message.timeout.ms are 5 minutes by default.
   patienceMs: 330_000,

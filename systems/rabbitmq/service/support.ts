@@ -4,6 +4,19 @@ import { parsePlace } from './place.ts'
 
 export const rabbitmqServices: ServiceSupport = {
   settings: {},
+  fixes: {
+    'auto-ack':
+      'Turn off automatic acknowledgements (auto_ack, autoAck or noAck), and send basic.ack after the result is stored.',
+    'early-commit':
+      "Send basic.ack only after the result is stored: wait for the publisher confirm, or for the database's commit.",
+    'no-confirms':
+      'Turn on publisher confirms (confirm.select), and send basic.ack only after the result is confirmed.',
+    'ignored-error': 'If storing a result fails, send basic.nack with requeue=true in place of basic.ack.',
+    rejects: 'Send basic.nack or basic.reject with requeue=true, or give the queue an x-dead-letter-exchange.',
+    transient: 'Declare queues with durable=true, and neither exclusive nor auto-delete. Publish with delivery_mode=2.',
+    stuck:
+      'After a lost connection or a cancelled consumer, open a new channel and call basic.consume again, or exit so that the service is restarted.',
+  },
   holdMs: 1_500,
   // A client may notice a dead connection only after two heartbeats of 60 s.
   patienceMs: 130_000,

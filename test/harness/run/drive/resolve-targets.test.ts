@@ -128,13 +128,14 @@ describe('a cluster with brokers, controllers and a dashboard', () => {
   })
 })
 
-it('kills the server first, and then any service', () => {
+it('kills the server first, then each service that no client calls, and then any service', () => {
   const nodes = ['kv', 'mail', 'worker']
   const roles = nodes.map((role) => ({ role, ...(role !== 'kv' && { clients: false, needed: 'unknown' }) }))
   const runs = Array.from({ length: 20 }, (_, seed) => {
     const resolve = resolveTargets({ seed, roles, attached: { compose: 'compose.yaml' } }, nodes, FAMILIES)
-    return [1, 2].flatMap((id) => resolve(planned('kill', 'one'), undefined, id, []))
+    return [1, 2, 3, 4].flatMap((id) => resolve(planned('kill', 'one'), undefined, id, []))
   })
   expect(new Set(runs.map(([first]) => first))).toEqual(new Set(['kv']))
-  expect(new Set(runs.map(([, second]) => second))).toEqual(new Set(nodes))
+  expect(new Set(runs.map((hit) => hit.slice(1, 3).join()))).toEqual(new Set(['mail,worker', 'worker,mail']))
+  expect(new Set(runs.map((hit) => hit[3]))).toEqual(new Set(nodes))
 })

@@ -1,0 +1,33 @@
+/** States the conditions on which the verdict about a service rests: what ordeal changed, and how long it waited. */
+import { formatDurationMs } from '../harness/core/duration.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
+import { count, counted, listed, seconds } from './format.ts'
+import type { Row } from './labelled-rows.ts'
+
+export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
+  if (app === undefined) return []
+  const { calm, steps, exits, shortened, quietMs, patienceMs } = app
+  const overtaking = steps.reduce((sum, step) => sum + step.overtaking, 0)
+  const timeouts = [
+    shortened.length > 0 &&
+      `Ordeal told the brokers at once when an instance was dead, so they did not wait for ${listed(shortened)}.`,
+    declared?.shortened && `On the brokers, ordeal shortened ${listed(declared.shortened)}.`,
+  ].filter(Boolean)
+  return Object.entries({
+    'at first': `Without faults, ${count(calm.handled)} of ${counted(calm.inputs, 'input')} had a result.`,
+    exits:
+      exits > 0 &&
+      `An instance exited by itself ${exits === 1 ? 'once' : `${count(exits)} times`}, and ordeal restarted it.`,
+    reordered:
+      overtaking > 0 &&
+      `In ordeal's relay, ${counted(overtaking, 'acknowledgement')} overtook an unconfirmed publish. ` +
+        'That is fair, because the broker too may store an acknowledgement and lose a publish that it has not confirmed.',
+    waited:
+      steps.some(({ lost }) => lost.length > 0) &&
+      `Nothing had moved for ${seconds(quietMs * 1e6, 1)} when ordeal ended the service. If results can come later, as from an outbox, give --set quiet=TIME.`,
+    patience:
+      steps.some(({ stuckNs }) => stuckNs !== undefined) &&
+      `The service counted as stuck after ${formatDurationMs(patienceMs)}. If it can take longer to recover, give --recovery-time.`,
+    timeouts: timeouts.length > 0 && `${timeouts.join(' ')} It changed no setting of your program.`,
+  }).flatMap(([label, text]) => (text ? { label, text } : []))
+}

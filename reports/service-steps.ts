@@ -1,0 +1,118 @@
+/** Describes the steps of a service's test, with their damage, the mistake to which it points, and the fix. */
+import type { RunRecord } from '../harness/core/results/record.ts'
+import type { ServiceMistake, TriedStep } from '../harness/core/results/service.ts'
+import { totalsOf } from '../harness/core/results/totals.ts'
+import { SERVICE_STEPS, type StepName } from '../harness/core/service.ts'
+import { damageText } from './crash-points.ts'
+import { capitalized, counted } from './format.ts'
+import { amountText } from './total-sentences.ts'
+
+/** Each cause continues "a service that". A broker's own fix replaces the general one. */
+const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string, fix?: string] } = {
+  'early-commit': ['gives an input up before its result is stored'],
+  'timed-commits': ['commits on a timer, whether or not the results are stored'],
+  'auto-ack': ['lets the broker forget each input on delivery'],
+  'no-confirms': ['does not ask the broker to confirm its results'],
+  'leader-acks': ['takes a result for stored when only the leader has it'],
+  'ignored-error': ['gives an input up although storing its result has failed'],
+  rejects: ['rejects inputs, which the broker then drops'],
+  transient: ['uses queues or messages that are not durable', 'Make its queues and messages durable.'],
+  'starts-at-latest': ['starts at the end of a partition that has no commit yet', 'Start at the oldest input.'],
+  stuck: ['keeps running after a fault, but no longer does its work', 'Subscribe again after an error, or exit.'],
+  'not-idempotent': [
+    'writes a second result when an input comes again',
+    "Store each result under its input's id, and skip known ids.",
+  ],
+}
+const USUAL_FIX = 'Commit or acknowledge an input only after its result is stored.'
+
+const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: string] } = {
+  disconnect: ["reset the service's connections", 'outputs'],
+  'kill-before-output': ['killed the service', 'outputs'],
+  'kill-before-commit': ['killed the service', 'commits'],
+  shutdown: ['sent a backlog and stopped the service with SIGTERM'],
+  'kill-brokers': ['killed brokers and started them again'],
+}
+
+/** Returns no steps if the run had a plan or random faults in their place. */
+export function fixedSteps({ app }: RunRecord): readonly TriedStep[] {
+  return app?.steps.filter(({ name }) => name !== 'faults') ?? []
+}
+
+export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text: string; readonly tone: string } {
+  const { outcome, stuckNs, recoveredNs, lost, mistake } = step
+  if (outcome === 'not-tried') return { text: 'not tried', tone: 'unknown' }
+  const doubt = outcome === 'not-reached' ? 'not reached' : recoveredNs === undefined && 'no recovery seen'
+  // While inputs are unaccounted for, any step may have lost them.
+  const isClear = !doubt && totalsOf(record).lost?.isExact === true
+  const parts = [
+    stuckNs !== undefined && 'stuck',
+    isClear && lost.length === 0 && 'none lost',
+    damageText(step),
+    doubt,
+    outcome === 'nothing-to-hold' && 'nothing to hold',
+  ]
+  const tone = lost.length > 0 || mistake !== undefined ? 'invalid' : isClear ? 'valid' : 'unknown'
+  return { text: parts.filter(Boolean).join(', ') || 'reached', tone }
+}
+
+export function adviceOn(
+  { mistake }: TriedStep,
+  { declared }: RunRecord,
+): { readonly cause: string; readonly fix: string } | undefined {
+  if (mistake === undefined) return undefined
+  const [cause, fix = USUAL_FIX] = MISTAKES[mistake]
+  return { cause: `This points to a service that ${cause}.`, fix: declared?.serviceFixes?.[mistake] ?? fix }
+}
+
+export function aloneOption({ name }: TriedStep): string {
+  return `--nemesis ${SERVICE_STEPS}:${name}`
+}
+
+/** Returns the step with the most damage of this anomaly's kind. A step whose mistake is known comes first. */
+export function worstStep({ app }: RunRecord, anomaly: string | undefined): TriedStep | undefined {
+  const harm = ({ lost, twice, stuckNs }: TriedStep): number => {
+    if (anomaly === 'stuck-service') return Number(stuckNs !== undefined)
+    return anomaly === 'lost-input' ? lost.length : anomaly === 'duplicate-effect' ? twice.length : 0
+  }
+  const harmful = app?.steps.filter((step) => harm(step) > 0).sort((a, b) => harm(b) - harm(a))
+  return harmful?.find(({ mistake }) => mistake !== undefined) ?? harmful?.[0]
+}
+
+/** Explains an anomaly by its worst step. Returns undefined if no step is to blame for it. */
+export function serviceCause(
+  record: RunRecord,
+  anomaly: string | undefined,
+): { readonly why: string; readonly next: string } | undefined {
+  const step = worstStep(record, anomaly)
+  if (step === undefined) return undefined
+  const { cause = 'The run does not show which mistake is behind this.', fix } = adviceOn(step, record) ?? {}
+  const why = [
+    step.name !== 'faults' && `${occasionOf(step)} (${stepOutcome(step, record).text}).`,
+    step.stuckNs !== undefined && 'New inputs gave results again only after ordeal had restarted the instances.',
+    cause,
+    step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
+  ]
+  const search =
+    step.name === 'faults'
+      ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
+      : `Look for input ${step.lost[0]} in the instances' logs. ${USUAL_FIX}`
+  return { why: why.filter(Boolean).join(' '), next: fix ?? search }
+}
+
+function occasionOf({ name, outcome }: TriedStep): string {
+  if (outcome === 'not-reached') return `Ordeal began the step ${name}`
+  const [did, held] = OCCASIONS[name as StepName]
+  return `Ordeal ${did}${held && outcome === 'reached' ? ` while its ${held} were held back` : ''}`
+}
+
+/** Returns a headline such as '44 of 670 inputs from orders were lost'. */
+export function serviceHeadline(record: RunRecord, anomaly: string): string | undefined {
+  const { acknowledged, lost, duplicated } = totalsOf(record)
+  const harmed = anomaly === 'lost-input' ? lost : anomaly === 'duplicate-effect' ? duplicated : undefined
+  if (record.app === undefined || !acknowledged || !harmed?.count) return undefined
+  const fate = `${harmed.count === 1 ? 'was' : 'were'} ${harmed === lost ? 'lost' : 'handled twice'}`
+  return capitalized(
+    `${amountText(harmed)} of ${counted(acknowledged.count, 'input')} from ${record.scenario.from} ${fate}`,
+  )
+}

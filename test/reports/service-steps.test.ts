@@ -1,0 +1,151 @@
+import { describe, expect, it } from 'vitest'
+import { declaredBy } from '../../harness/contracts/declared-by.ts'
+import { failureOfRun } from '../../harness/suite/judged-run.ts'
+import { historyFrom } from '../../harness/vitest/given-ops.ts'
+import { htmlReport } from '../../reports/html/page.ts'
+import { junitReport } from '../../reports/junit.ts'
+import { textReport } from '../../reports/text/run.ts'
+import { kafka } from '../../systems/kafka/system.ts'
+import { rabbitmq } from '../../systems/rabbitmq/system.ts'
+import { recordOf } from '../support/sample-run.ts'
+
+const history = historyFrom(
+  [1, 2, 3, [3], 4, [3, 4, 5], 5].flatMap((value, process) => {
+    const op = { process, f: Array.isArray(value) ? 'read' : 'add', value, time: process * 1e9 }
+    return [
+      { ...op, type: 'invoke', ...(op.f === 'read' && { value: null }) },
+      { ...op, type: 'ok' },
+    ]
+  }),
+)
+
+const step = (name, more = {}) => ({
+  name,
+  outcome: 'reached',
+  beganNs: 0,
+  recoveredNs: 1,
+  lost: [],
+  twice: [],
+  overtaking: 0,
+  ...more,
+})
+
+function recordWith(
+  steps,
+  { anomaly, system = kafka, settings, verdict = anomaly ? 'invalid' : 'valid', ...app } = {},
+) {
+  const base = recordOf({ history })
+  const scenario = {
+    ...base.scenario,
+    app: './billing',
+    from: 'orders',
+    settings: { ...system.services.settings, ...settings },
+  }
+  const [lost, duplicated] = ['lost', 'twice'].map((kind) => steps.flatMap((each) => each[kind]).length)
+  const totals = {
+    noun: 'input',
+    verb: 'accepted',
+    acknowledged: 5,
+    lost,
+    duplicated,
+    unread: verdict === 'unknown' ? 2 : 0,
+  }
+  const anomalies = anomaly ? [{ name: anomaly, sentence: 'input 1 came to harm', ops: [0, 1] }] : []
+  return {
+    ...base,
+    scenario,
+    verdict,
+    declared: declaredBy({ system }, scenario),
+    results: [{ checker: 'eventually', verdict, anomalies, totals, stats: {} }],
+    app: {
+      calm: { inputs: 40, handled: 40 },
+      steps,
+      exits: 0,
+      shortened: [],
+      quietMs: 10_000,
+      patienceMs: 30_000,
+      ...app,
+    },
+  }
+}
+
+const textOf = (record) => textReport(record, history, { colour: false, planPath: 'plan.yaml' }).replace(/\s+/g, ' ')
+const LOSS = { anomaly: 'lost-input' }
+
+describe('the report on a service', () => {
+  const red = recordWith(
+    [
+      step('kill-before-output', { lost: [1, 2], mistake: 'timed-commits' }),
+      step('shutdown', { lost: [3], mistake: 'starts-at-latest' }),
+    ],
+    LOSS,
+  )
+
+  it.each([
+    ['the terminal', () => textOf(red)],
+    ['the page', () => htmlReport(red, history)],
+    ['JUnit', () => junitReport(red)],
+    ['a suite', () => JSON.stringify(failureOfRun(red, history))],
+  ])('gives the cause, the fix and the quiet time in %s', (_, render) => {
+    expect(render()).toMatch(
+      /killed the service while its outputs were held back.*enable\.auto\.commit=false.*worker thread.*--set quiet=/s,
+    )
+  })
+
+  it('counts the loss, explains a second mistake, and says how to run the worst step', () => {
+    expect(textOf(red)).toMatch(
+      /3 of 5 inputs from orders were lost.*auto\.offset\.reset=earliest.*service-steps:kill-before-output/,
+    )
+  })
+
+  it.each([
+    [
+      [step('kill-before-output', { lost: [1], outcome: 'nothing-to-hold' })],
+      LOSS,
+      /killed the service \(1 lost/,
+      /held back|points to/,
+    ],
+    [[step('faults', { lost: [1] })], LOSS, /--nemesis service-steps,/, /service-steps:/],
+    [
+      [step('disconnect', { lost: [1], overtaking: 2, mistake: 'no-confirms' })],
+      { ...LOSS, system: rabbitmq },
+      /confirm\.select.*2 acknowledgements overtook/,
+      /acks=/,
+    ],
+    [
+      [step('disconnect', { stuckNs: 1, mistake: 'stuck' })],
+      { anomaly: 'stuck-service' },
+      /after 30s.*--recovery-time/,
+      /quiet/,
+    ],
+    [
+      [step('shutdown', { twice: [1], mistake: 'not-idempotent' })],
+      { anomaly: 'duplicate-effect' },
+      /was handled twice.*transactional\.id/,
+      /a guess/,
+    ],
+    [[step('shutdown')], { verdict: 'unknown' }, /shutdown reached/, /none lost/],
+    [
+      [step('shutdown')],
+      { exits: 2, shortened: ['session.timeout.ms'] },
+      /2 times.*session\.timeout\.ms.*heartbeat\.interval\.ms \(5 s/,
+      /server\.group|stale|operations/,
+    ],
+    [
+      [step('shutdown')],
+      { settings: { 'server.group.consumer.heartbeat.interval.ms': '5000' } },
+      /none lost/,
+      /to 0\.5 s/,
+    ],
+  ])('says only what the record shows (%#)', (steps, more, said, unsaid) => {
+    const text = textOf(recordWith(steps, more))
+    expect(text).toMatch(said)
+    expect(text).not.toMatch(unsaid)
+  })
+
+  it('has one chart on a green page, which counts an input whose result came before its acknowledgement', () => {
+    const page = htmlReport(recordWith([step('shutdown')]), history)
+    expect(page.match(/<figure class="(served|cause-picture)"/g)).toHaveLength(1)
+    expect(page).toContain('3 of 5 inputs had a result')
+  })
+})
