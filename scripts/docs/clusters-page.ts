@@ -64,6 +64,6 @@ export function clustersPage(): string {
     '\n`members`, `transfer`, `upgrade`, `clock` and `clock-jump` also depend on the system, and `--dry-run` says whether yours has them.\n',
     'Some faults also [need something of the engine](../reference/engines.md). With `peers=proxied`, links can be cut but not degraded.\n\n',
     'A run in which no requested fault is possible is refused, and so is a plan with one impossible step. If only some random faults are\n',
-    'impossible, the run leaves them out, and cannot be valid.\n',
+    'impossible on that kind of cluster, the run leaves them out, and cannot be valid.\n',
   ].join('')
 }

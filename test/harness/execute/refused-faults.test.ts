@@ -1,5 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { examineMachine } from '../../../harness/execute/machine/examine-machine.ts'
 import { run } from '../../../harness/run-from-code.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { readRefusals, tryLinks } from '../../../harness/runtime/docker/quality/link-support.ts'
 import { getHelperImage, getImages, startServers } from '../../../harness/runtime/start.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
@@ -12,8 +15,9 @@ vi.mock('../../../harness/runtime/docker/quality/link-support.ts', { spy: true }
 const WHY = 'lost-reply: the kernel cannot reset connections (nft_reject_ipv4)'
 
 describe('a fault that the engine cannot inject', () => {
+  let engine: ImageEngine
   beforeEach(async () => {
-    await ImageEngine.start()
+    engine = await ImageEngine.start()
     vi.mocked(getHelperImage).mockResolvedValue()
     vi.mocked(getImages).mockResolvedValue()
     vi.mocked(tryLinks).mockResolvedValue(readRefusals('{"reject":1}'))
@@ -25,6 +29,14 @@ describe('a fault that the engine cannot inject', () => {
   it.each(['lost-reply', 'kill,lost-reply', 'all,lost-reply'])('is refused in --nemesis %s', async (nemesis) => {
     const error = await run({ system: 'etcd', nemesis, out: temporaryFolder() }).catch((thrown) => thrown)
     expect(error).toMatchObject({ code: 'IMPOSSIBLE_FAULT', message: expect.stringContaining(WHY) })
+  })
+
+  it('is listed by doctor', async () => {
+    engine.add(imageTag(LINKS_IMAGE))
+    const findings = await examineMachine(tryLinks)
+    expect(findings.map(({ what, follows }) => `${what}. ${follows}`).join()).toMatch(
+      /cannot reset connections.*: client-reset, lost-reply, reset-connections\./,
+    )
   })
 
   it('is left out of the defaults, with a note', async () => {
