@@ -28,7 +28,12 @@ export type NodeLines = { readonly node: string; readonly lines: readonly LogLin
 export type LogWindow = { readonly atNs: number; readonly nodes: readonly NodeLines[] }
 
 /** The log lines of all nodes for the timeline, in order of time. `isWhole` is false if some did not fit. */
-export type RunLog = { readonly lines: readonly (LogLine & { readonly node: string })[]; readonly isWhole: boolean }
+export type RunLog = {
+  readonly lines: readonly (LogLine & { readonly node: string })[]
+  readonly isWhole: boolean
+  /** The last lines of each instance of a service. They need no timestamps. */
+  readonly tails?: readonly { readonly node: string; readonly lines: readonly string[] }[]
+}
 
 /** Returns the time at which an anomaly's witness ends, or undefined if none of its operations is in the history. */
 export function caughtAt(history: History, { ops }: Anomaly): number | undefined {

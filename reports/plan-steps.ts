@@ -117,7 +117,8 @@ export function hasFaults({ faults, crashPoints, app }: RunRecord): boolean {
 
 /** Returns true if `ordeal shrink` is worth suggesting: the run is invalid, can be repeated, and had more than one fault. */
 export function isWorthShrinking(record: RunRecord): boolean {
-  const { verdict, faults, replay } = record
+  const { verdict, faults, replay, scenario } = record
+  if (scenario.app !== undefined) return false
   const applied = faults.filter(({ phases }) => phases.applied !== undefined)
   return hasFaults(record) && verdict === 'invalid' && applied.length > 1 && replay.startsWith('ordeal run ')
 }

@@ -5,8 +5,10 @@
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
+import { instancesOf } from '../harness/core/service.ts'
 import { type LogWindow, linesAround, logMoments, type RunLog, shortLine, stampedLines, stampOf } from './log-window.ts'
 
 const MOST_NODES = 16
@@ -15,6 +17,7 @@ const WINDOW_BYTES = 400_000
 /** The timeline reads at most RUN_BYTES of each node's log, and keeps at most RUN_LINES lines of all nodes together. */
 const RUN_BYTES = 2_000_000
 const RUN_LINES = 4000
+const TAIL_LINES = 200
 
 /**
  * Returns the log lines around the end of each witness. The list is empty if the run was simulated, found no anomaly,
@@ -23,7 +26,8 @@ const RUN_LINES = 4000
 export function readNodeLogs(directory: string, record: RunRecord, history: History): readonly LogWindow[] {
   const zeroMs = Date.parse(record.zeroAt ?? '')
   const moments = logMoments(record, history)
-  if (!Number.isFinite(zeroMs) || moments.length === 0) return []
+  // The witness of a service's loss ends only after its instances have.
+  if (!Number.isFinite(zeroMs) || moments.length === 0 || record.app !== undefined) return []
   const nodes = nodesIn(join(directory, 'nodes'))
   if (nodes.length === 0) return []
   return moments.map((atNs) => ({
@@ -58,6 +62,10 @@ export function readRunLog(directory: string, record: RunRecord, history: Histor
   return {
     lines: logs.flatMap(({ lines }) => lines).sort((a, b) => a.timeNs - b.timeNs),
     isWhole: logs.every(({ isWhole }) => isWhole),
+    tails: instancesOf(record.scenario).map((node) => {
+      const { text } = textNear(directory, node, zeroMs, Infinity, WINDOW_BYTES)
+      return { node, lines: (stripVTControlCharacters(text).match(/.+/g) ?? []).slice(-TAIL_LINES) }
+    }),
   }
 }
 
@@ -71,13 +79,14 @@ function nodesIn(folder: string): readonly string[] {
   }
 }
 
-/** Reads at most `bytes` of a node's log around the lines that were written at `atNs`. */
+/** Reads at most `bytes` of a node's log around the lines that were written at `atNs`. Infinity means the log's end. */
 function textNear(directory: string, node: string, zeroMs: number, atNs: number, bytes: number) {
   let file: number | undefined
   try {
     file = openSync(join(directory, 'nodes', node, 'server.log'), 'r')
     const { size } = fstatSync(file)
-    const from = size <= bytes ? 0 : Math.max(0, offsetOf(file, zeroMs, atNs) - bytes / 2)
+    const from =
+      size <= bytes ? 0 : Math.max(0, atNs === Infinity ? size - bytes : offsetOf(file, zeroMs, atNs) - bytes / 2)
     return { text: read(file, from, Math.min(size, bytes)), isWhole: size <= bytes }
   } catch {
     return { text: '', isWhole: true }

@@ -41,10 +41,12 @@ export function overview(
   const endNs = Math.max(1000, record.durationNs, lastNs, ...faults.map(({ endNs: healedNs = 0 }) => healedNs))
   // Extend the time axis a little, because many anomalies are marked at the final reads, and those markers need room.
   const data = chartData(record, history, faults, colour, Math.round(endNs * 1.025))
+  // The rates and latencies of ordeal's own operations say nothing about a service.
+  const hasCharts = data.hasTimes && record.app === undefined
   return card('run', 'Timeline', [
     NEWLINE,
-    liveTimeline(data, packTimeline(record, history, runLog)),
-    html`<div class="still">${data.hasTimes && charts(record, history, faults, colour, endNs)}${STILL_NOTE}</div>`,
+    liveTimeline(data, packTimeline(record, history, runLog), hasCharts),
+    html`<div class="still">${hasCharts && charts(record, history, faults, colour, endNs)}${STILL_NOTE}</div>`,
   ])
 }
 

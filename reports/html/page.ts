@@ -28,6 +28,7 @@ import { files, leftOut } from './notes.ts'
 import { overview } from './overview.ts'
 import { PLAN_STYLE, planSection } from './plan.ts'
 import { RAFT_STYLE } from './raft/raft-style.ts'
+import { serviceLogs } from './service-steps.ts'
 import { STYLE } from './style.ts'
 import { outcomes, results, tested } from './tables.ts'
 import { wallTime } from './timings.ts'
@@ -65,6 +66,7 @@ export function htmlReport(
       ],
     },
     { id: 'timeline', title: 'Timeline', sections: [overview(record, history, faults, colour, runLog)] },
+    { id: 'logs', title: 'Logs', sections: [serviceLogs(runLog)] },
     { id: 'nodes', title: 'Nodes', sections: [insideSections(record, history, faults, colour)] },
     {
       id: 'nemesis',

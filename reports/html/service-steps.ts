@@ -6,10 +6,12 @@ import { STEP_TITLES, type StepName } from '../../harness/core/service.ts'
 import { backlogOf } from '../backlog.ts'
 import type { FaultView } from '../fault-view.ts'
 import { capitalized, count } from '../format.ts'
+import type { RunLog } from '../log-window.ts'
 import { conditionRows } from '../service-conditions.ts'
 import { adviceOn, aloneOption, fixedSteps, stepOutcome } from '../service-steps.ts'
+import { clipped, visibleLine } from '../visible.ts'
 import { px, ticks } from './axis.ts'
-import { note, scrollable, tag } from './blocks.ts'
+import { card, note, scrollable, tag } from './blocks.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
 import { stretchedFigure } from './outages.ts'
@@ -68,6 +70,16 @@ export function serviceFigure(
     fixedSteps(record).length > 0 && html`<span>Numbers are steps.</span>`,
   ])
   return stretchedFigure(record, colour, plot, key)
+}
+
+export function serviceLogs(log: RunLog | undefined): Content {
+  return log?.tails?.map(({ node, lines }) => {
+    const text = lines.map((line) => clipped(visibleLine(line.replaceAll('\t', '  ')), 400)).join('\n')
+    return card(`log-${node}`, `The last lines of ${node}`, [
+      note(html`The whole log is in <a href="nodes/${node}/server.log">nodes/${node}/server.log</a>.`),
+      text === '' ? note('No line was found.') : scrollable(`Log of ${node}`, html`<pre>${text}</pre>`),
+    ])
+  })
 }
 
 export function serviceSteps(record: RunRecord): Content {

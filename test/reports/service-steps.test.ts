@@ -1,9 +1,14 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../harness/contracts/declared-by.ts'
+import { readFailedRun } from '../../harness/execute/shrink/failed-run.ts'
 import { failureOfRun } from '../../harness/suite/judged-run.ts'
 import { historyFrom } from '../../harness/vitest/given-ops.ts'
 import { htmlReport } from '../../reports/html/page.ts'
 import { junitReport } from '../../reports/junit.ts'
+import { readRunLog } from '../../reports/read-node-logs.ts'
 import { textReport } from '../../reports/text/run.ts'
 import { kafka } from '../../systems/kafka/system.ts'
 import { rabbitmq } from '../../systems/rabbitmq/system.ts'
@@ -141,6 +146,22 @@ describe('the report on a service', () => {
     const text = textOf(recordWith(steps, more))
     expect(text).toMatch(said)
     expect(text).not.toMatch(unsaid)
+  })
+
+  it('shows the end of a long log without timestamps', ({ onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    mkdirSync(join(folder, 'nodes/app2'), { recursive: true })
+    writeFileSync(join(folder, 'nodes/app2/server.log'), `${'working\n'.repeat(100_000)}\u001b[31m<failed>\n`)
+    const log = readRunLog(folder, { ...red, zeroAt: '2026-01-01T00:00:00Z' }, history)
+    expect(htmlReport(red, history, [], folder, false, log)).toContain('working\n&lt;failed&gt;</pre>')
+  })
+
+  it('refuses to shrink the run, and points to the steps', async () => {
+    await expect(readFailedRun({ directory: 'runs/latest', scenario: red.scenario }, {})).rejects.toMatchObject({
+      code: 'NOTHING_TO_SHRINK',
+      hint: expect.stringContaining('service-steps:STEP'),
+    })
   })
 
   it('has one chart on a green page, which counts an input whose result came before its acknowledgement', () => {

@@ -3,7 +3,6 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
 import { faultFamily, isUsersFamily, MISHAPS } from '../../../nemesis/index.ts'
-import { aloneOption, worstStep } from '../../../reports/service-steps.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
@@ -44,23 +43,22 @@ export type FailedRun = {
 
 export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
 
-/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid or had fixed steps, and whatever `ordeal run FOLDER` would throw. */
+/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid or tested a service, and whatever `ordeal run FOLDER` would throw. */
 export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): Promise<FailedRun> {
   const folder = run.directory
+  if (run.scenario.app !== undefined)
+    throw new UsageError(
+      'NOTHING_TO_SHRINK',
+      `${folder} tested a service with --app, and ordeal cannot shrink such a run`,
+      {
+        hint: 'For a small case, run one step alone with --nemesis service-steps:STEP. `ordeal list nemeses service-steps` names the steps.',
+      },
+    )
   const stored = await prepareStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { record, history } = recorded(run)
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
-  const step = worstStep(record, anomaly.name) ?? record.app?.steps[0]
-  if (step !== undefined && step.name !== 'faults')
-    throw new UsageError(
-      'NOTHING_TO_SHRINK',
-      `${folder} tested a service in fixed steps, which cannot be made smaller`,
-      {
-        hint: `To run one step alone, repeat your command with ${aloneOption(step)}.`,
-      },
-    )
   const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   if (options.trustPlugins !== true) requireTrustedCommands(folder, written, stored.families.filter(isUsersFamily))

@@ -40,7 +40,7 @@ export const STILL_NOTE = note(
   'The single operations are drawn only on a screen, and only if the browser runs scripts.',
 )
 
-export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup {
+export function liveTimeline(data: ChartData, timeline: PackedTimeline, hasCharts: boolean = data.hasTimes): Markup {
   const { held, total, packed } = timeline
   const whole = data.file === undefined ? 'run' : 'history'
   const buttons = [...ZOOM_BUTTONS, ['0', `Whole ${whole}`, `Show the whole ${whole}`]].map(
@@ -59,7 +59,7 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline): Markup 
     html`<p class="small" id="timeline-sentence"></p><div class="explorer">`,
     html`<figure>${box('lanes', lanesLabel)}${lanesKey(data, timeline)}</figure>`,
     inspector(timeline),
-    data.hasTimes && html`<figure>${box('charts', chartsLabel(data))}${chartsKey(data)}</figure>`,
+    hasCharts && html`<figure>${box('charts', chartsLabel(data))}${chartsKey(data)}</figure>`,
     html`</div>`,
     held < total && note(`This page holds ${count(held)} of ${count(total)} operations: ${kept}. The history has all.`),
     !data.hasTimes && note(data.file === undefined ? NO_TIMES : BY_LINES),

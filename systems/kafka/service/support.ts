@@ -14,9 +14,11 @@ export const kafkaServices: ServiceSupport = {
   shortened: { 'server.group.consumer.heartbeat.interval.ms': 'group.consumer.heartbeat.interval.ms (5 s to 0.5 s)' },
   fixes: {
     'early-commit':
-      'Commit an offset only after its result is stored: flush the producer and check each send, or commit to the database first. Set enable.auto.commit=false.',
+      'Commit an offset only after its result is stored: flush the producer and check each send, or commit to the database first. ' +
+      'Set enable.auto.commit=false.',
     'timed-commits':
-      'Set enable.auto.commit=false, and commit an offset only after its result is stored. If a worker thread handles the inputs, commit only those that it has finished.',
+      'Set enable.auto.commit=false, and commit an offset only after its result is stored. ' +
+      'If a worker thread handles the inputs, commit only those that it has finished.',
     'ignored-error':
       'Check the outcome of each write, because flush() does not report a failed send. After a failure, retry or exit, and do not commit.',
     'no-confirms': "Set the producer's acks=all in place of acks=0, and wait for each send before you commit.",
