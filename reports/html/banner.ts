@@ -133,7 +133,7 @@ export function banner(
     [otherPictures, partitions || servicesPicture(record), eventBridge(record), stopped(record)],
     diagnosis !== undefined && !isOfOutage && !record.app && outageSentences(record),
     effectRows(record).map(({ label, text }) => note(`${capitalized(label)}: ${text}.`)),
-    guarantees(record),
+    !record.app && guarantees(record),
     confirmationList(record),
     !record.app && figures(record, faults),
     isOwnCode(record.scenario)

@@ -29,7 +29,8 @@ describe('the examples in the help', () => {
     'work without starting anything: %s',
     async (example) => {
       const dry = example.startsWith('run') ? ['--dry-run'] : []
-      expect(await ordealHere([...example.split(' '), ...dry])).toMatchObject({ exitCode: 0, stderr: '' })
+      const words = example.match(/'[^']*'|\S+/g).map((word) => word.replaceAll("'", ''))
+      expect(await ordealHere([...words, ...dry])).toMatchObject({ exitCode: 0, stderr: '' })
     },
   )
 })
