@@ -21,8 +21,9 @@ function causeOfLoss({ name, lost, commitsPassed }: TriedStep, evidence: Evidenc
   if (firstOfSpare !== undefined && lost.includes(firstOfSpare)) return 'starts-at-latest'
   if (name === 'kill-brokers' && habit('transient')) return 'transient'
   if (habit('auto-ack')) return 'auto-ack'
-  // Rejected inputs explain a loss that is larger than the acknowledgements that passed.
-  if (habit('rejects') && lost.length > commitsPassed) return 'rejects'
+  if (habit('no-confirms') && commitsPassed > 0) return 'no-confirms'
+  // Rejections are the suspect once any step has lost more inputs than the service acknowledged during its hold.
+  if (habit('rejects') && steps.some((each) => each.lost.length > each.commitsPassed)) return 'rejects'
   if (habit('no-confirms')) return 'no-confirms'
   // A kill leaves no time to mishandle an error, so the inputs were given up before it.
   if (name === 'kill-before-output') return habit('timed-commits') ?? 'early-commit'
