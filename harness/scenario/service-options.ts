@@ -16,7 +16,7 @@ import { ownService } from '../workloads/own-service.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 
 const EXAMPLE = "Example: --system kafka --app 'BROKERS={brokers} ./billing' --from orders --to invoices"
-const COMMANDS = ['app', 'results', 'encode', 'decode'] as const
+const MAY_HAVE_SECRETS = ['app', 'message', 'results', 'encode', 'decode'] as const
 
 function supportOf(system: System): ServiceSupport {
   if (system.runtime === 'containers' && system.services !== undefined) return system.services
@@ -43,7 +43,7 @@ export function partsWithService(
 
 /** Returns the service's commands in the form in which a run may store them. */
 export function serviceWithoutSecrets(scenario: Scenario): Partial<Scenario> {
-  const given = COMMANDS.filter((name) => scenario[name] !== undefined)
+  const given = MAY_HAVE_SECRETS.filter((name) => scenario[name] !== undefined)
   return Object.fromEntries(given.map((name) => [name, commandWithoutSecrets(scenario[name] ?? '')]))
 }
 
@@ -53,7 +53,7 @@ export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[])
   const { app, from, to, results, decode, message, nemeses } = scenario
   const hasSteps = plans.some(({ serviceSteps }) => serviceSteps !== undefined)
   if (app === undefined) {
-    const stray = ([...COMMANDS, 'from', 'to', 'message'] as const).find((name) => scenario[name] !== undefined)
+    const stray = ([...MAY_HAVE_SECRETS, 'from', 'to'] as const).find((name) => scenario[name] !== undefined)
     const what =
       stray === undefined ? (hasSteps && SERVICE_STEPS) || (workload === ownService && workload.name) : `--${stray}`
     if (what) throw refused(`${what} is about your service, and no --app starts one`, EXAMPLE)

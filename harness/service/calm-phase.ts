@@ -7,22 +7,26 @@ import type { ServiceRecord } from '../core/results/service.ts'
 import { relayedBy } from './commands.ts'
 import { consumersOf, countOf, type Service } from './service.ts'
 import { until } from './until.ts'
-import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, whyBlind } from './waits.ts'
+import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, SLOWEST_COMMIT_MS, whyNotObserved } from './waits.ts'
 
 /** Unless `--recovery-time` is given, a service gets this long to connect, and as long again for its first results. */
 const START_MS = 60_000
 /** Fewer exits can be a race between the instances, as when both create a table. */
 const EXITS_MAX = 3
 const CALM = { inputs: 40, rate: 20 }
+const PROMPT_COMMIT_MS = 1_000
 const SEND_EVERY_MS = 10
 
 /** `resultsEach` is the least number of results that an input had. */
 export type Calm = ServiceRecord['calm'] & { readonly resultsEach: number; readonly doubt?: Doubt }
 
-/** Rejects with UsageError APP_NOT_STARTED if the service keeps exiting, or never connects. */
-export async function runCalmPhase(service: Service, onWait: (what: string) => void): Promise<Calm> {
-  const { instances, feed, signal } = service
-  const refusing = new AbortController()
+/** Rejects with UsageError APP_NOT_STARTED if the service keeps exiting, or never connects. `fail` aborts the service's signal. */
+export async function runCalmPhase(
+  service: Service,
+  onWait: (what: string) => void,
+  fail: (error: unknown) => void,
+): Promise<Calm> {
+  const { instances, feed } = service
   const sending = setInterval(() => {
     const id = feed.take()
     if (id !== undefined) void feed.send(id)
@@ -30,14 +34,14 @@ export async function runCalmPhase(service: Service, onWait: (what: string) => v
     if (exiting === undefined) return
     const hint =
       'Try the command in a shell. It must stay in the foreground, and two copies must not share a port or a file: see {port} and {instance}.'
-    refusing.abort(refusal(service, `${exiting.name} exited ${EXITS_MAX} times before the first fault`, hint))
+    fail(refusal(service, `${exiting.name} exited ${EXITS_MAX} times before the first fault`, hint))
   }, SEND_EVERY_MS)
-  const starting = { ...service, signal: AbortSignal.any([signal, refusing.signal]) }
   try {
     onWait('waiting for the service to connect')
-    await startInstances(starting)
+    await startInstances(service)
+    const firstCommit = timeFirstCommit(service).catch(fail)
     onWait('waiting for the first results of the service')
-    const doubt = await awaitFirstResults(starting)
+    const doubt = await awaitFirstResults(service)
     if (doubt !== undefined)
       return { inputs: service.ledger.inputs.size, handled: new Set(service.ledger.shown).size, resultsEach: 0, doubt }
     if (relayedBy(service.scenario.app ?? '').length > 0 && countOf(service, 'toDatabases') === 0)
@@ -47,10 +51,14 @@ export async function runCalmPhase(service: Service, onWait: (what: string) => v
         'Check that it reads the setting to which --app gives that address.',
       )
     onWait('trying the service without faults')
-    return await tryWithoutFaults(starting)
+    const calm = await tryWithoutFaults(service)
+    feed.rate = service.scenario.rate
+    onWait('waiting for the first commit of the service')
+    if (calm.doubt === undefined) await firstCommit
+    service.signal.throwIfAborted()
+    return calm
   } finally {
     clearInterval(sending)
-    Object.assign(service, { start: starting.start, quietMs: starting.quietMs })
   }
 }
 
@@ -64,12 +72,23 @@ async function startInstances(service: Service): Promise<void> {
         ? "did not connect through ordeal's addresses"
         : 'connected, but asked for no input'
     const hint =
-      'It must use the addresses that ordeal puts into its command, without TLS. If it is only slow, give a longer --recovery-time.'
+      'It must use the addresses that ordeal puts into its command, without TLS. If it is only slow, give --recovery-time 10m.'
     throw refusal(service, `within ${formatDurationMs(limitMs)}, the service ${failure}`, hint)
   }
   service.start = { consumers: instances.length, timeMs: performance.now() - beganMs }
   await awaitConsumers(service)
   service.start = { ...service.start, consumers: Math.max(1, consumersOf(service)) }
+}
+
+/** A first commit that comes well after the first result shows a timer, which a hold must outlast. */
+async function timeFirstCommit(service: Service): Promise<void> {
+  const { broker, ledger, scenario, signal } = service
+  const beganMs = performance.now()
+  const hasCommitted = () => countOf(service, 'commits') > 0
+  await until(signal, Infinity, () => ledger.shown.length > 0)
+  if (broker.habits().includes('auto-ack') || (await until(signal, PROMPT_COMMIT_MS, hasCommitted))) return
+  if (await until(signal, scenario.recoveryMs ?? SLOWEST_COMMIT_MS, hasCommitted))
+    service.commitEveryMs = performance.now() - beganMs
 }
 
 function refusal(service: Service, what: string, hint: string): UsageError {
@@ -80,6 +99,8 @@ function refusal(service: Service, what: string, hint: string): UsageError {
 async function awaitFirstResults(service: Service): Promise<Doubt | undefined> {
   const { feed, ledger, results, scenario, signal } = service
   const limitMs = scenario.recoveryMs ?? START_MS
+  await service.broker.leaderOf(0).catch(() => undefined) // This also refreshes the number of partitions.
+  feed.choosePartitions()
   feed.rate = scenario.rate
   await until(signal, Infinity, () => ledger.inputs.size >= feed.partitions.length)
   const outcome = await awaitNewResults(service, limitMs)
@@ -88,7 +109,8 @@ async function awaitFirstResults(service: Service): Promise<Doubt | undefined> {
     ...because('no-results', `without any fault, ${seen}`, advice),
     ...lastLinesOf(service),
   })
-  if (outcome === 'blind') return doubt(whyBlind(service), 'Check --from, and the option from which the results come')
+  if (outcome === 'not observed')
+    return doubt(whyNotObserved(service), 'Check --from, and the option from which the results come')
   if (ledger.shown.length > 0)
     return doubt('the inputs of some partitions had no results', 'Let the service consume all partitions')
   if (results.nameless !== undefined)
@@ -110,12 +132,26 @@ async function tryWithoutFaults(service: Service): Promise<Calm> {
   await until(signal, Infinity, () => ledger.inputs.size >= before + CALM.inputs)
   feed.rate = 0
   const sent = () => [...ledger.inputs.values()].filter(({ id }) => id > afterId)
+  adaptQuietTime(service)
   await awaitQuiet(service, () => sent().every(({ results }) => results > 0))
-  if (scenario.settings['quiet'] === 'auto')
-    service.quietMs = Math.max(service.quietMs, 2000 * Math.ceil(ledger.slowestMs / 1000))
+  adaptQuietTime(service)
   const counts = sent().flatMap(({ isAccepted, results }) => (isAccepted || results > 0 ? results : []))
   const calm = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
+  if (calm.resultsEach > 1 && service.forbidsDuplicates)
+    throw new UsageError(
+      'NOT_TOGETHER',
+      `duplicates are forbidden, but each input has at least ${calm.resultsEach} results even without a fault`,
+      {
+        hint: 'If the instances are meant to share the inputs, give them one group or queue. Otherwise let ordeal read only one result of each input.',
+      },
+    )
   if (calm.handled === calm.inputs) return calm
   const sentence = `without any fault, ${calm.inputs - calm.handled} of ${calm.inputs} inputs had no result`
   return { ...calm, doubt: because('no-results', sentence) }
+}
+
+function adaptQuietTime(service: Service): void {
+  const { scenario, ledger } = service
+  if (scenario.settings['quiet'] === 'auto')
+    service.quietMs = Math.max(service.quietMs, 2000 * Math.ceil(ledger.slowestMs / 1000))
 }

@@ -15,7 +15,7 @@ const PLACEHOLDER = /(?<!\$)\{([a-z-]+(?::[^{}\s]*)?)\}/g
 const DEADLINE_MS = 30_000
 
 export function placeholdersIn(command: string): readonly string[] {
-  return [...command.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
+  return [...restoreSecrets(command, process.env).matchAll(PLACEHOLDER)].map(([, name = '']) => name)
 }
 
 /** Returns the placeholders that lead to the brokers at these addresses. */
@@ -28,10 +28,9 @@ export function brokerPlaceholders(
 
 /** Other text in braces stays, since it may be JSON or a program. */
 export function filledIn(command: string, values: { readonly [name: string]: string }): string {
-  const filled = command.replace(PLACEHOLDER, (whole, name: string) =>
+  return restoreSecrets(command, process.env).replace(PLACEHOLDER, (whole, name: string) =>
     Object.hasOwn(values, name) ? String(values[name]) : whole,
   )
-  return restoreSecrets(filled, process.env)
 }
 
 /** Returns the servers that the command names with `{relay:HOST:PORT}` or `{relay-port:HOST:PORT}`. Throws UsageError BAD_OPTION. */

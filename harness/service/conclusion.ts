@@ -13,7 +13,7 @@ import type { Calm } from './calm-phase.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import { mistakeOf } from './mistakes.ts'
-import { countOf, type Service } from './service.ts'
+import { areResultsRelayed, countOf, type Service } from './service.ts'
 import type { Steps } from './steps.ts'
 
 export type Tested = { readonly service: Service; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
@@ -42,7 +42,7 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
 
 function stepsWithDamage({ service, steps, load }: Tested, history: History): readonly TriedStep[] {
   const { ledger, broker, feed, scenario, forbidsDuplicates } = service
-  ledger.charge(steps.lastIndex, Infinity)
+  ledger.blame(steps.lastIndex, Infinity)
   const damaged = damagedInputs(history, { effects: effectRulesOf(scenario.settings, true) })
   const lost = damaged.flatMap(({ kind, number }) => (kind === 'lost' ? number : []))
   const twice = [...ledger.inputs.values()].filter(({ id, results }) => id > load.afterId && results > 1)
@@ -84,13 +84,15 @@ function withPlaces(doubt: Doubt, tested: Tested): Doubt {
 }
 
 function warningsOf(tested: Tested): readonly string[] {
-  const { instances } = tested.service
+  const { instances, broker } = tested.service
   const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
   return [
     ...dead.map(
       ({ place, count }) =>
         `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,
     ),
+    broker.habits().includes('leader-acks') &&
+      'The service takes a result for stored when only the leader has it. A failover can then lose results, which the steps do not force.',
     instances.some(({ ignoredSigterm }) => ignoredSigterm) &&
       `The service still ran ${GRACE_MS / 1000} s after SIGTERM, so ordeal killed it.`,
     instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand) &&
@@ -99,11 +101,13 @@ function warningsOf(tested: Tested): readonly string[] {
 }
 
 function notCheckedIn({ service, calm }: Tested): readonly string[] {
-  const { feed, broker, scenario } = service
-  const isRelayed = countOf(service, scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
+  const { feed, broker } = service
   return [
-    !isRelayed &&
-      "The results did not pass through ordeal, so no step could hold them, and an early commit may have gone unnoticed. Give the database's address as {relay:HOST:PORT} in --app.",
+    !areResultsRelayed(service) &&
+      'The results did not pass through ordeal, so no step could hold them, and an early commit may have gone unnoticed.',
+    countOf(service, 'commits') === 0 &&
+      !broker.habits().includes('auto-ack') &&
+      'The service committed nothing to the brokers, so they cannot show which inputs it has given up.',
     calm.resultsEach > 1 &&
       `Even without faults, each input had at least ${calm.resultsEach} results. Ordeal did not check that none of them is missing.`,
     feed.partitions.length === 1 &&

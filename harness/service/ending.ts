@@ -45,5 +45,8 @@ function placeOf({ place, kind, messages }: Leftover, { feed, ledger }: Service)
     return id === undefined ? idsIn(message, (each) => ledger.inputs.has(each)) : [id]
   })
   const nameless = named.filter(({ length }) => length === 0).length
-  return messages.length === 0 ? [] : [{ place, kind, inputs: [...new Set(named.flat())], nameless }]
+  const inputs = [...new Set(named.flat())]
+  // A place that has most of the inputs that succeeded gets copies, whatever its name suggests.
+  const hasCopies = 2 * inputs.filter((id) => ledger.inputs.get(id)?.results).length > new Set(ledger.shown).size
+  return messages.length === 0 ? [] : [{ place, kind: kind === 'dead' && hasCopies ? 'other' : kind, inputs, nameless }]
 }

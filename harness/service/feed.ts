@@ -33,7 +33,7 @@ export class Feed {
   /** The ids of the encoded inputs by their bytes, since no search can find an id in those. */
   readonly encoded: Map<string, number> = new Map()
   /** The partitions that get inputs, by turns. */
-  readonly partitions: number[]
+  partitions: number[] = []
   readonly #parts: FeedParts
   readonly #prepared = new Map<number, { readonly message: Message; readonly partition: number }>()
   readonly #due: number[] = []
@@ -43,8 +43,12 @@ export class Feed {
   #turn = 0
 
   constructor(parts: FeedParts) {
-    const { broker, template } = parts
     this.#parts = parts
+  }
+
+  /** Call this once the service has started, because it may add partitions to its input. */
+  choosePartitions(): void {
+    const { broker, template } = this.#parts
     this.partitions = hasOneKey(template)
       ? [broker.partitionOf(Buffer.from(template.key))]
       : [...Array(broker.partitions).keys()]
@@ -127,7 +131,8 @@ export class Feed {
   async #prepare(partition = this.partitions[this.#turn++ % this.partitions.length] as number): Promise<number> {
     const { broker, template, encode, signal } = this.#parts
     let message = messageFor(template, ++this.#id)
-    while (broker.partitionOf(message.key) !== partition) message = messageFor(template, ++this.#id)
+    while (!hasOneKey(template) && broker.partitionOf(message.key) !== partition)
+      message = messageFor(template, ++this.#id)
     const id = this.#id
     if (encode !== undefined) {
       message = { ...message, body: await outputOf('--encode', encode, signal, message.body) }

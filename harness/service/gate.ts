@@ -11,15 +11,17 @@ type Waiting = ServiceRequest & { readonly frame: Buffer }
 /** `mayBeOvertaken` says that a commit may pass all that waits. */
 type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean }
 
+type Hold = { readonly kind: HeldRequests; held: number; readonly spared: Set<Connection> }
+
 export class Gate {
   /** These counts only grow. `toDatabases` counts connections, and `commitsPassed` counts only while outputs are held. */
   readonly counts = { outputs: 0, commits: 0, consume: 0, other: 0, toDatabases: 0, commitsPassed: 0, overtaking: 0 }
-  /** The kind of request that each fault in force holds, and how many it has held. */
-  readonly #holds = new Map<number, { readonly kind: HeldRequests; held: number }>()
+  /** The holds in force, by the numbers of their faults. */
+  readonly #holds = new Map<number, Hold>()
   readonly #connections = new Set<Connection>()
 
   hold(fault: number, kind: HeldRequests): void {
-    if (!this.#holds.has(fault)) this.#holds.set(fault, { kind, held: 0 })
+    if (!this.#holds.has(fault)) this.#holds.set(fault, { kind, held: 0, spared: new Set() })
   }
 
   heldBy(fault: number): number {
@@ -61,12 +63,13 @@ export class Gate {
     const { kind, continues, mayOvertakeOutputs = false, frame } = request
     const { waiting, stream } = connection
     // The rest of a request that has begun to pass must follow it.
-    const holds = continues ? [] : this.#holdsOn(kind)
+    const holds = continues ? [] : this.#holdsOn(kind).filter(({ spared }) => !spared.has(connection))
     for (const hold of holds) hold.held += 1
     const isFirst = waiting.length === 0
     if (holds.length > 0 || !(isFirst || (mayOvertakeOutputs && connection.mayBeOvertaken))) {
       connection.mayBeOvertaken = (isFirst || connection.mayBeOvertaken) && kind === 'outputs'
       waiting.push(request)
+      if (kind === 'commits' && holds.length === 0) this.#spare(connection)
       return
     }
     if (kind === 'commits' && this.#holdsOn('outputs').length > 0) {
@@ -76,7 +79,14 @@ export class Gate {
     stream.push(frame)
   }
 
-  #holdsOn(kind: ServiceRequest['kind']): readonly { held: number }[] {
+  /** A commit waits behind held outputs. If another connection has some too, only that one need be slow, and the commit can do its harm. */
+  #spare(connection: Connection): void {
+    if (![...this.#connections].some((other) => other !== connection && other.waiting.length > 0)) return
+    for (const { spared } of this.#holdsOn('outputs')) spared.add(connection)
+    for (const request of connection.waiting.splice(0)) this.#offer(connection, request)
+  }
+
+  #holdsOn(kind: ServiceRequest['kind']): readonly Hold[] {
     return [...this.#holds.values()].filter((hold) => hold.kind === kind)
   }
 }

@@ -1,5 +1,3 @@
-/** One instance of the user's service: a local process that reaches the brokers and its database only through its own entrances. */
-import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { FollowedInstance, ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
@@ -9,7 +7,7 @@ import { Entrances } from '../runtime/entrances/entrances.ts'
 import type { UndoList } from '../runtime/host/cleanup.ts'
 import { sealLog } from '../runtime/host/log-secrets.ts'
 import { LocalServer, type OnProcess } from '../runtime/local/local-server.ts'
-import { killMarked } from '../runtime/local/process-tree.ts'
+import { killMarked, MARK } from '../runtime/local/process-tree.ts'
 import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { brokerPlaceholders, filledIn, relayedBy } from './commands.ts'
@@ -41,8 +39,7 @@ type Own = {
   readonly gate: Gate
   readonly followed: FollowedInstance
   readonly entrances: readonly Entrances[]
-  /** An assignment in the environment of all its processes, by which those that left its session are found. */
-  readonly mark: string
+  readonly folder: string
 }
 
 /** Opens the entrances of the instance with this index, and starts nothing yet. */
@@ -67,19 +64,18 @@ export async function prepareInstance(name: string, index: number, parts: Instan
     values[`relay-port:${far.host}:${far.port}`] = String(near.port)
   }
   const script = filledIn(command, { ...values, instance: String(index + 1), port: String(port) })
-  const token = randomUUID()
-  const environment = { ...process.env, ORDEAL_INSTANCE: token }
+  const folder = join(parts.folder, name)
+  const environment = { ...process.env, [MARK]: `${folder}/` }
   bypassProxy([LOOPBACK], environment)
   const server = new LocalServer(
-    { name, address: LOOPBACK, port, folder: join(parts.folder, name) },
+    { name, address: LOOPBACK, port, folder },
     { command: ['sh', '-c', script], environment, workingFolder: process.cwd() },
     join(parts.logs, name, 'server.log'),
     parts.onProcess,
   )
-  const mark = `ORDEAL_INSTANCE=${token}`
   made.add(() => sealLog(server.log))
-  made.add(() => server.remove().finally(() => killMarked(mark)))
-  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], mark }, parts.signal)
+  made.add(() => server.remove().finally(() => killMarked(folder)))
+  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], folder }, parts.signal)
 }
 
 export class Instance {
@@ -96,7 +92,7 @@ export class Instance {
   readonly #signal: AbortSignal
   #shouldRun = false
   #consumedBefore = 0
-  #buried: Promise<void> = Promise.resolve()
+  #cleanedUp: Promise<void> = Promise.resolve()
 
   constructor(own: Own, signal: AbortSignal) {
     this.#own = own
@@ -129,20 +125,20 @@ export class Instance {
 
   async start(): Promise<void> {
     this.#shouldRun = true
-    await this.#buried
+    await this.#cleanedUp
     if (this.#shouldRun) await this.server.start()
   }
 
   async kill(): Promise<void> {
     this.#shouldRun = false
     await this.server.kill()
-    await this.#buried
+    await this.#cleanedUp
   }
 
   async shutDown(): Promise<void> {
     this.#shouldRun = false
     if (!(await this.server.shutDown(GRACE_MS))) this.ignoredSigterm = true
-    await this.#buried
+    await this.#cleanedUp
   }
 
   /** Resets all its connections, and returns their number. */
@@ -153,13 +149,13 @@ export class Instance {
   async #afterExit(): Promise<void> {
     const isOwnExit = this.#shouldRun
     if (isOwnExit) this.exits += 1
-    this.#buried = this.#bury()
-    await Promise.all([this.#buried, isOwnExit && until(this.#signal, RESTART_MS)])
+    this.#cleanedUp = this.#cleanUp()
+    await Promise.all([this.#cleanedUp, isOwnExit && until(this.#signal, RESTART_MS)])
     if (isOwnExit && this.#shouldRun) await this.start()
   }
 
-  async #bury(): Promise<void> {
-    killMarked(this.#own.mark)
+  async #cleanUp(): Promise<void> {
+    killMarked(this.#own.folder)
     if (!(await until(this.#signal, CLOSE_MS, () => this.connections === 0))) this.hasOutlivedCommand = true
     else for (const timeout of await this.#own.followed.expire()) this.shortened.add(timeout)
   }

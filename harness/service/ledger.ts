@@ -80,8 +80,8 @@ export class Ledger {
     return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
   }
 
-  /** Charges to this step the duplicates, and the missing results up to `lastId`, that no earlier step was charged with. */
-  charge(step: number, lastId: number): void {
+  /** Blames this step for the duplicates, and the missing results up to `lastId`, that no earlier step was blamed for. */
+  blame(step: number, lastId: number): void {
     for (const input of this.missingBetween(0, lastId)) input.missingSince ??= step
     for (const input of this.inputs.values()) if (input.results > 1) input.twiceSince ??= step
   }

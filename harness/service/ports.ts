@@ -58,13 +58,15 @@ async function actOnRequests(
     case 'hold': {
       const { fault, kind } = step
       const held = () => total(({ gate }) => gate.heldBy(fault))
-      const sendsNone = () => countOf(service, kind) === 0
       for (const { gate } of hit) gate.hold(fault, kind)
-      // The results so far show whether outputs pass through the entrances, but the first commit may be yet to come.
-      const isKnown = kind === 'outputs' || service.broker.habits().includes('auto-ack')
-      const limitMs = service.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, service.quietMs)
-      await until(service.signal, isKnown && sendsNone() ? 0 : limitMs, () => held() > 0)
-      if (sendsNone()) return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
+      // The phase without faults has waited for both kinds of request.
+      if (countOf(service, kind) === 0)
+        return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
+      await until(
+        service.signal,
+        service.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, service.quietMs),
+        () => held() > 0,
+      )
       return { holds: held() > 0, detail: { held: held() } }
     }
   }

@@ -24,8 +24,10 @@ export type Service = {
   readonly signal: AbortSignal
   readonly patienceMs: number
   readonly forbidsDuplicates: boolean
-  /** The phase without faults adapts this to the service. */
+  /** The phase without faults adapts this field and the next ones to the service. */
   quietMs: number
+  /** This is 0 unless the service seems to commit on a timer. */
+  commitEveryMs: number
   /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
   start: { readonly consumers: number; readonly timeMs: number }
 }
@@ -59,6 +61,7 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
     patienceMs: scenario.recoveryMs ?? support.patienceMs,
     forbidsDuplicates: each === 'exactly-once',
     quietMs,
+    commitEveryMs: 0,
     start: { consumers: instances.length, timeMs: 0 },
   }
 }
@@ -69,4 +72,8 @@ export function countOf({ instances }: Service, name: keyof Instance['gate']['co
 
 export function consumersOf({ instances }: Service): number {
   return instances.filter(({ consumes }) => consumes).length
+}
+
+export function areResultsRelayed(service: Service): boolean {
+  return countOf(service, service.scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
 }

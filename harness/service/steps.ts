@@ -4,11 +4,12 @@ import type { StepStage } from '../contracts/service-support.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
 import type { HeldRequests, TriedStep } from '../core/results/service.ts'
 import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
-import { countOf, type Service } from './service.ts'
+import { areResultsRelayed, countOf, type Service } from './service.ts'
 import { until } from './until.ts'
 import { awaitRecovery } from './waits.ts'
 
 const SHORT_HOLD_MS = 1_000
+const TIMER_MARGIN = 1.3
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER_MS = { every: 500, most: 20_000 }
 
@@ -85,7 +86,7 @@ export class Steps {
   async #try(step: Step, service: Service, stage: StepStage): Promise<void> {
     const before = passedIn(service)
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
-    const why = await this.#strike(step.name, service, stage)
+    const why = await this.#injectFaults(step.name, service, stage)
     const after = passedIn(service)
     step.commitsPassed = after.commitsPassed - before.commitsPassed
     step.overtaking = after.overtaking - before.overtaking
@@ -102,13 +103,16 @@ export class Steps {
   }
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #strike(name: Step['name'], service: Service, stage: StepStage): Promise<string | undefined> {
+  async #injectFaults(name: Step['name'], service: Service, stage: StepStage): Promise<string | undefined> {
     const { scenario, support, signal } = service
     const inject = (family: string, nodes: string = APP) => stage.act({ do: 'fault', family, nodes, parameters: {} })
     const held = HELD[name]
+    if (held === 'outputs' && bypassesRelay(service))
+      return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
     if (held !== undefined) {
+      const longMs = Math.max(support.holdMs, TIMER_MARGIN * service.commitEveryMs)
       if (!(await inject(`hold-${held}`))) return `no ${held} came that could be held`
-      await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? support.holdMs : SHORT_HOLD_MS))
+      await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS))
     }
     if (name === 'disconnect') return (await inject('disconnect')) ? undefined : 'the service had no connection'
     if (name === 'kill-brokers') {
@@ -126,13 +130,21 @@ export class Steps {
 
   async #recover(step: Step, service: Service, nowNs: () => number): Promise<void> {
     const { passedId = Infinity, wasStuck, doubt } = await awaitRecovery(service, this.#passedId)
-    service.ledger.charge(this.lastIndex, passedId)
+    service.ledger.blame(this.lastIndex, passedId)
     this.#passedId = passedId
     this.failure = doubt
     if (doubt === undefined) step.recoveredNs ??= nowNs()
     if (wasStuck)
       step.stuckNs = nowNs() - Math.round((performance.now() - (service.instances[0]?.startedMs ?? 0)) * 1e6)
   }
+}
+
+/** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
+function bypassesRelay(service: Service): boolean {
+  return (
+    !areResultsRelayed(service) &&
+    service.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
+  )
 }
 
 function passedIn(service: Service): Pick<Step, 'commitsPassed' | 'overtaking'> {

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import type { Message } from '../contracts/service-support.ts'
 import { UsageError } from '../core/errors.ts'
+import { restoreSecrets } from '../core/secrets.ts'
 import { readUsersText } from '../plugins/data-file.ts'
 
 const ID = '{id}'
@@ -16,9 +17,10 @@ const ID_IN_TEXT = /(?<!\d|:\d\d\.)0*([1-9]\d{8})(?!\d)/g
 export type Template = { readonly body: string; readonly key: string; readonly headers: Message['headers'] }
 
 /** Reads `--message`, which is a file or the template itself. Throws UsageError BAD_OPTION. */
-export function readTemplate(given: string = USUAL): Template {
+export function readTemplate(stored: string = USUAL): Template {
+  const given = restoreSecrets(stored, process.env)
   const refuse = (why: string) =>
-    new UsageError('BAD_OPTION', `--message ${given}: ${why}`, {
+    new UsageError('BAD_OPTION', `--message ${stored}: ${why}`, {
       hint: `Give a file or a text that has one of your inputs, with ${ID} in place of its id, such as ${USUAL}.`,
     })
   if (!given.includes(ID) && (!existsSync(given) || statSync(given).isDirectory()))

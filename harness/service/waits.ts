@@ -8,8 +8,8 @@ import { until } from './until.ts'
 const STANDBY_MS = 15_000
 /** Inputs that the service has passed may still be in the works, so a step ends only when none has finished for this long. */
 const STRAGGLER_MS = 1_000
-/** Some frameworks commit only every 30 s. */
-export const SLOWEST_COMMIT_MS = 40_000
+/** Kafka Connect commits only every 60 s. */
+export const SLOWEST_COMMIT_MS = 70_000
 const ASK_AGAIN_MS = 250
 
 /** After a step, the service has `passedId` behind it. With `wasStuck`, it got there only because ordeal restarted it. */
@@ -17,29 +17,29 @@ export type Recovery = { readonly passedId?: number; readonly wasStuck?: true; r
 
 /**
  * Waits until a new input of every partition has had its result. The patience counts from the last progress, and only while ordeal can
- * send inputs and read results. Returns 'blind' if it could not do that for as long.
+ * send inputs and read results. Returns 'not observed' if it could not do that for as long.
  */
-export async function awaitNewResults(service: Service, patienceMs: number): Promise<'came' | 'stood still' | 'blind'> {
+export async function awaitNewResults(
+  service: Service,
+  patienceMs: number,
+): Promise<'came' | 'stood still' | 'not observed'> {
   const { ledger, feed, results, signal } = service
   const { newestId } = ledger
-  const beganMs = performance.now()
-  let [seeingSinceMs, blindMs, lookedMs] = [beganMs, 0, beganMs]
-  await until(signal, Infinity, () => {
-    const nowMs = performance.now()
-    if ((feed.problem ?? results.problem) !== undefined) [seeingSinceMs, blindMs] = [nowMs, blindMs + nowMs - lookedMs]
-    lookedMs = nowMs
-    return (
-      ledger.handledId > newestId ||
-      Math.max(blindMs, nowMs - Math.max(seeingSinceMs, ledger.movedMs(newestId))) >= patienceMs
-    )
-  })
-  if (ledger.handledId > newestId) return 'came'
-  return blindMs >= patienceMs ? 'blind' : 'stood still'
+  const spentMs = { 'stood still': 0, 'not observed': 0 }
+  for (;;) {
+    const beganMs = performance.now()
+    if (await until(signal, ASK_AGAIN_MS, () => ledger.handledId > newestId)) return 'came'
+    const state = (feed.problem ?? results.problem) === undefined ? 'stood still' : 'not observed'
+    // Only the planned time counts, since a machine that was asleep has given the service no chance.
+    spentMs[state] += ASK_AGAIN_MS
+    if (ledger.movedMs(newestId) >= beganMs) spentMs['stood still'] = 0
+    if (spentMs[state] >= patienceMs) return state
+  }
 }
 
-export function whyBlind({ feed, results }: Service): string {
+export function whyNotObserved({ feed, results }: Service): string {
   if (feed.problem !== undefined) return `ordeal could not send inputs (${feed.problem})`
-  return `ordeal could not read the results (${results.problem ?? 'its reads kept failing'})`
+  return `ordeal could not read the results (${results.problem})`
 }
 
 export async function awaitConsumers(service: Service): Promise<void> {
@@ -52,7 +52,7 @@ export async function awaitRecovery(service: Service, afterId: number): Promise<
   const { instances, ledger, patienceMs, signal } = service
   await awaitConsumers(service)
   const outcome = await awaitNewResults(service, patienceMs)
-  if (outcome === 'blind') return { doubt: because('not-recovered', whyBlind(service)) }
+  if (outcome === 'not observed') return { doubt: because('not-recovered', whyNotObserved(service)) }
   if (outcome === 'stood still') {
     // An instance that is still starting, or that keeps exiting, is not stuck.
     const wereRunning =
@@ -91,15 +91,17 @@ export function lastLinesOf({ instances }: Service): Pick<Doubt, 'log'> {
  */
 export async function awaitQuiet(service: Service, isDone: () => boolean): Promise<boolean> {
   const { broker, ledger, results, instances, quietMs, patienceMs, signal } = service
-  let [movedMs, advancedMs] = [performance.now(), performance.now()]
-  let [backlog, missing] = [Infinity, Infinity]
+  let movedMs = performance.now()
+  let advancedMs = movedMs
+  let before = { backlog: Number.NaN, missing: Infinity }
   while (!(await until(signal, ASK_AGAIN_MS, isDone))) {
-    const [left, nowMs] = [await broker.backlog().catch(() => undefined), performance.now()]
+    const backlog = await broker.backlog().catch(() => Number.NaN)
+    const nowMs = performance.now()
     // An outbox is sent only while its instance runs, so the time of a start is not quiet.
     const isWatched = results.problem === undefined && consumersOf(service) >= service.start.consumers
-    if (left !== backlog || !isWatched) movedMs = nowMs
-    if (ledger.missing.size < missing) advancedMs = nowMs
-    ;[backlog, missing] = [left ?? Infinity, ledger.missing.size]
+    if (backlog !== before.backlog || !isWatched) movedMs = nowMs
+    if (ledger.missing.size < before.missing) advancedMs = nowMs
+    before = { backlog, missing: ledger.missing.size }
     const stillMs = nowMs - Math.max(movedMs, ledger.changedMs, ...instances.map(({ startedMs }) => startedMs))
     if (stillMs >= Math.max(quietMs, backlog === 0 ? 0 : Math.min(patienceMs, SLOWEST_COMMIT_MS))) return true
     if (nowMs - advancedMs >= 2 * quietMs + patienceMs) return false

@@ -43,8 +43,7 @@ export async function withService(
     })
     const running = Promise.all([service.feed.run().catch(fail), service.results.run().catch(fail)])
     made.add(() => running)
-    const calm = await runCalmPhase(service, onWait)
-    service.feed.rate = run.scenario.rate
+    const calm = await runCalmPhase(service, onWait, fail)
     const load = new Load(service)
     const cluster = {
       ...clusterWith(brokers, service),

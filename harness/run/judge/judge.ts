@@ -20,6 +20,7 @@ import {
 } from '../../core/results/record.ts'
 import { riskWarnings } from '../../core/risk-warnings.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
+import { APP } from '../../core/service.ts'
 import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { errorClasses, serviceFields } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
@@ -57,7 +58,7 @@ export function seenByTheRun(
   const asked = new Set([...checked.map(({ checker }) => checker), ...(why === undefined ? [] : [HISTORY])])
   const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
     some
-      ? [LOST_DISK, RECOVERY, SERVERS, CLOSING_CHECKER, LENGTH_CHECKER].includes(checker)
+      ? [LOST_DISK, RECOVERY, SERVERS, CLOSING_CHECKER, LENGTH_CHECKER, APP].includes(checker)
       : isMonitor || !asked.has(checker),
   )
   if (why === undefined) return seen

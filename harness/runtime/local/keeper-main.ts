@@ -4,7 +4,7 @@
  */
 import { rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
-import { endTree } from './process-tree.ts'
+import { endTree, killMarked } from './process-tree.ts'
 
 const servers = new Set<number>()
 for await (const line of createInterface({ input: process.stdin })) {
@@ -13,4 +13,6 @@ for await (const line of createInterface({ input: process.stdin })) {
   else servers.delete(Number(pid))
 }
 await Promise.all([...servers].map(endTree))
-await rm(process.argv[2] ?? '', { recursive: true, force: true })
+const [, , folder = ''] = process.argv
+if (folder !== '') killMarked(folder)
+await rm(folder, { recursive: true, force: true })

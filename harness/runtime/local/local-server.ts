@@ -10,7 +10,7 @@ import type { Ending } from '../../contracts/watch.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
-import { endTree, killTree, pauseTree, resumeTree, shutDownTree, treeOf } from './process-tree.ts'
+import { connectionsOf, endTree, killTree, pauseTree, resumeTree, shutDownTree, treeOf } from './process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }
 export type OnProcess = (event: 'started' | 'ended', pid: number) => void
@@ -110,6 +110,10 @@ export class LocalServer {
     const tree = this.#running === undefined ? [] : treeOf(this.#running.pid)
     if (tree.length === 0) return 'dead'
     return tree.every(({ isStopped }) => isStopped) ? 'paused' : 'running'
+  }
+
+  connections(): number | undefined {
+    return this.#running === undefined ? 0 : connectionsOf(this.#running.pid)
   }
 
   /** Throws EnvironmentError NODE_DIED, with the end of the server's log, if the server has exited. */

@@ -3,7 +3,7 @@
  * enough, because PostgreSQL's children, for example, start their own sessions.
  */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { setTimeout as later } from 'node:timers/promises'
 
 type Process = { readonly pid: number; readonly parent: number; readonly session: number; readonly isStopped: boolean }
@@ -55,27 +55,58 @@ export async function endTree(leader: number): Promise<void> {
   await killTree(...sessions)
 }
 
-/** Sends SIGTERM to every process, as systemd does, since a wrapper may not pass it on. Returns whether all ended within `graceMs`. */
+/**
+ * Sends SIGTERM to the leader, and to any other process once its parent has ended: a shell does not pass the signal on, whereas a pool
+ * ends its workers itself. Returns whether all ended within `graceMs`.
+ */
 export async function shutDownTree(leader: number, graceMs: number): Promise<boolean> {
   const tree = treeOf(leader)
   const pids = tree.map(({ pid }) => pid)
+  const unsignalled = new Set(tree)
   resumeTree(leader)
-  for (const pid of pids) send(pid, 'SIGTERM')
-  await until(graceMs, () => haveEnded(pids))
+  await until(graceMs, () => {
+    for (const each of unsignalled) {
+      if (pids.includes(each.parent) && !haveEnded([each.parent])) continue
+      unsignalled.delete(each)
+      send(each.pid, 'SIGTERM')
+    }
+    return haveEnded(pids)
+  })
   const hasEnded = haveEnded(pids)
   await killTree(...tree.map(({ session }) => session))
   return hasEnded
 }
 
-/** Kills the processes whose environment has this assignment. That finds a daemon which has left its tree, but only on Linux. */
-export function killMarked(assignment: string): void {
+/** A process that has this variable belongs to the node whose folder it names, even if it has left its tree, as a daemon does. */
+export const MARK = 'ORDEAL_INSTANCE'
+
+/** Kills the processes that are marked with this folder or with one below it. Only Linux shows the marks. */
+export function killMarked(folder: string): void {
   if (process.platform !== 'linux') return
   for (const { pid } of allProcesses())
     try {
-      if (readFileSync(`/proc/${pid}/environ`).includes(`${assignment}\0`)) send(pid, 'SIGKILL')
+      if (readFileSync(`/proc/${pid}/environ`).includes(`${MARK}=${folder}/`)) send(pid, 'SIGKILL')
     } catch {
       // The process has just exited, or belongs to another user.
     }
+}
+
+/** Counts the established TCP connections of a tree. Returns undefined if the kernel does not show them. */
+export function connectionsOf(leader: number): number | undefined {
+  if (!existsSync('/proc/net/tcp')) return undefined
+  const files = new Set(treeOf(leader).flatMap(({ pid }) => globSync(`/proc/${pid}/fd/*`).map(targetOf)))
+  const rows = globSync('/proc/net/tcp{,6}').flatMap((table) => readFileSync(table, 'utf8').split('\n'))
+  return rows
+    .map((row) => row.trim().split(/ +/))
+    .filter(({ 3: state, 9: inode }) => state === '01' && files.has(`socket:[${inode}]`)).length
+}
+
+function targetOf(link: string): string {
+  try {
+    return readlinkSync(link)
+  } catch {
+    return '' // The file has just been closed.
+  }
 }
 
 function haveEnded(pids: readonly number[]): boolean {

@@ -96,7 +96,7 @@ function resultsOf(cluster: Cluster, topic: string | undefined): ServiceBroker['
   }
   return async () => {
     const partitions = topic === undefined ? [] : await cluster.partitions(topic)
-    const ends = await Promise.all(partitions.map((partition) => advance(partition).catch(() => false)))
+    const ends = await Promise.all(partitions.map(advance))
     return { messages: [...messages], isAtEnd: ends.every(Boolean) }
   }
 }

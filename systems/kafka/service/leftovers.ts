@@ -1,6 +1,7 @@
 /** Finds the records that a service has not finished with, from the offsets that its groups have committed. */
 import { offsetFetchV8 } from '@platformatic/kafka'
 import type { Leftover, Message } from '../../../harness/contracts/service-support.ts'
+import { namesDeadLetters } from '../../dead-letters.ts'
 import type { Cluster, Partition } from './cluster.ts'
 import type { Traffic } from './traffic.ts'
 
@@ -13,7 +14,6 @@ type Service = {
 /** `due` is the first offset that the service will still get. It is undefined if the service does not consume the topic. */
 type Position = Partition & { readonly due: number | undefined }
 
-const DEAD_NAME = /(?<![a-z])(dlt|dlq|dead|deadletter[a-z]*)(?![a-z])/i
 /** Kafka Connect, Kafka Streams and Spring Cloud Stream put these headers on dead letters. */
 const ERROR_HEADER = /^(__(connect|streams)\.errors\.|x-exception-)/
 
@@ -46,8 +46,7 @@ export async function leftovers(service: Service): Promise<readonly Leftover[]> 
 
 /** Frameworks may put the headers of dead letters on retries too, so the topic's name counts first. */
 function isDead(topic: string, messages: readonly Message[]): boolean {
-  const saysDead = (name: string) =>
-    DEAD_NAME.test(name.replace(/(?<=[a-z])(?=[A-Z])/g, '-')) || ERROR_HEADER.test(name)
+  const saysDead = (name: string) => namesDeadLetters(name) || ERROR_HEADER.test(name)
   return (
     saysDead(topic) || (!/retry/i.test(topic) && messages.every(({ headers }) => Object.keys(headers).some(saysDead)))
   )

@@ -52,7 +52,11 @@ export class QueueView {
   async #read(): Promise<Contents> {
     const consumer = this.#consumer ?? (await this.#startOver())
     const isAtEnd = consumer === undefined || (await inTime(this.#isAtEnd(consumer)))
-    return { messages: [...(this.#mayDrop ? this.#earlier.values() : []), this.#messages].flat(), isAtEnd }
+    // A restart destroys messages that are not persistent, whatever limits their queue has.
+    return {
+      messages: [...(this.#mayDrop && !this.sawTransient ? this.#earlier.values() : []), this.#messages].flat(),
+      isAtEnd,
+    }
   }
 
   async #isAtEnd(consumer: Consumer): Promise<boolean> {

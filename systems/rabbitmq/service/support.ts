@@ -12,7 +12,8 @@ export const rabbitmqServices: ServiceSupport = {
     'no-confirms':
       'Turn on publisher confirms (confirm.select), and send basic.ack only after the result is confirmed.',
     'ignored-error': 'If storing a result fails, send basic.nack with requeue=true in place of basic.ack.',
-    rejects: 'Send basic.nack or basic.reject with requeue=true, or give the queue an x-dead-letter-exchange.',
+    rejects:
+      'Give the queue an x-dead-letter-exchange. Reject with requeue=true and only after a pause, since a quorum queue drops a message at its delivery limit.',
     transient: 'Declare queues with durable=true, and neither exclusive nor auto-delete. Publish with delivery_mode=2.',
     stuck:
       'After a lost connection or a cancelled consumer, open a new channel and call basic.consume again, or exit so that the service is restarted.',

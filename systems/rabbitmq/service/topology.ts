@@ -1,9 +1,8 @@
 /** Finds the queues in which a service's messages can wait, and says what will become of the messages in each. */
 import type { Leftover } from '../../../harness/contracts/service-support.ts'
+import { namesDeadLetters } from '../../dead-letters.ts'
 import type { BindingReport, QueueReport } from '../management.ts'
 import { OWN_QUEUES, type Usage } from './usage.ts'
-
-const DEAD_NAME = /dlq|dead(?!line)|error|parking/i
 
 export type ServiceQueue = QueueReport & { readonly kind: Leftover['kind'] }
 
@@ -32,12 +31,12 @@ export function queuesOf(
 
   function targetsByExpiry(queue: string): readonly string[] {
     const hasTtl = argumentsOf.get(queue)?.['x-message-ttl'] !== undefined
-    return hasTtl || (usage.setsExpiration && !DEAD_NAME.test(queue)) ? targets(queue) : []
+    return hasTtl || (usage.setsExpiration && !namesDeadLetters(queue)) ? targets(queue) : []
   }
 
   function kindOf(queue: string): Leftover['kind'] {
     if (reachable([queue], targetsByExpiry).some((each) => usage.consumed.has(each))) return 'due'
-    return DEAD_NAME.test(queue) || (deadLetterTargets.has(queue) && targetsByExpiry(queue).length === 0)
+    return namesDeadLetters(queue) || (deadLetterTargets.has(queue) && targetsByExpiry(queue).length === 0)
       ? 'dead'
       : 'other'
   }

@@ -53,6 +53,13 @@ it('lets commits pass on another connection, and drops what a closed connection 
   expect(late).toEqual([])
 })
 
+it('frees a connection that carries both outputs and commits, if another one still holds outputs', async () => {
+  const gate = new Gate()
+  const [coordinator, other] = [connection(gate), connection(gate)]
+  gate.hold(1, 'outputs')
+  expect([await other.send('o'), await coordinator.send('oco'), await other.send('c')]).toEqual(['', 'oco', ''])
+})
+
 it('finds the same frames however the bytes are split', async () => {
   const lengths = fc.array(fc.integer({ min: 2, max: 40 }))
   const property = fc.asyncProperty(lengths, fc.integer({ min: 1, max: 50 }), async (sizes, chunk) => {

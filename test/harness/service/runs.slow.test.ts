@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -87,6 +89,23 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
     expect(await tested('right', { nemesis: 'service-steps:disconnect', ...codec })).toMatchObject({ verdict: 'valid' })
   })
 
+  it.runIf(process.platform === 'linux')(
+    'does not pass a service that bypasses the relay, but one that writes to a file',
+    async () => {
+      const database = createServer((socket) => socket.on('error', () => {}))
+      await once(database.listen(0, '127.0.0.1').unref(), 'listening')
+      const rows = `'${join(out, 'rows')}'`
+      const options = { to: undefined, results: `cat ${rows}`, nemesis: 'service-steps:kill-before-output' }
+      const records = await Promise.all(
+        [database.address().port, ''].map((port) => tested(`file ${rows} ${port}`, options)),
+      )
+      expect(records.map(({ verdict, app }) => `${verdict}, ${app.steps[0].outcome}`)).toEqual([
+        'unknown, not-reached',
+        'valid, nothing-to-hold',
+      ])
+    },
+  )
+
   it('refuses a service that never connects', async () => {
     const refused = tested('', { app: 'echo calling elsewhere; sleep 100 # {brokers}', recoveryTime: '2s' })
     await expect(refused).rejects.toThrow(/did not connect through ordeal's addresses\n {2}calling elsewhere/)
@@ -94,7 +113,7 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
 
   it.runIf(process.platform === 'linux')(
     'refuses a command that keeps exiting, and ends the daemons that it left',
-    async () => {
+    async ({ expect }) => {
       const pids = join(out, 'daemons')
       const app = `setsid sleep 100 & echo $! >> '${pids}'; sleep 0.2; echo no license; exit 3 # {brokers}`
       await expect(tested('', { app })).rejects.toThrow(/exited 3 times before the first fault\n {2}no license/)

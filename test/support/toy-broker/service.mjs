@@ -1,8 +1,10 @@
 // A service for the toy broker: `node service.mjs HOST:PORT STYLE`. A frame is a letter and a nine-digit id.
+import { appendFile } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
-const [address, style] = process.argv.slice(2)
+const [address, style, file, databasePort] = process.argv.slice(2)
+if (databasePort) connect(Number(databasePort), '127.0.0.1')
 
 function serve(isFirst) {
   const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
@@ -15,6 +17,7 @@ function serve(isFirst) {
     if (style === 'filter' && id % 5 === 0) return send('A', id)
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
+    if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
     if (style === 'early-ack') send('A', id)
     send('P', id)
   })
