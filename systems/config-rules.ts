@@ -1,7 +1,7 @@
 /** The rules that etcd, RabbitMQ and Kafka share for the user's configuration. Each takes patterns of the vendor's keys. */
-import type { ConfigRule } from '../harness/contracts/configurable.ts'
+import type { ConfigContext, ConfigRule } from '../harness/contracts/configurable.ts'
 import type { Settings } from '../harness/contracts/options.ts'
-import { type ConfigPart, only, type SafetyValue } from '../harness/core/configuration.ts'
+import { type ConfigPart, NOT_READ, only, type SafetyValue } from '../harness/core/configuration.ts'
 
 /** Builds a pattern that matches any of the space-separated configuration `keys`, in which * stands for any text. */
 function anyOf(keys: string): string {
@@ -24,10 +24,10 @@ export function mention(parts: string, names: string, unless = '-'): RegExp {
 export const MAY_MATTER = new RegExp(
   String.raw`\.(${String.raw`empty\.dir\b (log|data|wal)\.dirs?=/(tmp|dev/shm)\b storage\.type=ephemeral
     (force\.?(boot(\.enabled)?|new\.cluster)|memory\.mode)=(true|yes) (clustering\.enabled|only\.log\.warning)=false quorum\.voters=[^,]*$
-    (replication\.factor|zookeeper\.replica(s|\.count)|(quorum|group|cluster)\.size)=[12]$ (placement\.constraints|create\.topics)=
-    (?<=^server\.((kafka|rabbitmq|etcd)\.)?)(image\.tag|spec\.image)= (kafka|rabbit)\.version= image=.*(kafka|rabbitmq|etcd):v?\d
-    (durable(\.\w+)?|persistent|mandatory|requeue(\.rejected)?)=false (auto\.delete|template\.retry\.enabled)=true
-    (offset\.reset|start\.offset)=(latest|largest) (ack\.mode|commit\.strategy|auto\.commit(\.offset|\.enabled?)?|offset\.store)=
+    (replication\.factor|zookeeper\.replica(s|\.count)|(quorum|group|cluster)\.size)=[12]$ (placement\.constraints|create\.topics|zookeeper\.connect)=
+    (?<=^server\.((kafka|rabbitmq|etcd)\.)?)(image\.tag|spec\.image)= (kafka|inter\.broker\.protocol)\.version= image=.*(kafka|rabbitmq|etcd):v?\d
+    (durable(\.(subscription|queue|exchange))?|persistent|mandatory|requeue(\.rejected)?)=false (auto\.delete|template\.retry\.enabled)=true
+    ((auto\.)?offset\.reset|start\.offset)=(latest|largest) (ack\.mode|commit\.strategy|auto\.commit(\.offset|\.enabled?)?|offset\.store)=
     (transaction(al)?\.id(\.prefix)?|processing\.guarantee)= type=async wait\.for\.write\.completion=false`.replace(
     /\s+/g,
     '|',
@@ -43,12 +43,20 @@ export function assumed(name: string, value: string, remark?: string): SafetyVal
   return { name, value, origin: remark === undefined ? 'assumed' : `assumed; ${remark}` }
 }
 
+/** Returns what a compose project's files, flags or variables assign to a server's `key`. What the servers report later replaces it. */
+export function inProject(project: ConfigContext['project'], key: string, name = `server.${key}`) {
+  const values = '\\d{1,2}|true|false|classic|quorum|ignore|autoheal|pause_minority'
+  const pattern = new RegExp(`^(?![ \\t]*[#%]).*?(?<![a-z.])${key.replace(/\W/g, '.')}["',=: ]+(${values})\\b`, 'im')
+  const [origin = 'your servers report it at their start', text = ''] = project?.find(([, t]) => pattern.test(t)) ?? []
+  return project && { name, value: pattern.exec(text)?.[1] ?? 'unknown', origin }
+}
+
 export function rule(kind: ConfigRule['kind'], part: ConfigPart, keys: string, reason: string): ConfigRule {
   return { kind, matches: new RegExp(`^${part}\\.${anyOf(keys)}`), reason }
 }
 
 /** Returns a rule that ignores the user's settings under the prefix `part`, such as `server`, except those in `keys`. */
-export function allBut(part: ConfigPart, keys: string, reason = 'ordeal knows no such setting'): ConfigRule {
+export function allBut(part: ConfigPart, keys: string, reason = NOT_READ): ConfigRule {
   return { kind: 'not applied', matches: new RegExp(`^${part}\\.(?!${anyOf(keys)})`), reason }
 }
 
@@ -81,10 +89,6 @@ export function security(keys: string): ConfigRule {
 }
 
 export function access(keys: string): ConfigRule {
-  return rule(
-    'access',
-    'client',
-    keys,
-    'addresses, TLS and logins count only in --client-config for a cluster of your own',
-  )
+  const reason = 'addresses, TLS and logins count only in --client-config for a cluster of your own'
+  return rule('access', 'client', keys, reason)
 }

@@ -1,6 +1,7 @@
 /** Extracts a vendor's settings from the files that wrap them, such as Kubernetes resources and the values of Helm charts. */
 import type { Unwrap, Unwrapping } from '../harness/contracts/configurable.ts'
-import { badEntry, type ConfigEntry, inside } from '../harness/core/config-entry.ts'
+import type { UsersCluster } from '../harness/contracts/users-cluster.ts'
+import { badEntry, type ConfigEntry, inside, unread } from '../harness/core/config-entry.ts'
 
 export type Entries = readonly ConfigEntry[]
 
@@ -10,7 +11,6 @@ export type Place = readonly [pattern: RegExp, read: (entry: ConfigEntry, tools:
 export const asSetting = (entry: ConfigEntry): ConfigEntry => entry
 export const asFile: Place[1] = (entry, { embedded }) => embedded(entry)
 export const asForeign = (entry: ConfigEntry): ConfigEntry => ({ ...entry, isForeign: true })
-export const asSize = (entry: ConfigEntry): ConfigEntry => ({ ...asForeign(entry), servers: Number(entry.value) })
 
 /** These keys name further settings, which the file does not hold. */
 export const REFERENCES: Place = [
@@ -24,10 +24,7 @@ const NO_VOLUME =
 /** With these values, a pod of a Helm chart or an operator has no persistent volume. */
 const STORAGE: Place = [
   /((^|\.)(persistence|persistentVolume)\.(enabled|storage)|(^spec|kafka)\.storage\.(volumes\.\d+\.)?type)$/,
-  (entry) => ({
-    ...asForeign(entry),
-    ...(/^(false|no|0([GM]i)?|ephemeral)$/i.test(entry.value) && { note: NO_VOLUME }),
-  }),
+  (entry) => asForeign(/^(false|no|0([GM]i)?|ephemeral)$/i.test(entry.value) ? { ...entry, note: NO_VOLUME } : entry),
 ]
 
 /** Reads an entry by the last of the places that matches its key. Later places take precedence. */
@@ -43,43 +40,102 @@ export function documentsOf(entries: Entries): readonly Entries[] {
 }
 
 /** No server has such keys, so they show that a YAML file is a wrapper. */
-const OF_WRAPPERS = /^(kind$|spec\.|services\.)|^([a-z-]+\.)*([a-z]+[A-Z]|(image|persistence|resources)\b)/
+const OF_WRAPPERS = /^(kind$|replicas$|spec\.|services\.)|^([a-z-]+\.)*([a-z]+[A-Z]|(image|persistence|resources)\b)/
 
-const SERVER_IMAGE = /\.containers\.\d+\.image=(.*[/-])?(kafka|rabbitmq|etcd)(-native|-amd64)?([:@]|$)/
 /** A host's folders such as /etc/localtime hold no data. */
 const LASTING_VOLUME =
   /volumeClaimTemplates|\.volumes\.\d+\.(?!name=|emptyDir|configMap|secret|projected|downward|hostPath\.(type|path=\/(etc|usr\/share|var\/log)\/))/
-const SIZE: Place = [/^((spec|statefulset|kafka|rabbitmq|etcd)\.)?(replicas|replicaCount)$/, asSize]
+const nameOf = (image = '') => image.replace(/^.*\/|(-native|-amd64)?([:@].*)?$/g, '')
+const linesOf = (entries: Entries) => entries.map(({ key, value }) => `${key}=${value}`).join('\n')
 
-/** Returns the reader of a server's files. Only the `places` count in a wrapper, and every key counts in any other file. */
-export function serverFiles(places: readonly Place[]): Unwrap {
+/** Returns the reader of the files of a server whose name in images, charts and operators is `program`. In a wrapper, only the `places` count. */
+export function serverFiles(program: string, isServer: UsersCluster['isServer'], places: readonly Place[]): Unwrap {
+  const isWrapper = ({ key, document }: ConfigEntry) =>
+    /^(apiVersion|ExecStart)$/.test(key) || (document.isYaml && OF_WRAPPERS.test(key))
   return (entries, tools) => {
     const documents = documentsOf(entries)
-    const isWrapper = (document: Entries) =>
-      document.some(
-        ({ key, document: { path } }) =>
-          /^(apiVersion|ExecStart)$/.test(key) || (/\.(ya?ml|json)$/i.test(path) && OF_WRAPPERS.test(key)),
-      )
-    const ofHelm = new Set(
-      documents
-        .filter((each) => isWrapper(each) && !each.some(({ key }) => /^(kind|ExecStart|services\..*)$/.test(key)))
-        .flat(),
-    )
+    const resources = documents.filter((each) => valueAt(each, 'kind'))
+    const isChart = (each: Entries) => each.some(isWrapper) && !/^(kind=|ExecStart=|services\.)/m.test(linesOf(each))
     // Helm lets a later file of values replace a key of an earlier one.
-    const last = new Map([...ofHelm].map((entry) => [entry.key, entry]))
-    return documents.flatMap((document) => {
-      const otherwise = isWrapper(document) ? asForeign : asSetting
-      const image = document.find(({ key, value }) => SERVER_IMAGE.test(`${key}=${value}`))
-      const hasServers = image || /^(StatefulSet|Kafka(NodePool)?|\w+Cluster)$/.test(valueAt(document, 'kind') ?? '')
-      const isFleeting = image && !document.some(({ key, value }) => LASTING_VOLUME.test(`${key}=${value}`))
-      return document
-        .filter(({ key }) => hasServers || key !== 'spec.replicas')
-        .filter((entry) => !ofHelm.has(entry) || last.get(entry.key) === entry)
-        .map((entry) => (ofHelm.has(entry) ? { ...entry, program: 'helm' } : entry))
-        .flatMap((entry) => readAt([SIZE, ...places, REFERENCES, STORAGE], entry, tools) ?? otherwise(entry))
-        .concat(isFleeting ? { ...asForeign(image), written: 'volumes', note: NO_VOLUME } : [])
+    const values = new Map(documents.filter(isChart).flatMap((each) => each.map((entry) => [entry.key, entry])))
+    const others = documents.filter((each) => !isChart(each) && !valueAt(each, 'kind'))
+    const wrapped = [...ofChart([...values.values()], program), ...ofResources(resources, program, isServer)]
+    return [wrapped, ...others].flatMap((document) => {
+      const otherwise = document === wrapped || document.some(isWrapper) ? asForeign : asSetting
+      const all = [...places, REFERENCES, STORAGE]
+      return document.flatMap((entry) => (entry.isForeign ? entry : (readAt(all, entry, tools) ?? otherwise(entry))))
     })
   }
+}
+
+/** Marks the size and the version in Helm values. If the server's chart is a dependency, those at the top are an application's. */
+function ofChart(values: Entries, program: string): Entries {
+  const imageAt = (prefix: string) => valueAt(values, `${prefix}image.repository`) ?? valueAt(values, `${prefix}image`)
+  const section = new RegExp(`^(cp-)?${program}\\.`)
+  const isDependency = values.some(({ key }) => section.test(key)) && !nameOf(imageAt('')).endsWith(program)
+  return values.map((entry) => {
+    const prefix = section.exec(entry.key)?.[0] ?? ''
+    const key = entry.key.slice(prefix.length)
+    const isOthers = (isDependency && !prefix) || /(sidecars|Containers|provisioning|metrics|zookeeper)\./.test(key)
+    if (isOthers && /^replica|^image|[A-Z]_|(command|args)$/.test(key)) return asForeign(entry)
+    if (/^(((statefulset|broker|controller)\.)?replica(s|Count)|brokers)$/.test(key))
+      return { ...asForeign(entry), servers: Number(entry.value), pool: /^controller/.test(key) ? 'controller' : '' }
+    if (key === 'image.tag') return versioned(entry, program, imageAt(prefix) ?? program)
+    return key === 'image' ? versioned(entry, program) : { ...entry, program: 'helm' }
+  })
+}
+
+/** Divides the entries of containers into the server's and those of other programs. The rest, such as init containers, may be either. */
+function byOwner(pods: Entries, program: string, isServer: UsersCluster['isServer']) {
+  const containerOf = ({ key }: ConfigEntry) => /^spec\.(template\.spec\.)?containers\.\d+/.exec(key)?.[0]
+  const all = documentsOf(pods.filter(containerOf)).flatMap((pod) => [...Map.groupBy(pod, containerOf).values()])
+  const imageOf = (each: Entries) => nameOf(each.find(({ key }) => /\d\.image$/.test(key))?.value)
+  const commandOf = (each: Entries) => linesOf(each.filter(({ key }) => /\d\.(command|args|env\.)/.test(key)))
+  const found = all.filter((each) => isServer({ image: imageOf(each), commandLine: commandOf(each) }))
+  const name = new RegExp(`ers\\.\\d+\\.(name|image|command)=.*${program}(-(kraft|broker|server|\\d+))?([:,]|$)`, 'm')
+  const named = all.filter((each) => name.test(linesOf(each)))
+  const own = found.length > 0 ? found : named
+  const others = all.filter((each) => imageOf(each) && !own.includes(each) && !named.includes(each))
+  return { own: new Set(own.flat()), others: new Set(others.flat()) }
+}
+
+/** Keeps the server's own containers, and the ConfigMaps and Secrets that they use. Whatever may also configure them becomes foreign. */
+function ofResources(resources: readonly Entries[], program: string, isServer: UsersCluster['isServer']): Entries {
+  const hasOperator = (each: Entries) => new RegExp(`^kind=${program}(NodePool|Cluster)?$`, 'im').test(linesOf(each))
+  const pods = resources.filter((each) => !hasOperator(each) && valueAt(each, 'kind') !== 'Job').flat()
+  const { own, others } = byOwner(pods, program, isServer)
+  const servers = resources.filter((each) => hasOperator(each) || each.some((entry) => own.has(entry)))
+  const names = servers.map((each) => valueAt(each, 'metadata.name') ?? '')
+  const isOthers = (entry: ConfigEntry) => servers.length > 0 && others.has(entry)
+  const namesIn = (all: Entries) => new Set(linesOf(all).match(/(?<=((configMap|secret)(Ref)?\.?name)=).+/gi))
+  const [used, mentioned] = [namesIn(servers.flat().filter((each) => !isOthers(each))), namesIn(pods)]
+  return resources.flatMap((resource) => {
+    const [kind = '', name = ''] = [valueAt(resource, 'kind'), valueAt(resource, 'metadata.name')]
+    if (/^(ConfigMap|Secret)$/.test(kind) && own.size > 0 && !used.has(name))
+      return resource.map(mentioned.has(name) || kind === 'Secret' ? unread : asForeign)
+    if (!servers.includes(resource) && resource.some(isOthers)) return resource.map(unread)
+    const image = resource.find((entry) => own.has(entry) && /\d\.image$/.test(entry.key))
+    const isScaled = /^StatefulSet|^Deployment|Pool$/.test(kind) && names.includes(name)
+    const [isOperated, pool] = [hasOperator(resource), isScaled && { pool: name }]
+    const entries = resource.map((entry): ConfigEntry => {
+      const key = entry.key.replace(`spec.${program}.`, 'spec.')
+      if (isOthers(entry)) return unread(entry)
+      if ((isOperated || pool) && key === 'spec.replicas') return { ...unread(entry), servers: +entry.value, ...pool }
+      if (entry === image || (isOperated && key === 'spec.image')) return versioned(entry, program)
+      if (isOperated && key === 'spec.version') return versioned(entry, program, program)
+      return /containers\.\d/i.test(key) && !isOperated && !own.has(entry) ? asForeign(entry) : entry
+    })
+    if (image && pool && !valueAt(resource, 'spec.replicas')) entries.push({ ...unread(image), servers: 1, ...pool })
+    if (image && !LASTING_VOLUME.test(linesOf(resource))) entries.push({ ...unread(image), note: NO_VOLUME })
+    return entries
+  })
+}
+
+/** Reads the server's version from an image or a tag. Confluent and Debezium have their own numbers, and Strimzi's or Scala's may come first. */
+export function versioned(entry: ConfigEntry, program: string, image = entry.value): ConfigEntry {
+  const tag = entry.value.replace(/@.*/, '').replace(/^(.*:)?(.*-kafka-|2\.1\d-|v)?/, '')
+  const version = /^\d\d?(\.\d+){0,2}(?=[-+_]|$)/.exec(tag)?.[0]
+  return { ...asForeign(entry), ...(version && nameOf(image) === program && !/debezium/.test(image) && { version }) }
 }
 
 /** Returns the settings in a command, for a pattern with the groups `key` and `value`, and the rest of the command. */
@@ -102,9 +158,9 @@ export function itemsAt(entries: Entries, prefix: RegExp): readonly Entries[] {
     .map((item) => item.map((entry) => ({ ...entry, key: entry.key.replace(prefix, '') })))
 }
 
-/** Returns the Kubernetes resources of one kind, including those in a List. */
+/** Returns the Kubernetes resources of one kind. */
 export function resourcesOf(entries: Entries, kind: string): readonly Entries[] {
-  return itemsAt(entries, /^(items\.\d+\.)?/).filter((resource) => valueAt(resource, 'kind') === kind)
+  return documentsOf(entries).filter((resource) => valueAt(resource, 'kind') === kind)
 }
 
 /** A topic or a queue, with the names by which the user may choose it. */
@@ -128,14 +184,10 @@ export function chosen(
   if (first !== undefined && fitting.every((each) => textOf(each, decisive) === textOf(first, decisive))) {
     const note = `the ${part}s agree on safety, so the first stands for all, unless --set ${part}.name=NAME chooses one`
     const others = fitting.filter((each) => textOf(each) !== textOf(first))
-    return [...first.settings, ...others.map(({ names }) => ({ ...start, written: names[0] ?? 'unnamed', note }))]
+    return [...first.settings, ...others.map(({ settings }) => ({ ...unread(settings[0] ?? start), note }))]
   }
   const names = all.slice(0, 20).flatMap((each) => each.names[0] ?? [])
-  throw badEntry(
-    start,
-    first === undefined
-      ? `--${part}-config has no ${part} named ${name}`
-      : `${fitting.length} ${part}s of --${part}-config differ in safety, but a run tests the settings of one`,
-    `Add --set ${part}.name=NAME. The file has: ${names.join(', ') || 'none'}`,
-  )
+  const hint = `Add --set ${part}.name=NAME. The file has: ${names.join(', ') || 'none'}`
+  const differ = `${fitting.length} ${part}s of --${part}-config differ in safety, but a run tests the settings of one`
+  throw badEntry(start, first ? differ : `--${part}-config has no ${part} named ${name}`, hint)
 }

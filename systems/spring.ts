@@ -1,11 +1,14 @@
 /** Resolves the profiles, files and placeholders of a Spring Boot application ("Externalized Configuration" in its manual). */
 import type { Unwrapping } from '../harness/contracts/configurable.ts'
 import type { Settings } from '../harness/contracts/options.ts'
-import { type ConfigEntry, dotted } from '../harness/core/config-entry.ts'
+import { type ConfigEntry, dotted, unread } from '../harness/core/config-entry.ts'
 import { asForeign, documentsOf, type Entries } from './config-wrappers.ts'
 
 export const PROFILES = 'spring.profiles.active'
-const CONDITION = /^spring\.(config\.activate\.on\.profile|profiles)$/
+const CONDITION = /^spring\.(config\.activate\.|profiles(\.\d+)?$)/
+const ACTIVATION = /^spring\.profiles\.(active|include|default|group)/
+const UNCLEAR = 'ordeal cannot tell whether its profile or condition holds'
+const INACTIVE = `its profile is not active, which --set client.${PROFILES}=NAME changes`
 /** Placeholders that refer to each other are followed only this often. */
 const DEPTH_MAX = 5
 
@@ -23,24 +26,28 @@ export function springEnvironment(written: Entries, { given, embedded }: Unwrapp
   const isRead = ({ document: { path } }: ConfigEntry) =>
     paths.has(path) || /(^|\/)(application[^/]*|[^/]*\.env)$/.test(path)
   const documents = documentsOf(all.filter((entry) => isRead(entry) && entry.value !== ''))
-  const conditionOf = (document: Entries) => document.find(({ key }) => CONDITION.test(dotted(key)))
-  const active = activeProfiles(merged(documents.filter((each) => !conditionOf(each)).flat()), given)
+  const conditionsOf = (document: Entries) => document.filter(({ key }) => CONDITION.test(dotted(key)))
+  const unconditional = documents.filter((each) => conditionsOf(each).length === 0).flat()
+  const common = new Set(unconditional.filter((entry) => !profileOfFile(entry)))
+  const ofFiles = [...new Set(all.flatMap((entry) => profileOfFile(entry) ?? []))]
+  const active = activeProfiles(merged([...common]), given, ofFiles)
+  // A build, a variable or another profile may choose profiles that ordeal does not see.
+  const isOpen =
+    /[$@]/.test(active.join()) ||
+    all.some((entry) => ACTIVATION.test(dotted(entry.key)) && (!common.has(entry) || entry.key.includes('[')))
   const entries = documents.flatMap((document) => {
-    const condition = conditionOf(document)
-    if (condition === undefined || holds(condition.value, [...active, profileOfFile(condition)])) return document
-    // A build or a variable chooses the profile, or the condition is nested, so the document may be in force.
-    if (/[$@(]/.test(condition.value + active.join())) return document.map(asForeign)
-    return { ...asForeign(condition), note: `its profile is not active, which --set client.${PROFILES}=NAME changes` }
+    const [first, conditions] = [document[0] as ConfigEntry, conditionsOf(document)]
+    const clear = conditions.filter(({ key, value }) => /profiles?$/i.test(key) && !/[$@(]/.test(value))
+    const profiles = [...clear.map(({ value }) => value), profileOfFile(first) ?? []].flat()
+    const isActive = profiles.every((each) => holds(each, active) && !(isOpen && each.includes('!')))
+    if (isActive && clear.length === conditions.length) return document
+    if (isActive || isOpen) return document.map((entry) => ({ ...asForeign(entry), note: UNCLEAR }))
+    return document.map((entry) => ({ ...unread(entry), note: INACTIVE }))
   })
-  const isGiven = (profile: string) => all.some((entry) => profileOfFile(entry) === profile)
-  const pointers = entries.filter(({ key }) => key === PROFILES && !active.every(isGiven))
+  const isGiven = (profile: string) => ofFiles.includes(profile)
   const note = 'ordeal looks for no file of that profile, so give it too if there is one'
-  return [
-    ...merged(entries.filter(({ isForeign }) => !isForeign)),
-    ...entries.filter(({ isForeign }) => isForeign),
-    ...pointers.map((entry) => ({ ...asForeign(entry), note })),
-    ...all.filter((entry) => !isRead(entry)),
-  ]
+  const noted = (each: ConfigEntry) => (each.key === PROFILES && !active.every(isGiven) ? { ...each, note } : each)
+  return [...merged(entries).map(noted), ...all.filter((entry) => !isRead(entry))]
 }
 
 /** A binding of Cloud Stream or a channel of Quarkus, and the words that show which way its messages go. */
@@ -70,19 +77,19 @@ export function withSharedBindings(entries: Entries): Entries {
   })
 }
 
-function activeProfiles(entries: Entries, given: Settings): readonly string[] {
-  const at = (key: string) => lookUp(entries, `spring.profiles.${key}`)
+/** If nothing names a profile, the user means the one whose file they gave. Among several, the choice stays open, like a variable. */
+function activeProfiles(entries: Entries, given: Settings, ofFiles: readonly string[]): readonly string[] {
+  const at = (name: string) => entries.findLast(({ key }) => relaxed(key) === relaxed(`spring.profiles.${name}`))?.value
   const names = (list = '') => list.split(/\s*,\s*/).filter(Boolean)
-  const named = [...names(given[`client.${PROFILES}`] ?? at('active')), ...names(at('include'))]
-  return (named.length > 0 ? named : names(at('default') ?? 'default')).flatMap((name) => [
-    name,
-    ...names(at(`group.${name}`)),
-  ])
+  const chosen = given[`client.${PROFILES}`] ?? at('active') ?? (ofFiles.length > 1 ? '$PROFILE' : ofFiles[0])
+  const active = new Set(names([chosen, at('include')].filter(Boolean).join() || (at('default') ?? 'default')))
+  for (const name of active) for (const member of names(at(`group.${name}`))) active.add(member)
+  return [...active]
 }
 
-function holds(condition: string, active: readonly (string | undefined)[]): boolean {
+function holds(condition: string, active: readonly string[]): boolean {
   const isMet = (term: string) => active.includes(term.replace('!', '').trim()) !== term.includes('!')
-  return !condition.includes('(') && condition.split(/[,|]/).some((each) => each.split('&').every(isMet))
+  return condition.split(/[,|]/).some((each) => each.split('&').every(isMet))
 }
 
 function profileOfFile({ document }: ConfigEntry): string | undefined {
@@ -100,21 +107,21 @@ export function relaxed(key: string): string {
   return dotted(key).replaceAll('.', '')
 }
 
-function lookUp(entries: Entries, key: string): string | undefined {
-  return entries.findLast((entry) => relaxed(entry.key) === relaxed(key))?.value
-}
-
+/** Returns the entries in force. A placeholder stays unresolved if a foreign entry may give it another value. */
 function merged(entries: Entries): Entries {
-  const winners = [...Map.groupBy(entries, ({ key }) => relaxed(key)).values()].flatMap((same) => {
+  const certain = entries.filter(({ isForeign }) => !isForeign)
+  const winners = [...Map.groupBy(certain, ({ key }) => relaxed(key)).values()].flatMap((same) => {
     const highest = Math.max(...same.map(precedence))
-    const lastOfFiles = new Map(
-      same.filter((each) => precedence(each) === highest).map((each) => [each.document.path, each]),
-    )
-    return [...lastOfFiles.values()]
+    const best = same.filter((each) => precedence(each) === highest)
+    return [...new Map(best.map((each) => [each.document.path, each])).values()]
   })
-  return winners.map((entry) => {
-    const others = winners.filter((each) => each !== entry)
-    const resolve = (whole: string, key: string, fallback?: string) => lookUp(others, key) ?? fallback ?? whole
+  const doubtful = entries.filter(({ isForeign }) => isForeign)
+  const byKey = new Map([...winners, ...doubtful].map((each) => [relaxed(each.key), each]))
+  return [...winners, ...doubtful].map((entry) => {
+    const resolve = (whole: string, key: string, fallback = whole) => {
+      const found = byKey.get(relaxed(key)) ?? entry
+      return found.isForeign ? whole : found === entry ? fallback : found.value
+    }
     let { value } = entry
     for (let depth = 0; depth < DEPTH_MAX; depth++) value = value.replace(/\$\{([^{}:]+)(?::([^{}]*))?\}/, resolve)
     return { ...entry, value }

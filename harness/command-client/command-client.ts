@@ -11,7 +11,7 @@
 import type { Readable } from 'node:stream'
 import { setImmediate as immediate, setTimeout as later } from 'node:timers/promises'
 import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../contracts/client.ts'
-import { UsageError } from '../core/errors.ts'
+import { PluginError, UsageError } from '../core/errors.ts'
 import { hideInError, hideSecrets, noteSecrets } from '../core/hide-secrets.ts'
 import { type ClientProcess, isComputing, startClient } from './client-process.ts'
 import { commandAnswer, completionOf } from './command-answer.ts'
@@ -39,7 +39,7 @@ const LONGEST_START_MS = 20_000
 type Waiting = {
   readonly request: ClientRequest
   readonly settle: (completion: Completion) => void
-  readonly reject: (error: UsageError) => void
+  readonly reject: (error: Error) => void
 }
 
 /**
@@ -73,7 +73,7 @@ export class CommandClient implements AsyncClient {
   #answered = 0
   /** The reason why the client takes no more requests: it died, or it broke the protocol, which the user must fix. */
   #died: string | undefined
-  #broken: UsageError | undefined
+  #broken: Error | undefined
 
   constructor(
     command: readonly string[],
@@ -103,8 +103,9 @@ export class CommandClient implements AsyncClient {
         resolve()
       })
     })
-    onLine(child.stdout, (line) => this.#receive(line))
-    onLine(child.stderr, (line) => {
+    onLine(child.stdout, ANSWER_MAX, (line) => this.#receive(line))
+    onLine(child.stderr, LOG_LINE_MAX, (printed) => {
+      const line = hideSecrets(printed).replace(PASSWORD, '$1{secret:password}')
       this.#stderrTail.push(line)
       this.#listener?.onStderr(line)
       if (this.#stderrTail.length > HELD_LINES) this.#stderrTail.shift()
@@ -160,6 +161,7 @@ export class CommandClient implements AsyncClient {
   }
 
   #receive(line: string): void {
+    if (line.length > ANSWER_MAX) this.#break('CLIENT_THREW', "the client's line is longer than 32 MiB", LOGS_HINT)
     if (this.#broken !== undefined || line.trim() === '') return
     const answer = commandAnswer(line)
     if (typeof answer === 'string') {
@@ -185,7 +187,8 @@ export class CommandClient implements AsyncClient {
   }
 
   #break(code: string, message: string, hint?: string): void {
-    this.#broken = new UsageError(code, message, hint === undefined ? {} : { hint })
+    const Kind = code === 'CLIENT_THREW' ? PluginError : UsageError
+    this.#broken = new Kind(code, message, hint === undefined ? {} : { hint })
     for (const { reject } of this.#waiting.values()) reject(this.#broken)
     this.#waiting.clear()
   }
@@ -193,20 +196,21 @@ export class CommandClient implements AsyncClient {
 
 /**
  * Splits a stream into lines. Node's readline would also split at U+2028 and U+2029, which JSON allows inside a string.
+ * A line is passed on as soon as it is longer than `max`, and its remainder is dropped.
  */
-function onLine(stream: Readable, receive: (line: string) => void): void {
+function onLine(stream: Readable, max: number, receive: (line: string) => void): void {
   let rest = ''
   stream.setEncoding('utf8')
   stream.on('data', (text: string) => {
-    const [first = '', ...others] = text.split('\n')
-    rest += first
-    for (const next of others) {
-      receive(rest)
-      rest = next
+    for (const piece of text.split(/(\n)/)) {
+      const isOpen = rest.length <= max
+      if (isOpen && piece !== '\n') rest += piece
+      if (isOpen && (piece === '\n' || rest.length > max)) receive(rest)
+      if (piece === '\n') rest = ''
     }
   })
   stream.on('end', () => {
-    if (rest !== '') receive(rest)
+    if (rest !== '' && rest.length <= max) receive(rest)
   })
 }
 
@@ -222,6 +226,9 @@ async function closeOutput({ stdout, stderr }: ClientProcess['child']): Promise<
   stderr.destroy()
 }
 
+const [ANSWER_MAX, LOG_LINE_MAX] = [2 ** 25, 2 ** 16]
+/** A client may print a password that ordeal has never seen, as in password=x or 'sasl.password': 'x'. */
+const PASSWORD = /((?:passw(?:or)?d|(?<!\{)secret|api.?key)["']? ?[=:] ?)(?!["']?\{secret:)("[^"]*"|'[^']*'|\S+)/gi
 const LOGS_HINT = 'one JSON object a line: { "id": 1, "type": "ok", "value": 7 }; logs belong on stderr'
 
 /** A request to a dead client has an unknown outcome. */

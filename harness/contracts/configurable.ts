@@ -17,6 +17,8 @@ export type ConfigFormat = {
   readonly selectors?: readonly string[]
   /** A file is refused unless one of its keys matches, as written or as translated, or a Kubernetes `kind`, or `image:NAME`. */
   readonly known?: RegExp
+  /** A client's file is refused unless one of its keys matches as written, because only a known library has known defaults. */
+  readonly libraries?: RegExp
   /** A file whose text matches is refused with the name of its format, and with the advice `instead`. */
   readonly unsupported?: readonly { readonly matches: RegExp; readonly name: string; readonly instead: string }[]
 }
@@ -39,8 +41,11 @@ export type SafetySetting = {
   readonly mention: RegExp
   /** The value if no key is given. A vendor's default is applied, and any other value only describes what ordeal does anyway. */
   readonly omitted?: SafetyValue | undefined
-  /** This is set if the setting has no effect on this run. It then gets its default, is not guarded, and is shown only if ordeal's default differs. */
+  /** This is set if the setting has no effect on this run. It then gets its default, is not guarded, and is shown only with a `remark`. */
   readonly isIdle?: boolean
+  readonly remark?: string | undefined
+  /** Ordeal's name for the setting, if the user's files show no use of what it protects. */
+  readonly noRisk?: string | undefined
 }
 
 /** Keeps some of the user's settings from being applied. */
@@ -54,7 +59,7 @@ export type ConfigRule = {
   readonly kind: 'replaced' | 'not applied' | 'refused' | 'access'
   /** The reason for the rule, as a clause that can follow "because". */
   readonly reason: string
-  /** If set, the terminal names the setting with the reason. Otherwise it only counts it as harmless. */
+  /** If set, the output names the setting. Otherwise it gives only its line. */
   readonly isNotable?: boolean
 }
 
@@ -75,6 +80,8 @@ export type ConfigContext = {
   readonly files: { readonly [part in ConfigPart]?: string | undefined }
   readonly isAttached: boolean
   readonly isDirected?: boolean
+  /** The variables and the mounted files of the servers in a compose project. They hold secrets, and are never stored. */
+  readonly project?: readonly (readonly [name: string, text: string])[] | undefined
   readonly version?: string | undefined
   /** The kinds of operation (Jepsen's :f) that the run's clients send. */
   readonly functions: readonly string[]
@@ -105,9 +112,9 @@ export type Configurable = {
   /** Returns the vendor's defaults where they differ from ordeal's, since a key that a user's file omits must get the vendor's default. */
   defaults?(context: ConfigContext): Settings
   safety?(context: SafetyContext): readonly SafetySetting[]
-  /** A key that is left out is named, and not counted as harmless, if this matches its dotted words and value, as in 'queue.durable=false'. */
+  /** A key that is left out gets a warning if this matches its dotted words and value, as in 'queue.durable=false'. */
   readonly mayMatter?: RegExp
-  /** This is set if every server holds all data, so that a run takes the number of its nodes from the user's file. */
+  /** This is set if every server holds all data, so that even `cluster()` takes the number of its nodes from the user's file. */
   readonly isSizedByFile?: true
   /** Returns the guarantees lost through the server's native settings, except where an equivalent ordeal setting already says so. */
   risks?(inForce: Settings): readonly PromiseRow[]

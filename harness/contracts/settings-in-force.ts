@@ -74,7 +74,8 @@ export function settingsInForce(
   const values = implied.flatMap(({ alias, value }) => (value === undefined ? [] : [[alias.setting, value]]))
   const real: Settings = { ...given, ...Object.fromEntries(values) }
   const found = (configuration ?? attached) ? nodes.flatMap((node) => risks?.(node) ?? []) : []
-  const applying = promisesUnder(all, real)
+  const isMoot = ({ instead }: PromiseRow) => configuration?.noRisks?.some((name) => instead?.startsWith(`${name}=`))
+  const applying = promisesUnder(all, real).filter((row) => !isMoot(row))
   // The servers report one of ordeal's own settings under the vendor's key, which must not count as a second risk.
   const known = applying
     .filter(isRisk)
@@ -100,10 +101,13 @@ export function settingsInForce(
     settings: row.settings.map(spelled),
     ...(row.instead !== undefined && { instead: spelled(row.instead) }),
   }))
-  // A service brings its own client, whose settings ordeal does not know.
-  const safety = configuration?.safety?.filter(
-    ({ name }) => !readBack?.ignored.includes(name) && !(app && partOf(name) === 'client'),
-  )
+  const safety = configuration?.safety?.flatMap((row) => {
+    // A service brings its own client, whose settings ordeal does not know.
+    if (app && partOf(row.name) === 'client') return []
+    const value = [...new Set(reports.flatMap((reported) => reported[row.name] ?? []))].join(' or ')
+    if (attached && value && value !== row.value) return { name: row.name, value, origin: 'read from the servers' }
+    return readBack && (readBack.ignored.includes(row.name) || row.value === 'unknown') ? [] : row
+  })
   const inForce = { applied, chosen: [...new Set(chosen)], ...(readBack && { readBack }), ...(safety && { safety }) }
   return { settings: real, promises: [...promises, ...risky], inForce }
 }

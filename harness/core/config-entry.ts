@@ -8,8 +8,10 @@ export type ConfigEntry = {
   readonly value: string
   /** The key as the file has it. */
   readonly written: string
+  /** The written key in whose value this entry stands. */
+  readonly holder?: string
   /** The entries of one YAML document or section share this object. `lines` are those of the whole file. */
-  readonly document: { readonly path: string; readonly lines: readonly string[] }
+  readonly document: { readonly path: string; readonly lines: readonly string[]; readonly isYaml?: boolean }
   readonly line: number
   /**
    * The vendor's precedence. If one program reads two entries for the same setting, the higher rank overrides the lower, as
@@ -26,10 +28,19 @@ export type ConfigEntry = {
   readonly note?: string
   /** The number of servers, if the entry gives it. */
   readonly servers?: number
+  /** Names the group that `servers` counts, such as a StatefulSet, if a cluster may consist of several. */
+  readonly pool?: string
+  /** The version of the servers, if the entry gives it. */
+  readonly version?: string
 }
 
 export function placeOf({ document, line }: ConfigEntry): string {
   return `${document.path}:${line}`
+}
+
+/** Keeps only the place of an entry that is none of the program's business, so that it can neither count nor be printed. */
+export function unread({ document, line }: ConfigEntry): ConfigEntry {
+  return { document, line, key: '', written: '', value: '', isForeign: true }
 }
 
 export function badEntry(entry: ConfigEntry, message: string, hint: string): UsageError {
@@ -38,10 +49,9 @@ export function badEntry(entry: ConfigEntry, message: string, hint: string): Usa
 
 /** Returns an entry for a setting that stands inside the value of `outer`, such as a flag of a command. */
 export function inside(outer: ConfigEntry, key: string, value: string): ConfigEntry {
-  const offset = outer.document.lines
-    .slice(outer.line - 1)
-    .findIndex((line) => line.includes(key) && !/^\s*#/.test(line))
-  return { ...outer, key, value, written: `${outer.written}.${key}`, line: outer.line + Math.max(0, offset) }
+  const { document, written: holder, line } = outer
+  const offset = document.lines.slice(line - 1).findIndex((text) => text.includes(key) && !/^\s*#/.test(text))
+  return { ...outer, key, value, holder, written: `${holder}.${key}`, line: line + Math.max(0, offset) }
 }
 
 /** Turns isolationLevel, isolation-level, ISOLATION_LEVEL and [isolation.level] into isolation.level. */

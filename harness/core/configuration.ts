@@ -1,11 +1,14 @@
 /**
  * The user's own configuration of a system, under the vendor's setting names. A run stores each applied setting under a
- * name such as `server.min.insync.replicas`. For a setting that was not applied, it stores the name but not the value.
+ * name such as `server.min.insync.replicas`. Of most other keys it stores only the lines, since even a name may be a secret.
  */
 import * as v from 'valibot'
 
 export const CONFIG_PARTS = ['server', 'topic', 'queue', 'client'] as const
 export type ConfigPart = (typeof CONFIG_PARTS)[number]
+
+/** This is the reason for leaving out a key that ordeal does not understand. */
+export const NOT_READ = 'ordeal knows no such setting'
 
 type Values = { readonly [name: string]: string }
 
@@ -30,10 +33,13 @@ export const configurationSchema = v.strictObject({
       name: v.string(),
       kind: v.picklist(['replaced', 'not applied']),
       reason: v.string(),
+      /** Only release 0.5 wrote this. */
       isHarmless: v.optional(v.literal(true)),
     }),
   ),
   safety: v.optional(v.array(safetyValueSchema)),
+  /** Ordeal's names of the settings whose unsafe value cannot harm this user. */
+  noRisks: v.optional(v.array(v.string())),
 })
 
 export type Configuration = v.InferOutput<typeof configurationSchema>
@@ -93,19 +99,13 @@ export function ignoredIn(readBack: ReadBack | undefined): readonly Omission[] {
 
 /** Returns one line for each reason why settings were left out, with the names of those settings. */
 export function omissionLines(omitted: readonly Omission[] = []): readonly string[] {
-  return [...Map.groupBy(omitted, ({ kind, reason }) => `${kind}, because ${reason}`)].map(
-    ([why, same]) => `${why}: ${same.map(({ name }) => name).join(', ')}`,
-  )
+  const whyOf = ({ kind, reason }: Omission) => (reason === NOT_READ ? 'not read' : `${kind}, because ${reason}`)
+  return [...Map.groupBy(omitted, whyOf)].map(([why, same]) => `${why}: ${same.map(({ name }) => name).join(', ')}`)
 }
 
-const HARMLESS_NAMED = 3
-
-/** Returns the same lines for a terminal, where all harmless keys share one line. */
+/** Returns the same lines for a terminal, where long lists of line numbers are cut short. */
 export function omissionSummary(omitted: readonly Omission[] = []): readonly string[] {
-  const harmless = omitted.filter(({ isHarmless }) => isHarmless).map(({ name }) => name)
-  const more = harmless.length > HARMLESS_NAMED ? ` and ${harmless.length - HARMLESS_NAMED} more` : ''
-  const summary = `left out as harmless: ${harmless.slice(0, HARMLESS_NAMED).join(', ')}${more}`
-  return [...omissionLines(omitted.filter(({ isHarmless }) => !isHarmless)), ...(harmless.length > 0 ? [summary] : [])]
+  return omissionLines(omitted).map((line) => line.replace(/(:([\d-]+,){8})[\d,-]*\d/g, '$1...'))
 }
 
 /** Returns a text such as "client.acks=1 (producer.properties:2); client.enable.idempotence=false (Java's default)". */

@@ -13,18 +13,23 @@ const YAML_NAME = /\.(ya?ml|json)$/i
 const YAML_DOCUMENT = /^(?=---(?:\s|$))/m
 /** Spring separates documents with #---, and systemd and INI files have sections. */
 const SECTION = /^(?:[#!]---|\[[\w -]+\])[ \t]*$/m
-const LOOKS_LIKE_YAML = { assignments: /^(---|\[?\s*\{|[\w-]+:\s)/, properties: /^(---|\{|apiVersion:|[\w-]+:\s*\n\s)/ }
+const LOOKS_LIKE_YAML = {
+  assignments: /^(---|\[?\s*\{|[\w-]+:\s)/,
+  properties: /^(---|\{|apiVersion:)|(^|\n)[\w-]+: *\n+ /,
+}
+/** The list of a large cluster's topics has several megabytes. */
+const MEBIBYTES_MAX = 16
+/** A pipe can be read only once, but a run is planned several times. */
+const piped = new Map<string, string>()
 
 /** Throws UsageError BAD_CONFIG. `name` is what `--set` gives as the name of the topic or queue. */
-export function entriesOf(
-  path: string,
-  { syntax, pick, unsupported }: ConfigFormat,
-  name?: string,
-): readonly ConfigEntry[] {
-  const refuse = refusalIn(path)
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+export function entriesOf(path: string, format: ConfigFormat, name?: string): readonly ConfigEntry[] {
+  const { syntax, pick, unsupported } = format
+  const [refuse, stats] = [refusalIn(path), statSync(path, { throwIfNoEntry: false })]
+  if (!stats?.isFile() && !stats?.isFIFO())
     throw refuse('there is no such file', undefined, "A path starts at the working folder, or at a suite's file.")
-  const text = readUsersText(path, refuse)
+  const text = piped.get(path) ?? readUsersText(path, refuse, MEBIBYTES_MAX)
+  if (!stats.isFile()) piped.set(path, text)
   if (text.trim() === '') throw refuse('the file is empty')
   const content = text.replace(/^[ \t]*#.*/gm, '').trim()
   const other = [...(unsupported ?? []), TEMPLATE].find(({ matches }) => matches.test(content))
@@ -51,18 +56,14 @@ function parsed(
   const refuseHere: Refusal = (message, line, hint) => refuse(message, line && before + line, hint)
   const ofYaml = (piece: string, pick: (document: object) => object): readonly Line[] => {
     // Maven replaces @name@ before Spring reads the file, which is no valid YAML until then.
-    const { value, lineOf } = parseData(
-      piece.replace(/(?<=[:-] )@[\w.-]+@(?=\s|$)/g, "'$&'"),
-      path,
-      'failsafe',
-      refuseHere,
-    )
+    const quoted = piece.replace(/(?<=[:-] )@[\w.-]+@(?=\s|$)/g, "'$&'")
+    const { value, lineOf } = parseData(quoted, path, 'failsafe', refuseHere)
     if (!value) return []
     if (typeof value !== 'object') throw refuse('the file is no mapping of keys to values')
     return leavesOf(pick(value), []).map((leaf) => ({ ...leaf, line: lineOf(leaf.path) }))
   }
   return text.split(typeof how === 'string' ? SECTION : YAML_DOCUMENT).flatMap((piece) => {
-    const document = { path, lines }
+    const document = { path, lines, isYaml: typeof how !== 'string' }
     const found = typeof how === 'string' ? PARSERS[how](piece) : ofYaml(piece, how)
     const entries = found.map(({ key, value, line }): ConfigEntry => {
       if (key !== undefined) return { key, value, written: key, document, line: before + line }
@@ -75,7 +76,24 @@ function parsed(
       return { key: written, value, written, document, line: before + line, isForeign: true }
     })
     before += piece.split('\n').length - 1
-    return entries
+    return asDeployed(entries)
+  })
+}
+
+/** Gives each resource of a Kubernetes List its own document, drops what a live cluster has added, and decodes Secrets. */
+function asDeployed(entries: readonly ConfigEntry[]): readonly ConfigEntry[] {
+  const kind = entries.find(({ key }) => key === 'kind')?.value
+  if (kind?.endsWith('List'))
+    return [...Map.groupBy(entries, ({ key }) => /^items\.\d+\./.exec(key)?.[0])].flatMap(([prefix, item]) => {
+      const document = { ...(item[0] as ConfigEntry).document }
+      const own = item.map((entry) => ({ ...entry, document, key: entry.key.slice(prefix?.length) }))
+      return prefix ? asDeployed(own.map((entry) => ({ ...entry, written: entry.key }))) : []
+    })
+  return entries.flatMap((entry) => {
+    if (kind && /^status\.|(^|\.)metadata\.(annotations|managedFields)\./.test(entry.key)) return []
+    if (kind !== 'Secret') return entry
+    const value = entry.key.startsWith('data.') ? Buffer.from(entry.value, 'base64').toString() : entry.value
+    return { ...entry, value: value.replaceAll('\r', ''), key: entry.key.replace(/^stringData/, 'data') }
   })
 }
 

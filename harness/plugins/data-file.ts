@@ -1,6 +1,6 @@
 /** Reads the YAML and JSON files that people write, such as suites and plans, with the line of each value. */
 import { isUtf8 } from 'node:buffer'
-import { readFileSync, statSync } from 'node:fs'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { readHistoryText } from 'porcupine-ts/workers'
 import {
   type Document,
@@ -28,22 +28,28 @@ export type Data = {
   readonly lineOf: (path: Path) => number
 }
 
-const BYTES_MAX = 2 ** 20
 /** Without these limits, a file of nothing but brackets or aliases would keep the parser busy for many seconds. */
 const NESTING_MAX = 100
 const ALIASES_MAX = 1_000
 
 /** Returns the text of a file in UTF-8 or UTF-16, without a byte order mark and with Unix line ends. */
-export function readUsersText(path: string, refuse: Refusal): string {
-  if (statSync(path).size > BYTES_MAX) throw refuse('the file is larger than 1 MiB')
-  const read = () => {
-    // Java reads properties as Latin-1, so their comments may be in any code page. Zero bytes show UTF-16.
-    const bytes = path.endsWith('.properties') ? readFileSync(path) : undefined
-    return bytes && !isUtf8(bytes) && !bytes.includes(0) ? bytes.toString('latin1') : readHistoryText(path)
-  }
-  return orRefuse(refuse, read)
+export function readUsersText(path: string, refuse: Refusal, mebibytes = 1): string {
+  const bytes = orRefuse(refuse, () => startOf(path, mebibytes * 2 ** 20 + 1))
+  if (bytes.length > mebibytes * 2 ** 20) throw refuse(`the file is larger than ${mebibytes} MiB`)
+  // Java reads properties as Latin-1, so their comments may be in any code page. Zero bytes show UTF-16.
+  const isLatin = path.endsWith('.properties') && !isUtf8(bytes) && !bytes.includes(0)
+  return orRefuse(refuse, () => (isLatin ? bytes.toString('latin1') : readHistoryText(path, bytes)))
     .replace(/^\uFEFF/, '')
     .replaceAll(/\r\n?/g, '\n')
+}
+
+/** Reads at most `length` bytes, because a pipe has no size, and may have no end. */
+function startOf(path: string, length: number): Buffer {
+  const [file, bytes] = [openSync(path, 'r'), Buffer.allocUnsafe(length)]
+  let end = 0
+  for (let got = 1; got > 0; end += got) got = readSync(file, bytes, end, length - end, null)
+  closeSync(file)
+  return bytes.subarray(0, end)
 }
 
 /** Parses YAML, or JSON, which is YAML too. With the schema 'failsafe' every value stays text, so that 3.10 does not become 3.1. */
@@ -112,7 +118,9 @@ function checkNames(document: Document, refuseAt: Refusal): void {
   const anchors = new Set<string | undefined>()
   let aliases = 0
   visit(document, {
-    Alias(_key, { source, range }) {
+    Alias(_key, { source, range }, outer) {
+      if (outer.some((node) => isNode(node) && node.anchor === source))
+        throw refuseAt('the alias on this line stands inside its own anchor', range?.[0], 'Write the value out.')
       if (++aliases > ALIASES_MAX) throw refuseAt(`the file has more than ${ALIASES_MAX} aliases`, range?.[0])
       if (!anchors.has(source))
         throw refuseAt(

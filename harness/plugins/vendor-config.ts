@@ -4,7 +4,7 @@ import type { Settings } from '../contracts/options.ts'
 import type { ConfiguredRun } from '../contracts/settings-in-force.ts'
 import type { System } from '../contracts/system.ts'
 import type { ClientFile } from '../contracts/users-cluster.ts'
-import type { ConfigEntry } from '../core/config-entry.ts'
+import { type ConfigEntry, dotted } from '../core/config-entry.ts'
 import { only, pathsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
 import { noteSecrets } from '../core/hide-secrets.ts'
@@ -26,7 +26,7 @@ export function readConfigFiles(
     const [key, value] = format.spell?.(entry.key, entry.value) ?? [entry.key, entry.value]
     return { ...entry, key, value }
   })
-  for (const path of paths) checkKnown(path, [...written, ...settings], format)
+  for (const path of paths) checkKnown(path, [...written, ...(format.libraries ? unwrapped : settings)], format)
   // A number under a name such as delegation.token.expiry.time.ms is no secret.
   noteSecrets(only(valuesOf(settings), (key) => !key.endsWith('.ms')))
   const winners = [...Map.groupBy(settings, ({ key }) => key).values()].flatMap((same) =>
@@ -48,22 +48,21 @@ function overrides(a: ConfigEntry, b: ConfigEntry, isLater: boolean): boolean {
   return a.document === b.document && a.written === b.written ? isLater : (a.rank ?? 0) > (b.rank ?? 0)
 }
 
-function checkKnown(path: string, entries: readonly ConfigEntry[], { known }: ConfigFormat): void {
+function checkKnown(path: string, entries: readonly ConfigEntry[], { known, libraries }: ConfigFormat): void {
   const own = entries.filter(({ document }) => document.path === path)
   const nameOf = ({ key, value }: ConfigEntry) =>
-    /containers\.\d+\.image$|^image(\.repository)?$/.test(key)
-      ? `image:${value.replace(/.*\/|[:@][^/]*$/g, '')}`
-      : key === 'kind'
-        ? value
-        : key
-  if (known === undefined || own.some((entry) => known.test(nameOf(entry)))) return
-  throw new UsageError(
-    'BAD_CONFIG',
-    `${path}:${own[0]?.line ?? 1}: ordeal knows no key of this file, so a run would not test it`,
-    {
-      hint: 'Check that the file fits the option and the system. A compose file belongs in --compose. docs/reference/configuration.md lists the formats.',
-    },
-  )
+    /containers\.\d+\.image$|^image(\.repository)?$/.test(key) ? `image:${value.replace(/.*\/|[:@][^/]*$/g, '')}` : key
+  const isKnown = (entry: ConfigEntry) => known?.test(entry.key === 'kind' ? entry.value : nameOf(entry))
+  const isOfLibrary = ({ written, key, value }: ConfigEntry) =>
+    libraries?.test(key === 'kind' ? value : written.replace(/\b[A-Z\d_]+$/, dotted))
+  // The files of one application count together, since some hold only the values of placeholders.
+  const together = /(^|\/)application[^/]*$|\.env$/.test(path) ? entries : own
+  if (libraries ? together.some(isOfLibrary) : !known || own.some(isKnown)) return
+  const advice = libraries
+    ? "Leave it out, and give your library's values with --set client.KEY=VALUE. Or test the program itself, with --client or cluster()."
+    : 'Check that the file fits the option and the system. A compose file belongs in --compose.'
+  const message = `${path}:${own[0]?.line ?? 1}: ordeal knows no key of this file, so a run would not test it`
+  throw new UsageError('BAD_CONFIG', message, { hint: `${advice} docs/reference/configuration.md lists the formats.` })
 }
 
 /** Rereads the clients' files for a user's own cluster, because a stored run omits the credentials in them. */

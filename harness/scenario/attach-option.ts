@@ -54,14 +54,10 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
       ? undefined
       : systemAmong(options.ownSystems, system.split(',')[0] ?? '')
   const adapts = named?.runtime === 'containers' ? named.usersCluster : undefined
-  const { roles, keepsData, ...nodes } = await (file === undefined
+  const { roles, keepsData, project, ...nodes } = await (file === undefined
     ? containersOf(options, services)
     : projectOf(file, options, services, adapts))
-  const withRoles = (attached: AttachedCluster) => ({
-    attached,
-    ...(roles && { roles }),
-    ...(keepsData && { keepsData }),
-  })
+  const withRoles = (attached: AttachedCluster) => ({ attached, ...(roles && { roles }), keepsData, project })
   if (named !== undefined) {
     if (port === undefined && client === undefined) return withRoles({ ...nodes, ...commands })
     if (adapts === undefined) throw refused(`${system} has its own port and client: leave out --port and --client`)
@@ -142,8 +138,7 @@ function isPort(text: string): boolean {
 type Containers = Pick<AttachedCluster, 'compose' | 'variables' | 'standIn'> & {
   readonly containers: string[]
   readonly roles?: NodeRole[]
-  readonly keepsData?: true
-}
+} & Pick<RunningCluster, 'keepsData' | 'project'>
 
 /**
  * Returns the containers that clients call, followed by those in `--others` and those of the other services in
@@ -193,7 +188,7 @@ async function containersOf(
  */
 async function projectOf(
   file: string,
-  { env = [], others, port }: ScenarioOptions,
+  { env = [], others, port, client, app }: ScenarioOptions,
   services: readonly ServicePort[] = [],
   adapts?: UsersCluster,
 ): Promise<Containers> {
@@ -210,7 +205,7 @@ async function projectOf(
   requireServices('port', withPort, all)
   requireServices('others', without, all)
   const chosen = adapts === undefined ? joinedIn(port) : withPort
-  const nodes = nodesOfProject(config, members, { chosen, withPort, without }, adapts)
+  const nodes = nodesOfProject(config, members, { chosen, withPort, without }, adapts, !client && !app)
   if (nodes.roles.every(({ clients }) => clients === false))
     throw refused(`${file} has no service left that clients could call`, FILE_EXAMPLE)
   const variables = { ...(await variablesInUse(file, config, given)), ...given }

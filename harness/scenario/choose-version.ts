@@ -3,6 +3,7 @@ import type { System } from '../contracts/system.ts'
 import { HarnessError, UsageError } from '../core/errors.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { getHelperImage, getImages, requireLibraries } from '../runtime/start.ts'
+import { type ConfigOptions, statedBy } from './configure.ts'
 
 export interface VersionChoice<Prepared> {
   readonly system: System
@@ -18,13 +19,13 @@ const NO_IMAGE = ['IMAGE_MISSING', 'UNKNOWN_VERSION', 'TOOL_MISSING', 'IMAGE_PRE
 const unavailable = new Map<string, string>()
 
 /** Lists the versions to try, best first. The list is empty if the user has chosen, or if the system has only its default. */
-export function versionsToTry(
-  system: System,
-  { version, image }: { readonly version?: string | undefined; readonly image?: string | undefined },
-  attached?: object,
-): readonly string[] {
-  if ((version ?? image ?? attached) !== undefined || system.runtime === 'sim') return []
-  return system.fallbackVersion === undefined ? [] : [...system.versions.slice(0, 1), system.fallbackVersion]
+export function versionsToTry(system: System, options: ConfigOptions, chosen?: unknown): readonly string[] {
+  if ((options.version ?? options.image ?? chosen) !== undefined || system.runtime === 'sim') return []
+  const stated = statedBy(system, options).version?.value
+  // A tag such as 4.0 stands for any release of its series.
+  const first = system.versions.find((each) => each.startsWith(`${stated}.`)) ?? stated
+  const all = [first, system.versions[0], system.fallbackVersion].flatMap((each) => each ?? [])
+  return all.length > 1 ? all.filter((each, i) => each !== all[i - 1]) : []
 }
 
 /** Prepares a test on the first of the versions that accepts its options. If none does, it throws the first one's error. */

@@ -12,6 +12,7 @@ import {
   CONFIG_PARTS,
   type Configuration,
   hasVendorSettings,
+  NOT_READ,
   type Omission,
   only,
   partOf,
@@ -23,90 +24,83 @@ import { holdsSecret, LITERAL } from '../core/recognise-secrets.ts'
 import { isSetting, readConfigFiles, valuesOf } from '../plugins/vendor-config.ts'
 import { safetyValue } from './safety-settings.ts'
 
-type Place = Pick<SafetyContext, 'nodes' | 'workloadOptions' | 'isAttached' | 'isDirected' | 'version' | 'functions'>
+type Place = Omit<SafetyContext, 'given' | 'files' | 'entries'>
+
+/** `keepsSize` is the reason why the files must not decide the number of nodes. With `true`, they decide it only under `isSizedByFile`. */
+export type ConfigOptions = TypedOptions & { readonly keepsSize?: string | true }
 
 export type Configured = {
   /** The settings that the user gave, plus the values of ordeal's own settings that they imply. */
   readonly settings: Settings
   readonly defaults?: Settings
-  /** The number of nodes, if the user's file decides it. */
-  readonly nodes?: number
   readonly configuration?: Configuration
 }
 
 /** Merges --set and the user's configuration files. `needed` holds the settings that a directed scenario requires. Throws UsageError. */
-export function configure(system: System, options: TypedOptions, place: Place, needed: Settings = {}): Configured {
-  const { configuration: configurable } = system
-  const set = spelled(configurable, parseSettings(options.set ?? []))
-  const { entries, ...paths } = readFiles(system, options, set, place)
+export function configure(system: System, options: ConfigOptions, place: Place, needed: Settings = {}): Configured {
+  const { entries, set, ...paths } = readFiles(system, options, place.isAttached)
   const { files } = paths
-  if (configurable === undefined || (Object.keys(files).length === 0 && !hasVendorSettings(set)))
+  if (!system.configuration || (Object.keys(files).length === 0 && !hasVendorSettings(set) && !place.project))
     return { settings: set }
-  const chosen = only(set, (name) => !selectorsOf(configurable, files).includes(name))
+  const chosen = only(set, (name) => !selectorsOf(system, files).includes(name))
   const context = { ...place, files, entries, given: { ...valuesOf(entries), ...chosen } }
+  const rules = system.configuration.rules(context)
+  const configurable = { ...system.configuration, rules: () => rules }
+  const { aliases, mayMatter } = configurable
   const ruleOf: RuleOf = (name, value) =>
-    partOf(name) && (ruleFor(configurable, context, name, value) ?? overridingRule(configurable, name, set, needed))
+    partOf(name) && (ruleFor(configurable, context, name, value) ?? overridingRule(aliases, name, set, needed))
   for (const [name, value] of Object.entries(chosen)) {
     const rule = ruleOf(name, value)
     if (rule !== undefined) throw notApplied(name, rule.reason)
   }
   const rows = configurable.safety?.(context) ?? []
-  const guarded = rows.filter(({ isIdle }) => !isIdle)
-  const { applied, dropped, omitted } = sortOut(
-    context,
-    set,
-    ruleOf,
-    guarded.flatMap(({ keys }) => keys),
-    configurable.mayMatter,
-  )
-  const safety = guarded.flatMap(
-    (row) => safetyValue(row, { aliases: configurable.aliases, set, needed, applied, dropped }) ?? [],
-  )
+  const safetyKeys = rows.flatMap(({ isIdle, keys }) => (isIdle ? [] : keys))
+  const { applied, dropped, omitted } = sortOut(context, set, ruleOf, safetyKeys, mayMatter)
+  // The user's own producer has settings that ordeal cannot see.
+  const own = rows.filter(({ keys }) => !options.producer || !keys[0]?.startsWith('client.'))
+  const shown = own.filter(({ isIdle, remark }) => !isIdle || remark)
+  const safety = shown.flatMap((row) => safetyValue(row, { aliases, set, needed, applied, dropped }) ?? [])
   const idle = rows.flatMap(({ isIdle, keys, omitted }) =>
     isIdle && omitted && !keys.some((key) => key in context.given) ? omitted : [],
   )
-  const defaults = only(
-    configurable.defaults?.(context) ?? {},
-    (name) => !overridingRule(configurable, name, set, needed),
-  )
-  for (const usual of [...safety, ...idle].filter(({ isDefault }) => isDefault)) {
-    const { name, value } = usual
+  const defaults = only(configurable.defaults?.(context) ?? {}, (name) => !overridingRule(aliases, name, set, needed))
+  for (const { name, value } of [...safety, ...idle].filter(({ isDefault }) => isDefault)) {
     const rule = ruleOf(name, value)
-    const [implied] = impliedBy(configurable.aliases, { [name]: value })
+    const [implied] = impliedBy(aliases, { [name]: value })
     // A default that is ordeal's too is not passed on, because an old server may not know the key.
     const isOurs = implied !== undefined && implied.value === system.options[implied.alias.setting]?.default
     if (rule) omitted.push({ name: `${name}=${value} (the default)`, kind: 'not applied', reason: rule.reason })
     else if (!isOurs || partOf(name) !== 'server') defaults[name] = value
-    // A warning names such a default, so the table must say where it comes from.
-    if (implied && !isOurs && idle.includes(usual)) safety.push({ name, value, origin: usual.origin })
   }
-  const size = sizeOf(system, options, context)
+  const noRisks = rows.flatMap(({ noRisk }) => (noRisk && !(noRisk in withImplied(aliases, set)) ? noRisk : []))
+  const { nodes, version } = statedBy(system, options, place.isAttached ? [] : entries)
+  const why = typeof options.keepsSize === 'string' ? options.keepsSize : 'this test has its own size'
+  const size = nodes?.value === String(place.nodes) ? nodes.origin : nodes ? `${nodes.origin}, but ${why}` : 'assumed'
+  if (nodes || (files.server && !options.nodes)) safety.push({ name: 'nodes', value: `${place.nodes}`, origin: size })
+  if (version) safety.push({ ...version, value: String(place.version ?? options.image) })
   return {
-    settings: withImplied(configurable, { ...valuesOf(applied), ...chosen }, applied),
-    defaults: withImplied(configurable, defaults),
-    ...(size && { nodes: Number(size.value) }),
-    configuration: { ...paths, set, omitted, safety: [...safety, ...(size ? [size] : [])] },
+    settings: withImplied(aliases, { ...valuesOf(applied), ...chosen }, applied),
+    defaults: withImplied(aliases, defaults),
+    configuration: { ...paths, set, omitted, safety, ...(noRisks.length > 0 && { noRisks }) },
   }
 }
 
-type RuleOf = (name: string, value: string) => Omit<ConfigRule, 'matches'> | undefined
+type Ruling = Omit<ConfigRule, 'matches'> | undefined
+type RuleOf = (name: string, value: string) => Ruling
 
 /** Divides the entries of the files into those that are applied and those that are left out. Throws UsageError SETTING_NOT_APPLIED. */
-function sortOut(
-  { entries, isAttached }: SafetyContext,
-  set: Settings,
-  ruleOf: RuleOf,
-  safetyKeys: readonly string[],
-  mayMatter?: RegExp,
-) {
+function sortOut(context: SafetyContext, set: Settings, ruleOf: RuleOf, safetyKeys: string[], mayMatter?: RegExp) {
+  const { entries, isAttached } = context
   const applied: ConfigEntry[] = []
   const dropped: ConfigEntry[] = []
   const omitted = new Map<string, Omission>()
+  const unnamed: (Omit<Omission, 'name'> & ConfigEntry)[] = []
+  const holders = new Set(entries.filter(isSetting).map(({ holder }) => holder))
   for (const entry of entries.filter(({ key }) => !(key in set))) {
     const { key: name, value, note } = entry
-    const rule: ReturnType<RuleOf> = isSetting(entry)
+    const rule: Ruling = isSetting(entry)
       ? ruleOf(name, value)
-      : { kind: 'not applied', reason: note ?? 'ordeal knows no such setting', isNotable: note !== undefined }
+      : { kind: 'not applied', reason: note ?? NOT_READ, isNotable: note !== undefined }
     if (rule === undefined) applied.push(entry)
     if (rule === undefined || (rule.kind === 'access' && isAttached)) continue
     const isSafety = isSetting(entry) && safetyKeys.includes(name)
@@ -117,38 +111,44 @@ function sortOut(
       throw notApplied(name, reason, placeOf(entry), ruleOf(name, '1') === undefined)
     const isNamed = isSafety || isUnresolved || rule.isNotable
     if (entry.isForeign || !isNamed) dropped.push(entry)
+    // Only the words that ordeal has recognised are repeated, since the rest of a key may be anything.
+    const words = isNamed ? undefined : mayMatter?.exec(`${dotted(name)}=${value}`)?.[0].replace(/^\.|=.*/gs, '')
     // A key whose value was read, such as a command with flags, does not count as left out.
-    const wasRead = entry.servers || applied.some(({ written }) => written.startsWith(`${entry.written}.`))
-    if (entry.isForeign && wasRead) continue
+    if (entry.servers || entry.version || (entry.isForeign && holders.has(entry.written))) continue
     const kind = rule.kind === 'replaced' ? rule.kind : 'not applied'
-    if (isNamed) omitted.set(name, { name, kind, reason })
-    else if (mayMatter?.test(`${dotted(name)}=${value}`))
-      omitted.set(name, { name, kind: 'not applied', reason: MAY_MATTER })
-    else if (!omitted.has(name)) omitted.set(name, { name, kind, reason, isHarmless: true })
+    if (isNamed && isSetting(entry)) omitted.set(name, { name, kind, reason })
+    else if (!words) unnamed.push({ ...entry, kind, reason })
+    else omitted.set(words, { name: `${words} (${basename(placeOf(entry))})`, kind: 'not applied', reason: MAY_MATTER })
   }
+  for (const [group, same] of Map.groupBy(unnamed, ({ reason, document }) => reason + document.path))
+    if (same[0]) omitted.set(group, { name: linesOf(same), kind: same[0].kind, reason: same[0].reason })
   return { applied, dropped, omitted: [...omitted.values()] }
 }
 
-/** Returns the number of nodes to test with its origin, if a file says how many servers there are, or could have decided it. */
-function sizeOf(system: System, options: TypedOptions, { entries, files, nodes, isDirected }: SafetyContext) {
-  const sizes = entries.filter(({ servers }) => servers)
-  const entry = sizes.at(-1)
-  if (nodes === undefined) return undefined
-  const mayDecide = system.configuration?.isSizedByFile && options.nodes === undefined && !isDirected
-  const size = (value: number, origin: string) => ({ name: 'nodes', value: String(value), origin })
-  // A chart or an operator starts a single server by default, and a server's own file rarely counts them.
-  if (entry?.servers === undefined)
-    return files.server && options.nodes === undefined && !isDirected
-      ? size(nodes, mayDecide ? 'assumed; the file does not say how many' : 'assumed')
-      : undefined
-  const [servers, place] = [entry.servers, basename(placeOf(entry))]
-  if ((mayDecide && servers <= system.nodes.max) || sizes.every((each) => each.servers === nodes))
-    return size(servers, entry.note ? `${place}, ${entry.note}` : place)
-  const stated = sizes.map((each) => `${basename(placeOf(each))} has ${each.servers}`)
-  return size(nodes, `${options.nodes ? '--nodes' : 'assumed'}; ${stated.join(', ')}`)
+/** Returns a text such as '4 keys at values.yaml:2-4,9' for entries of one file. */
+function linesOf(entries: readonly ConfigEntry[]): string {
+  const lines = new Set(entries.map(({ line }) => line).sort((a, b) => a - b))
+  const ranges = [...lines].map((line) => (lines.has(line - 1) ? (lines.has(line + 1) ? '' : `-${line}`) : `,${line}`))
+  const count = entries.length === 1 ? '1 key' : `${entries.length} keys`
+  return `${count} at ${basename(entries[0]?.document.path ?? '')}:${ranges.join('').slice(1)}`
 }
 
-function selectorsOf({ parts }: Configurable, files: Configuration['files']): readonly string[] {
+/** Returns the number of servers and the version that the files state. */
+export function statedBy(system: System, options: TypedOptions, entries = readFiles(system, options, false).entries) {
+  const sizes = [...new Map(entries.flatMap((each) => (each.servers ? [[each.pool, each] as const] : []))).values()]
+  const inPools = sizes.reduce((sum, { pool, servers = 0 }) => (pool === undefined ? sum : sum + servers), 0)
+  // The files may hold only one of the members that a list of peers names, and a list of voters may lack some brokers.
+  const nodes = Math.max(inPools, ...sizes.map(({ servers = 0 }) => servers))
+  const entry = entries.find(({ version }) => version)
+  const textOf = (each: ConfigEntry) => `${basename(placeOf(each))} has ${each.note ?? each.servers ?? each.version}`
+  return {
+    nodes: sizes[0] && { name: 'nodes', value: String(nodes), origin: sizes.map(textOf).join(', ') },
+    version: entry && { name: 'version', value: String(entry.version), origin: textOf(entry) },
+  }
+}
+
+function selectorsOf({ configuration }: System, files: Configuration['files']): readonly string[] {
+  const parts = configuration?.parts ?? {}
   return CONFIG_PARTS.filter((part) => part in files).flatMap((part) =>
     (parts[part]?.selectors ?? (parts[part]?.pick ? ['name'] : [])).map((key) => `${part}.${key}`),
   )
@@ -162,14 +162,9 @@ export function resolveAll({ configuration }: System, table: OptionTable, given:
     const rule = ruleFor(configuration, { ...place, given, files: {} }, name, value)
     if (rule !== undefined) throw notApplied(name, rule.reason)
   }
+  const own = only(given, (name) => !(name in vendors))
   try {
-    return {
-      ...resolveSettings(
-        table,
-        only(given, (name) => !(name in vendors)),
-      ),
-      ...vendors,
-    }
+    return { ...resolveSettings(table, own), ...vendors }
   } catch (error) {
     if (!(error instanceof UsageError) || error.code !== 'UNKNOWN_SETTING') throw error
     const forms = Object.keys(configuration.parts).map((part) => `${part}.KEY`)
@@ -179,12 +174,7 @@ export function resolveAll({ configuration }: System, table: OptionTable, given:
 }
 
 /** Returns the reason why one of the vendor's settings is not applied, or undefined if it is. */
-export function ruleFor(
-  configurable: Configurable,
-  context: ConfigContext,
-  name: string,
-  value: string,
-): Omit<ConfigRule, 'matches'> | undefined {
+export function ruleFor(configurable: Configurable, context: ConfigContext, name: string, value: string): Ruling {
   const part = partOf(name)
   if (part === undefined || !(part in configurable.parts))
     return { kind: 'refused', reason: `this system has no ${part} settings` }
@@ -214,7 +204,8 @@ function spelled(configurable: Configurable | undefined, set: Settings): { [name
   return { ...parseSettings(pairs) }
 }
 
-function readFiles({ name, configuration }: System, options: TypedOptions, set: Settings, { isAttached }: Place) {
+function readFiles({ name, configuration }: System, options: TypedOptions, isAttached: boolean) {
+  const set = spelled(configuration, parseSettings(options.set ?? []))
   const files: Configuration['files'] = {}
   const moreFiles: Configuration['moreFiles'] = {}
   const entries: ConfigEntry[] = []
@@ -233,11 +224,11 @@ function readFiles({ name, configuration }: System, options: TypedOptions, set: 
     for (const entry of readConfigFiles([path, ...more], format, { ...valuesOf(entries), ...set }, set[`${part}.name`]))
       entries.push({ ...entry, key: `${entry.part ?? part}.${isSetting(entry) ? entry.key : entry.written}` })
   }
-  return { files, ...(Object.keys(moreFiles).length > 0 && { moreFiles }), entries }
+  return { files, ...(Object.keys(moreFiles).length > 0 && { moreFiles }), entries, set }
 }
 
 /** A directed scenario may override only the tuning settings of a user's file. If it needs another safety setting, the scenario is skipped. */
-function overridingRule({ aliases }: Configurable, name: string, set: Settings, needed: Settings) {
+function overridingRule(aliases: Configurable['aliases'], name: string, set: Settings, needed: Settings) {
   const reasons = aliases.flatMap(({ setting, keys, values }) => {
     if (!keys.includes(name)) return []
     // Two aliases may stand for one setting, and `--set` may use the other.
@@ -251,7 +242,7 @@ function overridingRule({ aliases }: Configurable, name: string, set: Settings, 
   return reasons.map((reason) => ({ kind: 'replaced', reason, isNotable: true }) as const)[0]
 }
 
-function withImplied({ aliases }: Configurable, settings: Settings, entries: readonly ConfigEntry[] = []): Settings {
+function withImplied(aliases: Configurable['aliases'], settings: Settings, entries: ConfigEntry[] = []): Settings {
   const implied = impliedBy(aliases, settings).flatMap(({ alias: { setting, values }, key, text, value }) => {
     if (values === undefined) return []
     if (value !== undefined) return [[setting, value]]
@@ -268,10 +259,8 @@ export function notApplied(name: string, reason: string, file?: string, canOverr
   const remedy = canOverride
     ? `Change it there, or override it with --set ${name}=VALUE.`
     : 'To test the rest, remove it from a copy of the file.'
-  const hint =
-    file === undefined
-      ? 'Correct it or leave it out. docs/reference/configuration.md says what is applied.'
-      : `A run without it would not test the file. ${remedy}`
+  const usual = 'Correct it or leave it out. docs/reference/configuration.md says what is applied.'
+  const hint = file === undefined ? usual : `A run without it would not test the file. ${remedy}`
   const place = file === undefined ? '' : `${file}: `
   return new UsageError('SETTING_NOT_APPLIED', `${place}${name} cannot be applied, because ${reason}`, { hint })
 }

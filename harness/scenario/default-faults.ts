@@ -13,7 +13,7 @@ const SHORTEST_WITH_RESTART_MS = 30_000
 type Run = Pick<Scenario, 'settings' | 'nodes' | 'timeMs' | 'election' | 'version' | 'workload'> & {
   readonly roles: Roles | undefined
 }
-type Running = { readonly attached: AttachedCluster; readonly keepsData?: true }
+type Running = { readonly attached: AttachedCluster; readonly keepsData?: true | undefined }
 
 /** Partitions need two containers, and a server that ordeal did not start can be killed only with `--kill`. */
 export function defaultFaults(system: System, run: Run, running: Running | undefined): string {

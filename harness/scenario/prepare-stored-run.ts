@@ -92,8 +92,9 @@ export async function prepareStoredRun(
   if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
   const checked = (choice = {}) => inFile(file, () => checkScenario({ ...stored, ...choice }, parts, faultPlans))
   if (folder === undefined)
-    return onFittingVersion(versionsToTry(parts.system, stored, stored.attached), (choice) =>
-      prepareRun({ ...parts, scenario: checked(choice) }, faults, plugins),
+    return onFittingVersion(
+      versionsToTry(parts.system, {}, stored.version ?? stored.image ?? stored.attached),
+      (choice) => prepareRun({ ...parts, scenario: checked(choice) }, faults, plugins),
     )
   const scenario = checked()
   const schedule = obeysEdits ? differingSchedule(folder, { ...parts, scenario }) : undefined

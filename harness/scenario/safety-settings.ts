@@ -18,23 +18,19 @@ export type Sources = {
 
 /** Returns the value that the run tests, if it is known. Throws UsageError BAD_CONFIG. */
 export function safetyValue(safety: SafetySetting, sources: Sources): SafetyValue | undefined {
-  const { aliases, set, needed, applied } = sources
+  const [{ isIdle, remark }, { aliases, set, needed, applied }] = [safety, sources]
   const own = aliases.find(({ keys }) => keys.includes(safety.keys[0] ?? ''))?.setting ?? ''
   const name = [own, ...safety.keys].find((key) => key in set || applied.some((entry) => entry.key === key))
   if (name !== undefined && name in set) return { name, value: set[name] as string, origin: '--set' }
   const entry = applied.findLast(({ key }) => key === name)
-  if (entry !== undefined) refuseConflict(entry, safety, sources)
   const found = entry ? { name: entry.key, value: entry.value, origin: basename(placeOf(entry)) } : safety.omitted
+  if (isIdle) return found && { name: found.name, value: found.value, origin: `${found.origin}; ${remark}` }
+  if (entry !== undefined) refuseConflict(entry, safety, sources)
   refuseDropped(found, safety, sources)
   const isOverridden =
     own in needed && found && impliedBy(aliases, { [found.name]: found.value })[0]?.value !== needed[own]
-  return isOverridden
-    ? {
-        name: own,
-        value: needed[own] as string,
-        origin: `the scenario needs it, so ${found.name}=${found.value} stays untested`,
-      }
-    : found
+  const origin = `the scenario needs it, so ${found?.name}=${found?.value} stays untested`
+  return isOverridden ? { name: own, value: needed[own] as string, origin } : found
 }
 
 /** Gives values that mean the same, such as acks=all and acks=-1, the same text. */
@@ -48,11 +44,8 @@ function refuseConflict(entry: ConfigEntry, { keys }: SafetySetting, { aliases, 
     .find(({ key, value }) => meaning(aliases, key, value) !== meaning(aliases, entry.key, entry.value))
   if (other === undefined) return
   const hint = `Remove one of them, or choose with --set ${entry.key}=VALUE.`
-  throw badEntry(
-    entry,
-    `${entry.written} disagrees with ${other.written} at ${placeOf(other)}, and neither takes precedence`,
-    hint,
-  )
+  const conflict = `${entry.written} disagrees with ${other.written} at ${placeOf(other)}`
+  throw badEntry(entry, `${conflict}, and neither takes precedence`, hint)
 }
 
 /** Whatever format a file has, a dropped key or value must not name a safety setting, unless it has the value that is tested anyway. */
@@ -73,7 +66,7 @@ function refuseDropped(
     throw badEntry(
       inner === undefined ? entry : inside(entry, inner, ''),
       `${entry.written} may set ${keys[0]}, which decides safety, but ${entry.note ?? 'ordeal cannot read it there'}`,
-      `Say which value is in force with --set ${keys[0]}=VALUE, or remove the line. docs/reference/configuration.md lists the formats.`,
+      `Say which value is in force with --set ${keys[0]}=VALUE, or test the program itself, with ${partOf(entry.key) === 'client' ? '--client' : '--compose'}.`,
     )
   }
 }

@@ -23,7 +23,7 @@ import { workloadOfOption } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { partsWithProducers, withClientRecovery } from './client-options.ts'
-import { configure, resolveAll } from './configure.ts'
+import { type ConfigOptions, configure, resolveAll, statedBy } from './configure.ts'
 import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
@@ -32,7 +32,7 @@ import type { Parts } from './parts.ts'
 import { partsWithService } from './service-options.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
-export type ScenarioOptions = TypedOptions & SystemOptions
+export type ScenarioOptions = ConfigOptions & SystemOptions
 
 /**
  * The largest accepted concurrency. A higher one is almost certainly a typo, since each worker is a client that may
@@ -48,7 +48,8 @@ export type RunningCluster = {
   readonly attached: AttachedCluster
   readonly roles?: Roles
   /** Every tested node has a volume in the compose file, so its data should survive a restart. */
-  readonly keepsData?: true
+  readonly keepsData?: true | undefined
+  readonly project?: readonly (readonly [name: string, text: string])[] | undefined
 }
 
 /** Looks up the system and the workload that the options name. `own` holds the fault families of the files that `--nemesis` names. */
@@ -73,6 +74,16 @@ export function scenarioFromOptions(
   plans: LoadedPlans = new Map(),
   parts: Parts = partsOfOptions(options, own),
 ): Scenario {
+  const isKept = options.keepsSize === true ? !parts.system.configuration?.isSizedByFile : options.keepsSize
+  const nodes = !(isKept || running || options.nodes) && statedBy(parts.system, options).nodes?.value
+  if (nodes)
+    try {
+      return scenarioFromOptions({ ...options, nodes }, randomSeed, own, running, plans, parts)
+    } catch (error) {
+      // The usual size helps only if a fault or a setting needs more nodes, or if ordeal cannot start so many.
+      if (!(error instanceof UsageError) || (+nodes >= DEFAULTS.nodes && +nodes <= parts.system.nodes.max)) throw error
+      return scenarioFromOptions({ ...options, keepsSize: error.message }, randomSeed, own, running, plans, parts)
+    }
   const faultPlans = [...plans.values()].map(({ plan }) => plan)
   const lasting = (length: Length) => uncheckedScenario(options, length, { ...parts, randomSeed, own, running, plans })
   const draft = lasting({ timeMs: duration('time', options.time ?? DEFAULTS.time) })
@@ -95,18 +106,14 @@ type Loaded = Parts & {
 function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
   const { system, workload, refusals, randomSeed, own, running, plans } = loaded
   const fields = readFields(options)
-  const { nodes: asked, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
+  const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? usualRate(workload, fields.inFlight) : rateOf(options.rate)
   const table = optionsOfRun(system, workload)
   // Assume no default version for a cluster that the user started, since it may run any version.
   const version = running !== undefined && options.version === undefined ? undefined : versionOf(system, options)
   const where = { version, isAttached: running !== undefined, functions: Object.keys(workload.schema) }
-  const {
-    defaults,
-    configuration,
-    settings: given,
-    nodes = asked,
-  } = configure(system, options, { ...where, nodes: asked, workloadOptions: workload.options })
+  const context = { ...where, nodes, workloadOptions: workload.options, project: running?.project }
+  const { defaults, configuration, settings: given } = configure(system, options, context)
   const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
   const settings = resolveAll(system, table, { ...usual, ...defaults, ...given }, where)
   const place = { system, refusals, settings: { ...settings }, nodes, roles }

@@ -111,9 +111,12 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
   const offline = preparer.prepareOffline(0)
   const draft = offline.scenario
   const { system } = preparer
+  // Baselines know a cell by the size that it had before files could decide it.
+  const former = async () => (await loadPreparerWithRisks({ ...asTyped(options), keepsSize: true })).prepareOffline(0)
+  const known = options.serverConfig ? await former().catch(() => offline) : offline
   return {
     system,
-    identity: identityOfRun({ ...offline, ...onLastVersion(offline) }),
+    identity: identityOfRun({ ...known, ...onLastVersion(known) }),
     code: preparer.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' || offline.trials ? 0 : draft.timeMs,

@@ -6,6 +6,7 @@ import {
   allBut,
   assumed,
   byDefault,
+  inProject,
   keyPattern,
   MAY_MATTER,
   mention,
@@ -49,10 +50,12 @@ const RULES: readonly ConfigRule[] = [
     'it needs a service or a right that these nodes lack',
   ),
   rule('not applied', 'server', '*.* *_*', 'etcd has no such setting'),
-  { kind: 'not applied', matches: /^server\.(?!unsafe-no-fsync=).*fsync/i, reason: 'etcd has no such setting' },
   access('user password cacert cert key endpoints insecure-* discovery-*'),
-  allBut('client', 'consistency', "ordeal's client has no such setting"),
+  allBut('client', 'consistency'),
 ]
+
+const NO_FSYNC = 'unsafe-no-fsync'
+const OF_ETCDCTL = /^etcdctl\.|^-*(consistency|user|password|cacert|cert|endpoints|insecure-.*|\w+-timeout)$/
 
 /** Up to 3.6 some flags have the prefix `experimental-`. */
 const either = (...flags: string[]) => flags.flatMap((flag) => [`server.${flag}`, `server.experimental-${flag}`])
@@ -74,7 +77,7 @@ export const configuration: Configurable = {
       unwrap: unwrapServer,
       known: keyPattern(`${FLAGS} *auth.rbac.* image:etcd* persisten*.enabled`),
     },
-    client: { syntax: 'assignments', spell: (key, value) => [flagName(key), value] },
+    client: { syntax: 'assignments', spell: (key, value) => [flagName(key), value], libraries: OF_ETCDCTL },
   },
   rules: () => RULES,
   aliases: [
@@ -82,18 +85,14 @@ export const configuration: Configurable = {
     { setting: 'reads', keys: ['client.consistency'], values: { l: 'linearizable', s: 'serializable' } },
   ],
   ofServers: [...OF_SERVERS.map(({ setting }) => setting), 'peers'],
-  safety: ({ files }) => [
-    {
-      keys: ['server.unsafe-no-fsync'],
-      mention: mention('server', 'no.fsync'),
-      omitted: files.server ? byDefault('server.unsafe-no-fsync', 'false', 'etcd') : undefined,
-    },
-    {
-      keys: ['client.consistency'],
-      mention: mention('client', 'consistency serializable'),
-      omitted: files.client ? byDefault('client.consistency', 'l', 'etcdctl') : assumed('client.consistency', 'l'),
-    },
-  ],
+  safety: ({ files, project }) => {
+    const fsync = files.server ? byDefault(`server.${NO_FSYNC}`, 'false', 'etcd') : inProject(project, NO_FSYNC)
+    const reads = files.client ? byDefault('client.consistency', 'l', 'etcdctl') : assumed('client.consistency', 'l')
+    return [
+      { keys: [`server.${NO_FSYNC}`], mention: mention('server', 'no.fsync'), omitted: fsync },
+      { keys: ['client.consistency'], mention: mention('client', 'consistency serializable'), omitted: reads },
+    ]
+  },
   mayMatter: MAY_MATTER,
   isSizedByFile: true,
   readBack,

@@ -18,6 +18,7 @@ import { outcomes } from './outcomes.ts'
 import { election, promises } from './promises.ts'
 import { refuses } from './refusals.ts'
 import { etcdRaftLog } from './wal/read-wal.ts'
+import { isServer } from './wrapped-files.ts'
 
 export const etcd: ContainerSystem = {
   name: 'etcd',
@@ -72,9 +73,8 @@ export const etcd: ContainerSystem = {
   bearsMonotonicSkew: true, // etcd is written in Go, whose runtime tolerates a skewed monotonic clock.
   usesPeerProxy: (settings) => setting(settings, 'peers') === 'proxied',
   usersCluster: {
-    isServer: ({ image, commandLine }) =>
-      /listen.client.urls/i.test(commandLine) ||
-      (image === 'etcd' && !/etcdctl|grpc-proxy|gateway start/.test(commandLine)),
+    isServer,
+    dataFolder: { setting: /data[-_]dir/, usual: ['/bitnami/etcd/data', '/default.etcd'] },
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
   applicationSupport: async () => (await import('./applications.ts')).applicationSupport,

@@ -1,5 +1,6 @@
 /** Finds etcd's flags and variables in a systemd unit, a defaults file, a pod, kubeadm's configuration or Helm values. */
 import type { Unwrap } from '../../harness/contracts/configurable.ts'
+import type { UsersCluster } from '../../harness/contracts/users-cluster.ts'
 import { type ConfigEntry, dotted } from '../../harness/core/config-entry.ts'
 import { keyPattern } from '../config-rules.ts'
 import { asFile, asForeign, asSetting, serverFiles, valueAt, wordsOf } from '../config-wrappers.ts'
@@ -8,7 +9,8 @@ import { flagName } from './flags.ts'
 /** The families of etcd's flags. A wrapper may also hold the flags of other programs, such as `docker run`. */
 export const FLAGS = `name *-dir *-urls initial-* discovery* *-file *cert-auth *auto-tls *-transport-security.* snapshot-* heartbeat-interval
   election-timeout quota-* backend-* max-* grpc-* auto-compaction-* compact* corrupt-* watch-* warning-* experimental-* enable-* feature-gates
-  pre-vote strict-reconfig-check unsafe-no-fsync log-* logger metrics auth-token* socket-* raft-*`
+  pre-vote strict-reconfig-check unsafe-no-fsync log-* logger metrics auth-token* socket-* raft-*
+  force-new-cluster v2-deprecation downgrade-* bootstrap-* lease-*`
 const IS_FLAG = keyPattern(FLAGS)
 
 /** A boolean flag takes its value only after an equals sign. */
@@ -17,7 +19,10 @@ const FLAG_OR_VARIABLE =
 
 const COMMANDS = /^(ExecStart|Environment)$|(ARGS|OPTS|OPTIONS|FLAGS)$|(^|(?<!exec)\.)(command|args|environment)$/
 
-const wrappers = serverFiles([
+export const isServer: UsersCluster['isServer'] = ({ image, commandLine }) =>
+  /listen.client.urls/i.test(commandLine) || (image === 'etcd' && !/etcdctl|grpc-proxy|gateway start/.test(commandLine))
+
+const wrappers = serverFiles('etcd', isServer, [
   [/^(etcd\.)?(?<key>autoCompaction\w+)$/, (entry) => ({ ...entry, key: dotted(entry.key).replaceAll('.', '-') })],
   [/(\.(?=ETCD_)|etcd\.(local\.)?extra_?[aA]rgs\.)(?<key>[\w-]+)$/, asSetting],
   [COMMANDS, (entry) => wordsOf(entry, FLAG_OR_VARIABLE)],
@@ -39,11 +44,10 @@ export const unwrapServer: Unwrap = (written, tools) => {
       (COMMANDS.test(key) && /\$|initial.cluster/i.test(value)),
   )
   const listener = entries.find(({ key }) => !mayHavePeers && flagName(key) === 'listen-client-urls')
-  const alone = listener ? [{ ...asForeign(listener), servers: 1, note: 'with no initial-cluster' }] : []
+  const alone = listener ? [{ ...asForeign(listener), servers: 1, note: 'no initial-cluster' }] : []
   return [...alone, ...entries].map((entry): ConfigEntry => {
     const flag = flagName(entry.key)
-    if (entry.isForeign || /^[A-Z][a-z]/.test(flag) || (entry.key !== entry.written && !IS_FLAG.test(flag)))
-      return asForeign(entry)
+    if (entry.isForeign || !IS_FLAG.test(flag)) return asForeign(entry)
     const value = entry.value.replace(/^\$[{(]?(\w+)(?::-(.*))?(?:[})]|\b)$/, expand)
     // A placeholder in an address leaves the number of members clear.
     const members =

@@ -65,7 +65,7 @@ const OF_SPRING: readonly Place[] = [
 /** Kafka Streams, Connect, Micronaut, Quarkus and many applications put a prefix before the client's keys. */
 const PREFIXES: readonly Place[] = [
   [below('(kafka(.cfg|.properties)?|spec.config|connect)'), asSetting],
-  [below('(\\w+.)*(?<!(restore|global).)(producer|consumer)(s.\\w+)?(.properties|.config)?'), asSetting],
+  [below('(\\w+.)*(?<!(restore|global).)(producer|consumer)(s.default)?(.properties|.config)?'), asSetting],
   [below('(\\w+.)*((producer|consumer).override|main.consumer)'), asSetting],
   [
     below(

@@ -2,13 +2,13 @@
 
 import type { ConfigContext, ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
-import { settingsOf } from '../../harness/core/configuration.ts'
+import { NOT_READ, settingsOf } from '../../harness/core/configuration.ts'
 import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security } from '../config-rules.ts'
 import { isOfSpring, PROFILES } from '../spring.ts'
 import { unwrapClient } from './client-files.ts'
 import { FAILOVER_KEYS } from './container.ts'
 import { risks } from './promises.ts'
-import { safety } from './safety.ts'
+import { OF_LIBRDKAFKA, safety } from './safety.ts'
 import { unwrapServer, unwrapTopic } from './server-files.ts'
 import { BROKER_KEY, keysOf } from './topic-settings.ts'
 
@@ -41,12 +41,7 @@ const RULES: readonly ConfigRule[] = [
   rule('replaced', 'topic', 'partitions', ONE_PARTITION),
   rule('replaced', 'server', 'log.cleaner.dedupe.buffer.size', 'a node has a small heap'),
   rule('not applied', 'server', '*.class *.class.name *.reporters *.assignors config.providers* remote.*', PLUGIN),
-  rule(
-    'not applied',
-    'server',
-    '*.min.insync.replicas *.default.replication.factor *.unclean.leader.*',
-    'Kafka knows this key only without a prefix',
-  ),
+  rule('not applied', 'server', '*.min.insync.replicas *.default.replication.factor *.unclean.leader.*', NOT_READ),
   allBut('server', OF_BROKERS),
   allBut('topic', Object.keys(BROKER_KEY).join(' ')),
   access('bootstrap.servers security.* sasl.* ssl.*'),
@@ -133,6 +128,13 @@ const KNOWN_TO_BROKERS =
   replica.* offsets.* auto.*.enable node.id process.roles *listeners zookeeper.connect Kafka defaultReplicationFactor extraConfig kafka.*replicaCount
   image:*kafka persisten*.enabled externalAccess.*`)
 const KNOWN_TO_TOPICS = keyPattern(`${Object.keys(BROKER_KEY).join(' ')} *partitions Topic`)
+/** An application may put a prefix before these keys. Other libraries spell them differently, and have other defaults. */
+const OF_LIBRARIES = `${OF_JAVA} ${OF_STEPS} ${OF_LIBRDKAFKA.replace(/\S+/g, '$&*')} acks enable.idempotence isolation.level enable.auto.commit
+  bootstrap.servers security.protocol sasl.jaas.config ssl.*store.* group.id transactional.id auto.offset.reset key.*serializer value.*serializer
+  key.converter value.converter connector.class processing.guarantee spring.* mp.messaging.* BootstrapServers Acks EnableIdempotence`
+const UNPREFIXED = 'retries client.id application.id producer.type sasl.* ssl.* KafkaConnect* KafkaMirrorMaker2'
+const libraries = keyPattern(`${OF_LIBRARIES.replace(/\S+/g, '$& *.$&')} ${UNPREFIXED}`)
+const unsupported = [{ matches: / synonyms=\{/, name: 'the output of kafka-configs', instead: 'Keep only KEY=VALUE.' }]
 const SWITCH = { false: 'off', true: 'on' }
 
 const OF_SERVERS: Configurable['aliases'] = [
@@ -157,9 +159,9 @@ const OF_SERVERS: Configurable['aliases'] = [
 
 export const configuration: Configurable = {
   parts: {
-    server: { ...FORMAT, unwrap: unwrapServer, known: KNOWN_TO_BROKERS },
-    topic: { ...FORMAT, unwrap: unwrapTopic, selectors: ['name'], known: KNOWN_TO_TOPICS },
-    client: { ...FORMAT, unwrap: unwrapClient, selectors: [PROFILES] },
+    server: { ...FORMAT, unwrap: unwrapServer, known: KNOWN_TO_BROKERS, unsupported },
+    topic: { ...FORMAT, unwrap: unwrapTopic, selectors: ['name'], known: KNOWN_TO_TOPICS, unsupported },
+    client: { ...FORMAT, unwrap: unwrapClient, selectors: [PROFILES], libraries },
   },
   rules,
   aliases: [

@@ -2,7 +2,7 @@
 import type { SafetyContext, SafetySetting } from '../../harness/contracts/configurable.ts'
 import { dotted } from '../../harness/core/config-entry.ts'
 import { partOf, type SafetyValue } from '../../harness/core/configuration.ts'
-import { assumed, byDefault, mention } from '../config-rules.ts'
+import { assumed, byDefault, inProject, mention } from '../config-rules.ts'
 import { BROKER_KEY, keysOf, OTHER_TOPICS } from './topic-settings.ts'
 
 const JAVA = {
@@ -24,7 +24,7 @@ const BY_SAFETY = {
 }
 
 /** The last two words occur in the names of files. The client of .NET is built on librdkafka. */
-const OF_LIBRDKAFKA = `metadata.broker.list queue.buffering message.send.max message.timeout request.required sasl.mechanisms sasl.username
+export const OF_LIBRDKAFKA = `metadata.broker.list queue.buffering message.send.max message.timeout request.required sasl.mechanisms sasl.username
   ssl.ca.location partition.eof auto.offset.store api.version.request socket.keepalive statistics.interval batch.num.messages
   ssl.certificate.location ssl.key.location socket.timeout.ms fetch.wait.max broker.version.fallback queued.m rdkafka appsettings`
 const OF_SCALA = /^(producer\.type|serializer\.class)=/
@@ -50,11 +50,8 @@ const DIALECTS: readonly (Partial<typeof JAVA> & { readonly name: string; readon
 ]
 
 /** Returns the default that the clients' files give to the setting `name`. */
-function clientDefault({ entries }: SafetyContext, name: string, field: keyof typeof BY_SAFETY): SafetyValue {
-  const files = Map.groupBy(
-    entries.filter(({ key }) => partOf(key) === 'client'),
-    ({ document }) => document.path,
-  )
+function clientDefault(entries: SafetyContext['entries'], name: string, field: keyof typeof BY_SAFETY): SafetyValue {
+  const files = Map.groupBy(entries, ({ document }) => document.path)
   const found = [...files].map(([path, own]) => {
     const texts = [
       path.replace(/.*\//, ''),
@@ -84,10 +81,13 @@ function clientDefault({ entries }: SafetyContext, name: string, field: keyof ty
   return isOpen ? { ...usual, origin: `${usual.origin}, but librdkafka's is ${LIBRDKAFKA[field]}` } : usual
 }
 
-function ofClients(context: SafetyContext, hasClient: boolean): readonly SafetySetting[] {
-  const { given, functions } = context
+const OF_CONSUMERS =
+  /^[^=]*(consumer|group(=|\.id)|deserializer|listener|incoming|\.in(put|\.\d)|isolation|offset|poll|commit|application\.id)/
+
+function ofClients({ given, functions, entries }: SafetyContext, hasClient: boolean): readonly SafetySetting[] {
+  const own = entries.filter(({ key }) => partOf(key) === 'client')
   const hasTransactions = functions.includes('txn')
-  const usual = (key: string, field: keyof typeof BY_SAFETY) => clientDefault(context, `client.${key}`, field)
+  const usual = (key: string, field: keyof typeof BY_SAFETY) => clientDefault(own, `client.${key}`, field)
   const acks = usual('acks', 'acks')
   // Java's producer is idempotent unless another setting rules that out (ProducerConfig, postProcessAndValidateIdempotenceConfigs).
   const mayBeIdempotent =
@@ -104,8 +104,8 @@ function ofClients(context: SafetyContext, hasClient: boolean): readonly SafetyS
     mustBeIdempotent && found.value !== value
       ? assumed(found.name, value, `${found.origin}, ${found.value}, cannot be tested here`)
       : found
-  const isolation = usual('isolation.level', 'isolation')
-  const origin = `${isolation.origin}; it matters only if you have consumers that read transactions`
+  const shows = (sign: RegExp) => own.some(({ written, value }) => sign.test(`${dotted(written)}=${value}`))
+  const [hasConsumer, usesTransactions] = [shows(OF_CONSUMERS), shows(/transaction(al)?\.(id|timeout)|=exactly.once/i)]
   const row = (key: string, names: string, omitted?: typeof acks) => ({
     keys: [`client.${key}`],
     mention: mention('client', names),
@@ -119,8 +119,10 @@ function ofClients(context: SafetyContext, hasClient: boolean): readonly SafetyS
     row('enable.idempotence', 'enable.idempotence idempotence idempotent', needing('true', idempotence)),
     row('retries', 'producer.retries send.max.retries'),
     {
-      ...row('isolation.level', 'isolation.level', hasTransactions ? isolation : { ...isolation, origin }),
+      ...row('isolation.level', 'isolation.level', usual('isolation.level', 'isolation')),
       isIdle: !hasTransactions,
+      noRisk: hasTransactions || (hasConsumer && usesTransactions) ? undefined : 'isolation',
+      remark: hasConsumer ? 'it matters only if your consumers read transactions' : undefined,
     },
     { ...row('enable.auto.commit', 'enable.auto.commit', usual('enable.auto.commit', 'autoCommit')), isIdle: true },
   ]
@@ -148,7 +150,7 @@ function hostOf(entries: SafetyContext['entries']): 'own' | 'MSK' | 'unknown' {
   return /(?<![a-z])msk(?![a-z])/i.test([first.document.path, ...first.document.lines].join()) ? 'MSK' : 'unknown'
 }
 
-function ofTopics({ files, isAttached, nodes = 3, entries }: SafetyContext): readonly SafetySetting[] {
+function ofTopics({ files, isAttached, nodes = 3, entries, project }: SafetyContext): readonly SafetySetting[] {
   const hasFile = (files.server ?? files.topic) !== undefined
   const host = hostOf(entries)
   const usual = (key: string, value: string, ofMsk: string) => {
@@ -157,36 +159,24 @@ function ofTopics({ files, isAttached, nodes = 3, entries }: SafetyContext): rea
     const found = byDefault(name, value, 'Kafka')
     return host === 'unknown' && ofMsk === 'true' ? { ...found, origin: `${found.origin}, but MSK's is true` } : found
   }
-  const row = (
-    key: string,
-    names: string,
-    values?: [kafka: string, msk: string],
-    parts = 'server|topic',
-  ): SafetySetting => ({
+  const omitted = (key: string, values: [kafka: string, msk: string]) =>
+    hasFile && !isAttached ? usual(key, ...values) : inProject(project, BROKER_KEY[key] ?? key, `topic.${key}`)
+  const row = (key: string, names: string, values?: [string, string]): SafetySetting => ({
     keys: keysOf(key),
-    mention: topicMention(key, names, parts),
-    omitted: hasFile && !isAttached && values ? usual(key, ...values) : undefined,
+    mention: topicMention(key, `${key} ${names}`, values ? parts : 'server|topic'),
+    omitted: values && omitted(key, values),
   })
   // In the file of a Streams application, a topic's settings are those of its internal topics.
   const parts = entries.some(({ key }) => key === 'client.application.id') ? 'server|topic' : 'server|topic|client'
-  const replication = row(
-    'replication.factor',
-    'replication.factor topic.replicas topic.replication',
-    ['1', nodes < 3 ? '2' : '3'],
-    parts,
-  )
-  const inSync = row('min.insync.replicas', 'min.in.sync.replicas min.isr', ['1', nodes < 3 ? '1' : '2'], parts)
+  const replication = row('replication.factor', 'topic.replicas topic.replication', ['1', nodes < 3 ? '2' : '3'])
+  const inSync = row('min.insync.replicas', 'min.in.sync.replicas min.isr', ['1', nodes < 3 ? '1' : '2'])
   const assumption = assumed('topic.replication.factor', String(Math.min(3, nodes)), "Kafka's default is 1")
+  const isDecided = files.topic !== undefined || isAttached || host === 'MSK' || (hasFile && nodes === 1)
   return [
-    files.topic !== undefined || isAttached || host === 'MSK' ? replication : { ...replication, omitted: assumption },
+    isDecided ? replication : { ...replication, omitted: assumption },
     hasFile || isAttached ? inSync : { ...inSync, omitted: assumed('min-insync-replicas', 'majority') },
-    row(
-      'unclean.leader.election.enable',
-      'unclean.leader.election.enable unclean.leader.election',
-      ['false', 'true'],
-      parts,
-    ),
-    row('flush.messages', 'flush.messages flush.interval.messages'),
+    row('unclean.leader.election.enable', 'unclean.leader.election', ['false', 'true']),
+    row('flush.messages', 'flush.interval.messages'),
     ...['retention.ms', 'retention.bytes', 'cleanup.policy'].map((key) => row(key, key)),
   ]
 }

@@ -1,11 +1,11 @@
 /** Finds the settings of brokers and topics in Kubernetes resources, Helm values and the output of `kafka-topics --describe`. */
 import type { Unwrap } from '../../harness/contracts/configurable.ts'
-import { type ConfigEntry, dotted, inside } from '../../harness/core/config-entry.ts'
+import type { UsersCluster } from '../../harness/contracts/users-cluster.ts'
+import { type ConfigEntry, dotted } from '../../harness/core/config-entry.ts'
 import {
   asFile,
   asForeign,
   asSetting,
-  asSize,
   type Candidate,
   chosen,
   type Entries,
@@ -24,8 +24,18 @@ const textOrMapping = (keys: string): readonly Place[] => [
   [inChart(`${keys}\\.(?<key>.+)`), asSetting],
 ]
 
-const brokerFiles = serverFiles([
-  [/^(spec\.kafka\.replicas|(kafka\.)?(broker|controller)\.replicaCount|(cp-kafka\.)?brokers)$/, asSize],
+const STARTS_BROKER = /kafka-server-start|docker\/(run|launch)|start-kafka|kafka\/run\.sh/
+/** Kafka's images also serve as toolboxes, and run Connect or ZooKeeper. */
+const RUNS_TOOL =
+  /kafka-(topics|console)|connect-(distributed|standalone|mirror)|zookeeper-server-start|sleep\Winf|tail\W-f\W\/dev|^(\/bin\/)?(ba)?sh$/
+
+export const isServer: UsersCluster['isServer'] = ({ image, commandLine }) =>
+  (/^(cp-)?kafka(-native)?$/.test(image) ||
+    /\bKAFKA_(CFG_)?(ADVERTISED_)?LISTENERS=|kafka-server-start/.test(commandLine)) &&
+  !/PROCESS_ROLES=controller(?!,)/.test(commandLine) &&
+  (STARTS_BROKER.test(commandLine) || !RUNS_TOOL.test(commandLine))
+
+const brokerFiles = serverFiles('kafka', isServer, [
   // Bitnami's older charts have a value for each setting, and protect large numbers with an underscore.
   [
     inChart(
@@ -37,29 +47,43 @@ const brokerFiles = serverFiles([
   ...textOrMapping('(broker|controller)\\.config'),
   ...textOrMapping('(extraConfig|extraConfigYaml|overrideConfiguration|configurationOverrides)'),
   ...textOrMapping('(broker|controller)\\.(extraConfig|extraConfigYaml|overrideConfiguration)'),
-  [/^(items\.\d+\.)?spec\.kafka\.config\.(?<key>.+)/, asSetting],
+  [/^spec\.kafka\.config\.(?<key>.+)/, asSetting],
   [/^(spec\.(configOverrides\.server|readOnlyConfig)|data\.(server|kafka)\.properties)$|\.environment$/, asFile],
   [/\.(?<key>KAFKA_\w+)$/, asSetting],
   [/(^|\.)(command|args)$/, (entry) => wordsOf(entry, /--override\s+(?<key>[\w.]+)=(?<value>\S*)/g)],
 ])
 
-export const unwrapServer: Unwrap = (entries, tools) => {
-  const documents = (...kinds: string[]) => kinds.flatMap((kind) => resourcesOf(entries, kind)).flat()
-  const ofTopics = [
-    ...documents('KafkaTopic'),
-    ...entries.filter(({ key }) => /^(kafka\.)?(provisioning\.(topics|repl)|topics\.\d)/.test(key)),
-  ]
-  const isOfTopic = (entry: ConfigEntry) =>
-    ofTopics.some(({ document, written }) => document === entry.document && written === entry.written)
+/** Bitnami's image reads only KAFKA_CFG_*, apart from some older names (libkafka.sh, `kafka_create_alias_environment_variables`). */
+const NOT_OF_BITNAMI =
+  /^KAFKA_(?!CFG_|DEFAULT_REPL|PROCESS_R|CONTROLLER_QUORUM_V|LOG_(FLUSH|RETENTION_[BH])|OFFSETS_TOPIC_R|TRANSACTION_STATE)/
+
+export const unwrapServer: Unwrap = (written, tools) => {
+  const listed = written.filter(({ key }) => /^(kafka\.)?(provisioning\.(topics|repl)|topics\.\d)/.test(key))
+  const ofTopics = new Set([...resourcesOf(written, 'KafkaTopic').flat(), ...listed])
   const note = 'topics count only in --topic-config, which takes this file too'
-  const named = ofTopics.filter(({ key }) => /\.name$/.test(key)).map((entry) => ({ ...entry, note }))
-  return [
-    ...brokerFiles(
-      entries.filter((entry) => !isOfTopic(entry)),
-      tools,
-    ),
-    ...named,
-  ]
+  const named = [...ofTopics].filter(({ key }) => /\.name$/.test(key)).map((entry) => ({ ...entry, note }))
+  const ofBrokers = written.filter((entry) => !ofTopics.has(entry))
+  const entries = brokerFiles(ofBrokers, tools)
+  const images = entries.flatMap(({ key, value }) => (/image(\.repository)?$/.test(key) ? value : [])).join()
+  const [isBitnami, isApache] = [/bitnami\w*\/kafka\b(?!-)/.test(images), /(apache\/|cp-)kafka/.test(images)]
+  const isIgnored = ({ key }: ConfigEntry) => (isBitnami ? NOT_OF_BITNAMI.test(key) : isApache && key.includes('_CFG_'))
+  return [...withBrokersCounted(entries.map((each) => (isIgnored(each) ? asForeign(each) : each))), ...named]
+}
+
+/** Controllers count only if they are brokers too. Strimzi ignores the replicas of a `Kafka` that has node pools. */
+function withBrokersCounted(entries: Entries): Entries {
+  const roles = entries.filter(({ key }) => /(process|^spec)[._]roles$|controllerOnly$/i.test(key))
+  const pure = roles.filter(({ value }) => /^\W*(controller|true)\W*$/.test(value))
+  const areCombined = pure.length === 0 && roles.some(({ value }) => /broker/.test(value) && /controller/.test(value))
+  const hasPools = roles.some(({ key }) => key === 'spec.roles')
+  return entries.map((entry) => {
+    const { key, value, pool, document } = entry
+    if (areCombined && /quorum[._]voters$/i.test(key) && /^["']?(\d+@[^,@]+(,\s*|$))+$/.test(value))
+      return { ...entry, servers: value.split('@').length - 1 }
+    const isOwn = (role: ConfigEntry) => role.document === document && !role.key.endsWith('Only')
+    const isController = pure.some((each) => isOwn(each) || (!hasPools && pool?.includes('controller')))
+    return isController || (hasPools && pool === undefined) ? { ...entry, servers: 0 } : entry
+  })
 }
 
 /** Retention counts only if a run could reach it, which is below 1,000 s or 100 MB. */
@@ -91,12 +115,8 @@ export const unwrapTopic: Unwrap = (entries, { given }) => {
   const others = entries.filter(
     ({ key }) => /(^|\.)(defaults?|\w*[cC]onfig\w*)(\.|$)/.test(key) && !/topics\.\d|spec\./.test(key),
   )
-  return [
-    ...settings,
-    ...topicOf(plain).settings,
-    ...ofBrokers,
-    ...others.filter((each) => !plain.includes(each)).map(asForeign),
-  ]
+  const foreign = others.filter(({ document }) => listing.has(document.path)).map(asForeign)
+  return [...settings, ...topicOf(plain).settings, ...ofBrokers, ...foreign]
 }
 
 function topicOf(entries: Entries, resourceName?: string): Candidate {
@@ -114,8 +134,6 @@ function topicOf(entries: Entries, resourceName?: string): Candidate {
 function described(line: ConfigEntry): Candidate {
   // A value may have commas itself, as in cleanup.policy=compact,delete.
   const pairs = [...line.value.matchAll(/(ReplicationFactor|[\w.]+(?==))(?:=|:\s*)(\S*?)(?=,[\w.]+=|\s|$)/g)]
-  return topicOf(
-    pairs.map(([, key = '', value = '']) => inside(line, key, value)),
-    line.value.split(/\s/)[0],
-  )
+  const entries = pairs.map(([, key = '', value = '']) => ({ ...line, key, value, written: key }))
+  return topicOf(entries, line.value.split(/\s/)[0])
 }

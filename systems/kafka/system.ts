@@ -15,6 +15,7 @@ import { kafkaMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
+import { isServer } from './server-files.ts'
 import { kafkaServices } from './service/support.ts'
 import { VERSION_COMMAND } from './start.ts'
 
@@ -44,11 +45,6 @@ const JAVA_CLIENT: ImageRecipe = {
   directory: 'systems/kafka/image/client',
   base: JRE,
 }
-
-const STARTS_BROKER = /kafka-server-start|docker\/(run|launch)|start-kafka|kafka\/run\.sh/
-/** Kafka's images also serve as toolboxes, and run Connect or ZooKeeper. */
-const RUNS_TOOL =
-  /kafka-(topics|console)|connect-(distributed|standalone|mirror)|zookeeper-server-start|sleep inf|tail -f \/dev|^(\/bin\/)?(ba)?sh$/
 
 export const kafka: ContainerSystem = {
   name: 'kafka',
@@ -102,11 +98,8 @@ export const kafka: ContainerSystem = {
   membership: async ({ nodes }) => new (await import('./admin/membership.ts')).Reassignments(nodes),
   versioning: async (plan, exec) => (await import('./admin/versioning.ts')).versioning(plan, exec),
   usersCluster: {
-    isServer: ({ image, commandLine }) =>
-      (/^(cp-)?kafka(-native)?$/.test(image) ||
-        /\bKAFKA_(CFG_)?(ADVERTISED_)?LISTENERS=|kafka-server-start/.test(commandLine)) &&
-      !/PROCESS_ROLES=controller(?!,)/.test(commandLine) &&
-      (STARTS_BROKER.test(commandLine) || !RUNS_TOOL.test(commandLine)),
+    isServer,
+    dataFolder: { setting: /log[._]dirs?/, usual: ['/var/lib/kafka/data', '/bitnami/kafka/data', '/tmp/kafka-logs'] },
     isController({ image, commandLine, files }) {
       const roles = commandLine.match(/process.roles=.{0,20}/gi) ?? files.join('\n').match(/^process\.roles.*/gm)
       if (roles !== null) return roles.every((setting) => /roles\W+controller(?!\s*,)/i.test(setting))

@@ -5,7 +5,7 @@ import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security
 import { PROFILES } from '../spring.ts'
 import { unwrapQueue } from './definitions.ts'
 import { risks } from './promises.ts'
-import { argumentName, LACKING_KEYS, queueType } from './queue-settings.ts'
+import { argumentName, LACKING_KEYS, queueType, typeInProject } from './queue-settings.ts'
 import { safety } from './safety.ts'
 import { unwrapClient, unwrapServer } from './wrapped-files.ts'
 
@@ -20,6 +20,9 @@ const OF_QUEUE = `durable auto_delete x-queue-type x-delivery-limit x-max-length
 /** These keys are not applied, but show that a file is rabbitmq.conf. */
 const NOT_PASSED_ON =
   'listeners.* default_* loopback_users* management.* log.* ssl_options.* auth_* disk_free_limit.* load_definitions definitions.* heartbeat mqtt.*'
+
+const OF_CLIENTS = 'publisher.?confirm(s|.?type)|(auto|no).?ack|(acknowledge|delivery).?mode'
+const OF_LOGINS = 'username|password|uri|vhost|tls|(ca)?certfile'
 
 const ERLANG_TERMS = {
   matches: /^(%|\[\s*(%|\{\s*[a-z']|\]\.))/,
@@ -51,7 +54,7 @@ const RULES: readonly ConfigRule[] = [
   },
   owned('cluster_partition_handling.*'),
   rule('replaced', 'server', 'heartbeat', "ordeal's clients ask for their own"),
-  allBut('server', OF_BROKER, 'it belongs to a plugin, or ordeal knows no such setting'),
+  allBut('server', OF_BROKER),
   {
     kind: 'refused',
     matches: /^queue\.(durable=false|auto_delete=true)/i,
@@ -68,11 +71,7 @@ const RULES: readonly ConfigRule[] = [
   integers('queue.*limit queue.*length queue.*bytes queue.*ttl queue.*expires queue.*size server.net_ticktime'),
   access('username password vhost virtual-host tls ssl.* uri host port addresses certfile keyfile cacertfile'),
   rule('replaced', 'client', 'prefetch*', 'the workload varies it'),
-  allBut(
-    'client',
-    'publisher-confirms publisher-confirm-type auto-ack acknowledge-mode delivery-mode',
-    "ordeal's client has no such setting",
-  ),
+  allBut('client', 'publisher-confirms publisher-confirm-type auto-ack acknowledge-mode delivery-mode'),
 ]
 
 function rules(context: ConfigContext): readonly ConfigRule[] {
@@ -97,7 +96,7 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
 
 function defaults(context: ConfigContext): Settings {
   const { given, files } = context
-  const type = given['server.default_queue_type']
+  const type = given['server.default_queue_type'] ?? typeInProject(context)?.value
   return {
     ...(files.server !== undefined && { 'failure-detector': '5' }),
     ...(type !== undefined && { 'queue-type': type }),
@@ -157,6 +156,7 @@ export const configuration: Configurable = {
       spell: (key, value) => [clientKey(key), value],
       unwrap: unwrapClient,
       selectors: [PROFILES],
+      libraries: new RegExp(String.raw`(^|\.)spring\.|^(rabbitmq\.)?(${OF_CLIENTS})$|^(${OF_LOGINS})$`, 'i'),
     },
   },
   rules,

@@ -3,7 +3,7 @@ import type { Unwrap } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { badEntry, type ConfigEntry } from '../../harness/core/config-entry.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
-import { asForeign, chosen, documentsOf, type Entries, itemsAt, resourcesOf, valueAt } from '../config-wrappers.ts'
+import { chosen, documentsOf, type Entries, itemsAt, resourcesOf, valueAt, versioned } from '../config-wrappers.ts'
 import { argumentName, LACKING_KEYS, underPolicy } from './queue-settings.ts'
 
 type Definitions = { readonly [list in 'vhosts' | 'policies' | 'operatorPolicies']: readonly Entries[] }
@@ -15,7 +15,7 @@ const STRUCTURED =
   /^(kind$|rabbit(mq)?_version$|(queues|policies|vhosts|parameters|users)\.\d|(\d+\.)?(arguments|definition)\.)/
 /** These lists and fields are either read, or have no bearing on a queue. Any other might hide a setting. */
 const UNDERSTOOD = [
-  /^(users|vhosts|\w*permissions|exchanges|bindings)\.|^((queues\.|policies\.|parameters\.|items\.)?\d+\.)?(spec\.|value\.)?(arguments|definition)\./,
+  /^(users|vhosts|\w*permissions|exchanges|bindings)\.|^((queues\.|policies\.|parameters\.)?\d+\.)?(spec\.|value\.)?(arguments|definition)\./,
   /(^|\.)(kind|name|vhost|type|durable|auto_?delete|pattern|priority|apply-?to|component|defaultQueueType)$/i,
 ]
 
@@ -63,7 +63,9 @@ export const unwrapQueue: Unwrap = (written, { given, embedded }) => {
     `^(?!durable=true|auto_delete=false|${TYPE}=${usualType}|x-dead-letter-routing-key|.*-locator=)`,
   )
   const [start] = entries
-  return start ? [...chosen('queue', candidates, { name, start, decisive }), ...others.map(asForeign)] : []
+  const marked = (entry: ConfigEntry) =>
+    versioned(entry, 'rabbitmq', /^rabbit(mq)?_version$/.test(entry.key) ? 'rabbitmq' : '')
+  return start ? [...chosen('queue', candidates, { name, start, decisive }), ...others.map(marked)] : []
 }
 
 /** A queue without a name stands for those that match `pattern`. */

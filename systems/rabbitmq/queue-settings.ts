@@ -2,6 +2,8 @@
 
 import type { ConfigContext } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import type { SafetyValue } from '../../harness/core/configuration.ts'
+import { inProject } from '../config-rules.ts'
 
 type Values = { readonly [key: string]: unknown }
 
@@ -38,7 +40,25 @@ export function underPolicy(queue: Values, policy: Values): Settings {
   return values
 }
 
-export function queueType({ given, files }: ConfigContext): string {
+export function queueType(context: ConfigContext): string {
+  const { given, files } = context
   const stated = given['queue-type'] ?? given['queue.x-queue-type'] ?? given['server.default_queue_type']
-  return stated?.toLowerCase() ?? (files.queue === undefined ? 'quorum' : 'classic')
+  return stated?.toLowerCase() ?? typeInProject(context)?.value ?? (files.queue === undefined ? 'quorum' : 'classic')
+}
+
+/** Returns the least safe type among a compose project's durable queues, or else the default type of its vhosts or its servers. */
+export function typeInProject({ project = [], files }: ConfigContext): SafetyValue | undefined {
+  const name = 'queue.x-queue-type'
+  const usual = [inProject(project, 'default_queue_type', name) ?? []].flat().filter(({ value }) => value !== 'unknown')
+  const declared = project.flatMap(([origin, text]) => {
+    try {
+      const queues: readonly { type?: string; durable?: boolean; arguments?: Settings }[] = JSON.parse(text).queues
+      const types = queues.filter((each) => each.durable).map((each) => each.arguments?.['x-queue-type'] ?? each.type)
+      return types.map((value = usual[0]?.value ?? 'classic') => ({ name, value, origin }))
+    } catch {
+      return [] // The file holds no definitions.
+    }
+  })
+  const all = files.queue ? [] : declared.length > 0 ? declared : usual
+  return all.find(({ value }) => value === 'classic') ?? all.find(({ value }) => value === 'quorum')
 }

@@ -1,10 +1,10 @@
 /** Lists the settings that decide whether RabbitMQ keeps a message, with the value that each has if the user's files omit it. */
 import type { SafetyContext, SafetySetting } from '../../harness/contracts/configurable.ts'
-import { assumed, byDefault, mention } from '../config-rules.ts'
+import { assumed, byDefault, inProject, mention } from '../config-rules.ts'
 import { isOfSpring } from '../spring.ts'
 import { isBefore } from '../version-order.ts'
 import { prefersKhepri } from './metadata.ts'
-import { queueType } from './queue-settings.ts'
+import { queueType, typeInProject } from './queue-settings.ts'
 
 const HANDLING = 'server.cluster_partition_handling'
 const OF_QUEUES =
@@ -20,9 +20,8 @@ function partitionHandling({ entries }: SafetyContext) {
 }
 
 export function safety(context: SafetyContext): readonly SafetySetting[] {
-  const { files, version, entries, given } = context
-  const isSpring =
-    entries.some(isOfSpring) || /(^|\/)application(-[^/]+)?\.(ya?ml|properties)$/.test(files.client ?? '')
+  const { files, version, entries, given, project } = context
+  const isSpring = entries.some(isOfSpring)
   const hasMnesia = given['metadata'] === 'mnesia' || (given['metadata'] !== 'khepri' && !prefersKhepri(version))
   const hasLimit = queueType(context) === 'quorum' && version && !isBefore(version, '4.0')
   const isDescribed =
@@ -41,7 +40,7 @@ export function safety(context: SafetyContext): readonly SafetySetting[] {
       mention: mention('server|queue|client', 'queue.type quorum.enabled'),
       omitted: files.queue
         ? byDefault('queue.x-queue-type', 'classic', 'RabbitMQ')
-        : assumed('queue.x-queue-type', 'quorum', "RabbitMQ's default is classic"),
+        : (typeInProject(context) ?? assumed('queue.x-queue-type', 'quorum', "RabbitMQ's default is classic")),
     },
     {
       keys: ['queue.x-delivery-limit'],
@@ -55,8 +54,10 @@ export function safety(context: SafetyContext): readonly SafetySetting[] {
     {
       keys: [HANDLING],
       mention: mention('server', 'partition.handling'),
-      omitted: files.server && hasMnesia ? partitionHandling(context) : undefined,
+      omitted:
+        files.server && hasMnesia ? partitionHandling(context) : inProject(project, HANDLING.replace('server.', '')),
       isIdle: !hasMnesia,
+      remark: 'Khepri ignores it; before 4.3, --set metadata=mnesia tests it',
     },
     ofClient(
       ['publisher-confirm-type', 'publisher-confirms'],

@@ -18,6 +18,7 @@ import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
 import { rabbitmqServices } from './service/support.ts'
+import { isServer } from './wrapped-files.ts'
 
 export const rabbitmq: ContainerSystem = {
   name: 'rabbitmq',
@@ -61,10 +62,8 @@ export const rabbitmq: ContainerSystem = {
   versioning: async ({ nodes }) => (await import('./versioning.ts')).versioning(nodes),
   raftLog: raLog,
   usersCluster: {
-    // An application may have a host named rabbitmq-server in a variable or an address.
-    isServer: ({ image, commandLine }) =>
-      image === 'rabbitmq' ||
-      /(?<![=@,]|\/\/)rabbitmq-server(?![:.\w-])|RABBITMQ_(ERLANG_COOKIE|NODENAME)=/.test(commandLine),
+    isServer,
+    dataFolder: { setting: /MNESIA_(?:BASE|DIR)/, usual: ['/var/lib/rabbitmq/mnesia', '/bitnami/rabbitmq/mnesia'] },
     discovery: async (client) => (await import('./discovery.ts')).discovery(client),
   },
   producers: {

@@ -1,11 +1,17 @@
 /** Finds rabbitmq.conf in Kubernetes resources and Helm values, and the settings of a client in the files of Spring. */
 import type { Unwrap } from '../../harness/contracts/configurable.ts'
+import type { UsersCluster } from '../../harness/contracts/users-cluster.ts'
 import { dotted } from '../../harness/core/config-entry.ts'
-import { asFile, asForeign, type Place, REFERENCES, readAt, serverFiles } from '../config-wrappers.ts'
+import { asFile, asForeign, type Place, REFERENCES, readAt, serverFiles, valueAt } from '../config-wrappers.ts'
 import { relaxed, springEnvironment, withSharedBindings } from '../spring.ts'
 import { EMBEDDED } from './definitions.ts'
 
-const wrappers = serverFiles([
+// An application may have a host named rabbitmq-server in a variable or an address.
+export const isServer: UsersCluster['isServer'] = ({ image, commandLine }) =>
+  image === 'rabbitmq' ||
+  /(?<![=@,]|\/\/)rabbitmq-server(?![:.\w-])|RABBITMQ_(ERLANG_COOKIE|NODENAME)=/.test(commandLine)
+
+const wrappers = serverFiles('rabbitmq', isServer, [
   [
     /^spec\.rabbitmqClusterReference\.name$/,
     (entry) => ({ ...entry, note: 'its resource counts only in --queue-config' }),
@@ -18,7 +24,7 @@ const wrappers = serverFiles([
     (entry, { embedded }) => embedded(entry).filter(({ value }) => !value.includes('.partitionHandling')),
   ],
   [
-    /^(rabbitmq\.)*(extraConfiguration|extraConfig|customConfig)$|rabbitmq\.additionalConfig$|^(data|stringData)\.(?!.*env).*\.conf$/,
+    /^(rabbitmq\.)*(extraConfiguration|extraConfig|customConfig)$|rabbitmq\.additionalConfig$|^data\.(?!.*env).*\.conf$/,
     asFile,
   ],
   [
@@ -32,7 +38,11 @@ export const unwrapServer: Unwrap = (entries, tools) => {
   const ofFolder = [...new Set(entries.map(({ document }) => document.path))]
     .filter((path) => path.includes('conf.d/'))
     .sort()
-  return wrappers(entries, tools).map((entry) =>
+  const all = wrappers(entries, tools)
+  const backend = valueAt(all, 'cluster_formation.peer_discovery_backend') ?? 'classic_config'
+  const peers = all.filter(({ key }) => /classic/.test(backend) && /^cluster_formation.classic_config/.test(key))
+  const size = peers[0] ? [{ ...asForeign(peers[0]), servers: new Set(peers.map(({ value }) => value)).size }] : []
+  return [...all, ...size].map((entry) =>
     entry.document.path.endsWith('.conf')
       ? { ...entry, program: 'rabbitmq', rank: ofFolder.indexOf(entry.document.path) }
       : entry,

@@ -78,6 +78,7 @@ export function prepareAttempts(
   const versions = versionsToTry(tested.system, options, tested.attached)
   const forms = chosen.map((each) =>
     onFittingVersion(versions, (choice): PreparedAttempt => {
+      checkVersion(choice, tested.system)
       const prepared = prepareAttempt(tested, each, options, { ...choices, ...choice })
       const isOptional = each.form.isOptional && !names.includes(fullName(each))
       return isOptional ? { ...prepared, spec: { ...prepared.spec, isOptional } } : prepared
@@ -213,6 +214,7 @@ function prepareAttempt(
     version: choices.version,
     nodes,
     isDirected: true,
+    project: options.project?.project,
     isAttached: attached !== undefined,
     functions: functionsOf(system, scenario),
   }

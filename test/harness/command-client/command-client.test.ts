@@ -41,6 +41,19 @@ describe('a command client', () => {
     expect(await client.invoke(WRITE, 1)).toMatchObject({ value: [{ id: 2 }, '127.0.0.1:1'] })
   })
 
+  it('is refused if it prints without ever ending the line', async () => {
+    const client = await open(program(`process.stdout.write('x'.repeat(2 ** 25 + 1))`))
+    await expect(client.invoke(WRITE, DEADLINE_MS)).rejects.toMatchObject({ code: 'CLIENT_THREW', exitCode: 4 })
+  })
+
+  it('has the passwords in its last words hidden, although ordeal never saw them', async () => {
+    const client = await open(
+      program(`console.error("{'sasl.password': 'Iris 1'} password=Iris-2 end"); process.exit(1)`),
+    )
+    const { error } = await client.invoke(WRITE, DEADLINE_MS)
+    expect(error.message).toContain("{'sasl.password': {secret:password}} password={secret:password} end")
+  })
+
   it('receives the server address in place of {target} in its arguments', async () => {
     const [node = '', ...args] = program(`answer({ id: request.id, type: 'ok', value: process.argv.slice(1) })`)
     const client = await open([node, ...args, 'http://{target}/x'])

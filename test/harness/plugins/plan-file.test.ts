@@ -64,7 +64,7 @@ describe('a file with a plan', () => {
     ['a key twice', '- kill: n1\n  for: 1s\n  kill: n2', "x.yaml:3: the key 'kill' is given twice"],
     ['a missing comma', '\n- { kill: n1 for: 1s }', 'x.yaml:2: a comma is missing'],
     ['an alias without an anchor', '- wait: 1s\n- *a', 'x.yaml:2: there is no anchor'],
-    ['an alias inside its own anchor', '&a [{ steps: *a }]', 'nested more than 64 levels'],
+    ['an alias inside its own anchor', '&a [{ steps: *a }]', 'x.yaml:1: the alias on this line stands inside'],
     ['aliases that multiply', ['- &a0 [x]', ...bomb].join('\n'), 'repeat one value more than 100 times'],
     ['too many aliases', '- &a { wait: 1s }\n- *a\n'.repeat(1_001), 'x.yaml:2002: the file has more than 1000 aliases'],
     ['a million brackets', `\n${'['.repeat(1e6)}`, 'x.yaml:2: the file is nested more than 100 levels'],

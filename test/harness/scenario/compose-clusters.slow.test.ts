@@ -47,6 +47,41 @@ describe('a compose file of a known system', needs(COMPOSE), () => {
     })
   })
 
+  it.each([
+    ['# default_queue_type = classic', 'quorum', 'assumed'],
+    ['default_queue_type = classic', 'classic', 'own'],
+    ['{"queues": [{"durable": true, "type": "quorum"}, {"durable": true}]}', 'classic', 'own'],
+    ['{"queues": [{"durable": true, "type": "quorum"}, {"durable": false}]}', 'quorum', 'own'],
+  ])('that mounts %j gets a %s queue', async (own, value, origin) => {
+    const { scenario } = await planned(
+      { mq: { image: 'rabbitmq', volumes: ['./own:/a'] } },
+      { system: 'rabbitmq' },
+      { own },
+    )
+    expect(scenario.settings['queue-type']).toBe(value)
+    expect(scenario.configuration.safety[0]).toMatchObject({ value, origin: expect.stringContaining(origin) })
+  })
+
+  it('loses a bystander that cannot be isolated, unless a server needs it', async () => {
+    const proxy = { image: 'traefik', volumes: ['./a.sock:/a.sock'] }
+    const preview = (more) => previewOf({ proxy, broker: { image: 'kafka', ...more } }, { system: 'kafka' })
+    const { nodes, changes } = await preview({})
+    expect([nodes, changes[0]]).toEqual([['broker'], expect.stringContaining('proxy is left out')])
+    await expect(preview({ depends_on: ['proxy'] })).rejects.toThrow('mounts the socket')
+  })
+
+  it.each([
+    ['/data', true],
+    ['/data:ro', false],
+    ['/var/lib/kafka', false],
+  ])('counts a bind mount at %s as a volume: %s', async (target, counts) => {
+    const environment = { KAFKA_LOG_DIRS: '/data/logs', KAFKA_MIN_INSYNC_REPLICAS: 2 }
+    const broker = { image: 'kafka', scale: 3, environment, volumes: [`./a:${target}`] }
+    const { scenario } = await planned({ broker }, { system: 'kafka' })
+    expect(scenario.nemeses.some((each) => each.target === 'all')).toBe(counts)
+    expect(scenario.configuration.safety[1]).toMatchObject({ name: 'topic.min.insync.replicas', value: '2' })
+  })
+
   it('cannot keep replicas on its controllers', async () => {
     const services = { broker: { image: 'kafka' }, zk: { image: 'zookeeper', scale: 3 } }
     await expect(planned(services, { system: 'kafka', set: ['topic.replication.factor=3'] })).rejects.toMatchObject({

@@ -69,11 +69,10 @@ describe('a file means what it means to its own program', () => {
     ],
     ['kafka client', 'acks=1\n\u200b\n// Be quick.', 'acks=1'],
     ['kafka client', 'producer.type=async\nbootstrap.servers=a', 'acks=all'],
-    ['rabbitmq client application-mq.yml', 'shop.queue: a', 'confirms=off'],
     ['kafka client a.conf', 'acks=all', 'idempotent=off'],
     ['kafka client a.conf', 'acks=all\nbuffer.memory=9', 'idempotent=on'],
     ['kafka client', bindings('b-in-0'), 'acks=all'],
-    ['kafka client', 'kafka.topic.orders.replicas=1\noffset.storage.topic.replication.factor=2', 'replication=1'],
+    ['kafka client', 'acks=1\nkafka.topic.a.replicas=1\noffset.topic.replication.factor=2', 'replication=1'],
     ['kafka client a.json', '{"Kafka": {"Producer": {"Acks": "Leader"}}}', 'acks=1'],
     ['kafka client a.yaml', configMap('application.yml', 'spring: {kafka: {producer: {acks: 0}}}'), 'acks=0'],
     ['kafka client a.yaml', configMap('application.properties', `${STREAM}.kafka.binder.brokers=a`), 'acks=1'],
@@ -215,7 +214,7 @@ describe('a file means what it means to its own program', () => {
   })
 
   it.each([
-    ['ETCD_LISTEN_CLIENT_URLS=a', 'nodes=1 (file1:1, with no initial-cluster)'],
+    ['ETCD_LISTEN_CLIENT_URLS=a', 'nodes=1 (file1:1 has no initial-cluster)'],
     ['ETCD_LISTEN_CLIENT_URLS=a\nETCD_INITIAL_CLUSTER=${PEERS}', 'nodes=3 (assumed'],
     ['ETCD_LISTEN_CLIENT_URLS=a\nETCD_DISCOVERY_SRV=a.invalid', 'nodes=3 (assumed'],
     ['ETCD_UNSAFE_NO_FSYNC=true', 'nodes=3 (assumed'],
@@ -241,7 +240,11 @@ describe('a file means what it means to its own program', () => {
 describe('no safety setting is dropped', () => {
   it.each([
     ['kafka client', 'acks=1\n====\n\nacks=all', /file2:2: acks disagrees with acks at .*file1:1/],
-    ['kafka client a.yaml', 'a: 1\n---\nshop:\n  requiredAcks: 1', 'a.yaml:4: shop.requiredAcks may set client.acks'],
+    [
+      'kafka client a.yaml',
+      'group.id: a\n---\nshop:\n  requiredAcks: 1',
+      'a.yaml:4: shop.requiredAcks may set client.acks',
+    ],
     ['kafka client', 'spring.kafka.producer.enable-idempotence=false', 'may set client.enable.idempotence'],
     ['kafka client', `${ACKS}=\${ACKS}`, 'file1:1: client.acks cannot be applied, because its value is a placeholder'],
     ['kafka client', `spring.profiles.active=@build@${profile('eu', 1)}`, 'file1:4: '],
@@ -251,7 +254,7 @@ describe('no safety setting is dropped', () => {
     ['kafka topic a.yaml', topic('a', 1) + topic('b', 2), '2 topics'],
     ['kafka topic', described('a', 'retention.ms=9000') + described('b', ''), '2 topics'],
     ['kafka client', bindings('b-out-0'), 'only some bindings have it, and b-out-0 does not'],
-    ['kafka client', 'a=1\n"acks": 1', 'file1:2: line-2 may set client.acks'],
+    ['kafka client', 'group.id=a\n"acks": 1', 'file1:2: line-2 may set client.acks'],
     ['rabbitmq client', 'auto-ack=true\nacknowledge-mode=manual', 'disagrees'],
     ['rabbitmq server', '% Tuning\n[{rabbit, []}].', 'advanced.config'],
     ['rabbitmq server', 'metadata_store = khepri', '--set metadata=khepri'],
@@ -283,13 +286,13 @@ describe('no safety setting is dropped', () => {
   })
 
   it('repeats all files in the replay command, and lets those of a cell replace those of its suite', () => {
-    expect(replayCommand(planned('kafka client', 'a=1\n====\nb=1'))).toMatch(/file1 --client-config \S+file2/)
+    expect(replayCommand(planned('kafka client', 'acks=1\n====\ngroup.id=a'))).toMatch(/file1 --client-config \S+file2/)
     expect(combined({ clientConfig: ['a', 'b'] }, { clientConfig: 'c' })).toEqual({ clientConfig: 'c' })
   })
 })
 
 describe('a result', () => {
-  it('gives the origin of each safety setting, and one line for all harmless keys', () => {
+  it('gives the origin of each safety setting, and the lines of the other keys', () => {
     const { configuration } = planned('kafka server', 'node.id=1\nmin.insync.replicas=2\na=1\nssl.b=1\nc=1')
     expect(safetyText(configuration.safety).split('); ')).toEqual(
       expect.arrayContaining([
@@ -298,7 +301,9 @@ describe('a result', () => {
       ]),
     )
     expect(omissionSummary(configuration.omitted)).toEqual([
-      'left out as harmless: server.node.id, server.a, server.ssl.b and 1 more',
+      expect.stringMatching(/^replaced.*: 1 key at file1:1$/),
+      'not read: 2 keys at file1:3,5',
+      expect.stringMatching(/no TLS.*: 1 key at file1:4$/),
     ])
   })
 
@@ -317,7 +322,7 @@ describe('a result', () => {
       'kind: Deployment\nspec: {replicas: 1, containers: [{image: a/cp-kafka, env: {KAFKA_NODE_ID: 1}}]}',
       'a.yaml:2 has 1',
     ],
-    ['kafka client', 'buffer.memory=9', "read_uncommitted (the Java client's default; it matters only if"],
+    ['kafka client', 'max.poll.records=9', "read_uncommitted (the Java client's default; it matters only if"],
     ['rabbitmq server a.yaml', pod('rabbitmq:4', 'volumes: [{name: a, emptyDir: {}}]'), 'your pods lose it'],
     ['kafka server a.yaml', pod('cp-kafka', 'volumes: [{configMap: {name: a}}]'), 'follows no reference'],
     ['etcd server a.yaml', 'persistence.enabled: false', 'your pods lose it'],
@@ -327,7 +332,7 @@ describe('a result', () => {
     ['kafka server a.yaml', 'externalAccess.enabled: true\nminInsyncReplicas: 2', 'min.insync.replicas=2 (a.yaml:2'],
     ['kafka client', 'acks=all', "but librdkafka's is false"],
     ['kafka server', 'num.io.threads=1', "but MSK's is true"],
-    ['kafka topic', described('a', '') + described('b', 'segment.ms=9'), 'chooses one: topic.b'],
+    ['kafka topic', described('a', '') + described('b', 'segment.ms=9'), 'chooses one: 1 key at file1:2'],
     ['rabbitmq server', 'channel_max=9', "x-delivery-limit=-1 (assumed; RabbitMQ's default is 20)"],
     ['rabbitmq server', 'default_queue_type=quorum', 'x-delivery-limit=20'],
     [
@@ -342,34 +347,31 @@ describe('a result', () => {
   })
 
   it.each([
-    ['kafka server', 'node.id=1\nlog.dirs=/tmp/kafka-logs', 'server.log.dirs'],
-    ['kafka server', 'controller.quorum.voters=1@a:1', 'server.controller.quorum.voters'],
-    ['kafka server a.yaml', 'kind: Kafka\nspec.zookeeper.replicas: 1', 'server.spec.zookeeper.replicas'],
-    ['kafka server a.yaml', 'kind: Kafka\nspec.kafka.version: 3.1.0', 'server.spec.kafka.version'],
-    ['kafka server', 'node.id=1\nKAFKA_CREATE_TOPICS=a:2:1', 'server.create.topics'],
-    ['kafka client', 'auto.offset.reset=latest', 'client.auto.offset.reset'],
-    ['kafka client', 'spring.kafka.listener.ack-mode=time', 'client.spring.kafka.listener.ack-mode'],
-    ['kafka client', 'transactional.id=a', 'client.transactional.id'],
-    ['rabbitmq server a.yaml', 'clustering.forceBoot: true', 'server.clustering.forceBoot'],
-    ['rabbitmq server a.yaml', 'kind: RabbitmqCluster\nv: [{name: a, emptyDir: {}}]', 'server.v.0.emptyDir'],
-    ['rabbitmq client', 'shop.queue.durable=false', 'client.shop.queue.durable'],
-    ['rabbitmq queue', '{queues: [{name: a}], exchanges: [{durable: false}]}', 'queue.exchanges.0.durable'],
-    ['etcd server', 'ETCD_NAME=a\nETCD_FORCE_NEW_CLUSTER=true', 'server.force-new-cluster'],
-  ])('%s: %j names %s, and does not call it harmless', (what, text, name) => {
+    ['kafka server', 'node.id=1\nlog.dirs=/tmp/kafka-logs', 'log.dirs'],
+    ['kafka server', 'controller.quorum.voters=1@a:1', 'quorum.voters'],
+    ['kafka server a.yaml', 'kind: Kafka\nspec.zookeeper.replicas: 1', 'zookeeper.replicas'],
+    ['kafka server', 'zookeeper.connect=a', 'zookeeper.connect'],
+    ['kafka server', 'node.id=1\nKAFKA_CREATE_TOPICS=a:2:1', 'create.topics'],
+    ['kafka client', 'auto.offset.reset=latest', 'auto.offset.reset'],
+    ['kafka client', 'spring.kafka.listener.ack-mode=time', 'ack.mode'],
+    ['kafka client', 'transactional.id=a', 'transactional.id'],
+    ['rabbitmq server a.yaml', 'clustering.forceBoot: true', 'force.boot'],
+    ['rabbitmq server a.yaml', 'kind: RabbitmqCluster\nv: [{name: a, emptyDir: {}}]', 'empty.dir'],
+    ['rabbitmq client', 'spring.a=1\nshop.queue.durable=false', 'durable'],
+    ['rabbitmq queue', '{queues: [{name: a}], exchanges: [{durable: false}]}', 'durable'],
+    ['etcd server', 'ETCD_NAME=a\nETCD_FORCE_NEW_CLUSTER=true', 'force.new.cluster'],
+  ])('%s: %j warns of %s', (what, text, name) => {
     expect(omissionSummary(planned(what, text).configuration.omitted).join()).toContain(`affect safety: ${name}`)
   })
 
-  it('calls the safe values of such keys harmless', () => {
-    const { omitted } = planned(
-      'kafka server',
-      'log.dirs=/data\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1',
-    ).configuration
-    expect(omissionSummary(omitted)).toEqual([expect.stringContaining('harmless')])
+  it('does not warn of the safe values of such keys', () => {
+    const { omitted } = planned('kafka server', 'log.dirs=/a\ncontroller.quorum.voters=1@a,2@b,3@c').configuration
+    expect(omissionSummary(omitted)).toEqual([expect.stringMatching(/^replaced/)])
   })
 
   it('does not say that a pod with a lasting volume loses its data', () => {
     const { omitted } = planned('etcd server a.yaml', pod('etcd', 'volumes: [{hostPath: {path: /a}}]')).configuration
-    expect(omissionSummary(omitted)).toEqual([expect.stringContaining('harmless')])
+    expect(omissionSummary(omitted)).toEqual([expect.stringMatching(/^not read/)])
   })
 
   it('does not call a command left out if its flags were applied', () => {

@@ -15,7 +15,7 @@ const IPV4 = /(?<![\d.])\d+(\.\d+){3}(?!\.?\d)/g
 const ADVERTISED = /((?<![\w.-])(?![\w.-]*peer)[\w.-]*(?:advertise|announce)[\w.-]*[=: \0]+)((?:,\s+|[^\s\0])+)/gi
 const ADDRESS = /(\[::1\]|[\w.-]+)(?::(\d+))?/g
 const THIS_MACHINE = /^(localhost|127(\.\d+){3}|\[::1\]|host\.(docker|containers)\.internal)$/
-const CONFIGURATION = /\.(properties|conf|cfg|ini|toml|env|sh|ya?ml)$/
+const CONFIGURATION = /\.(properties|conf|cfg|ini|toml|env|sh|ya?ml)$|definitions\.json$/
 
 /** Returns the service rewritten to use the addresses of ordeal's copy (from `addressOf`), and a description of each change. */
 export function readdressed(
@@ -153,7 +153,7 @@ export function filesOf(
   return [
     ...paths
       .flatMap((path) => (kindOf(path) === 'folder' ? configurationIn(path) : path))
-      .map((path) => [path, textOf(path)] as const),
+      .map((path) => [path, textOf(path, path.endsWith('definitions.json') ? 2 ** 24 : undefined)] as const),
     ...used.map(({ source = '' }) => {
       const { file, content = '' } = configs[source] ?? {}
       return file === undefined ? ([`the config ${source}`, content] as const) : ([file, textOf(file)] as const)

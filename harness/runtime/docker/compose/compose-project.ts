@@ -31,7 +31,7 @@ import { overrideWarnings, readComposeFile, withSecrets } from './compose-file.t
 import { runCompose } from './compose-program.ts'
 import { firstExit, watchExits } from './early-exits.ts'
 import { controlOfStandIn, standInOf, withStandIn } from './eventbridge.ts'
-import { builtImages, containerOf, isolateProject } from './isolate-project.ts'
+import { builtImages, containerOf, isolateProject, withoutObstacles } from './isolate-project.ts'
 import { copiesOf, makeCopies } from './mounts.ts'
 import { hooksOf } from './post-start.ts'
 import { type ComposeConfig, mayKeepData, membersOf } from './project-config.ts'
@@ -75,8 +75,10 @@ const ADVICE = [
 export async function startProject(system: AttachedSystem & Placed, options: ProjectOptions): Promise<AsyncCluster> {
   const { file, variables, seed = 0, onWarning, before, ...attaching } = options
   requireRunName(options.run)
-  const [engine, config] = await Promise.all([connectEngine(), readComposeFile(file, variables)])
+  const [engine, whole] = await Promise.all([connectEngine(), readComposeFile(file, variables)])
+  const { config, leftOut } = withoutObstacles(whole, ({ name }) => !options.containers.includes(name))
   requireSameNodes(config, options)
+  for (const sentence of leftOut) onWarning(`warning: ${sentence}`)
   const standIn = standInOf(config)
   const disks = await disksFor(system, options, engine.docker)
   const project = new Project(engine, withStandIn(config, seed), options, disks)

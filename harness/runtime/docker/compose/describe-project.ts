@@ -2,7 +2,7 @@
 import { nodesOfKind, nodesWithClients, type Roles } from '../../../core/roles.ts'
 import type { AttachedCluster } from '../../../core/scenario.ts'
 import { overrideWarnings, readComposeFile } from './compose-file.ts'
-import { isolateProject } from './isolate-project.ts'
+import { isolateProject, withoutObstacles } from './isolate-project.ts'
 import { copiesOf } from './mounts.ts'
 import { type ComposeService, membersOf } from './project-config.ts'
 
@@ -33,7 +33,8 @@ export async function describeProject(
   { compose = '', variables, containers: nodes = [], port, services }: AttachedCluster,
   roles: Roles | undefined,
 ): Promise<ProjectPreview> {
-  const config = await readComposeFile(compose, variables)
+  const whole = await readComposeFile(compose, variables)
+  const { config, leftOut } = withoutObstacles(whole, ({ name }) => !nodes.includes(name))
   const { warnings } = isolateProject(config, { name: '', subnet: '', labels: {}, copies: copiesOf(config) })
   const called = nodesWithClients(nodes, roles)
   const portOf = (node: string) =>
@@ -49,6 +50,6 @@ export async function describeProject(
     withoutClients: nodes.filter((node) => !called.includes(node)),
     controllers: nodesOfKind(nodes, roles, 'controller'),
     bystanders: nodesOfKind(nodes, roles, 'bystander'),
-    changes: [...overrideWarnings(compose), ...warnings, ...usual],
+    changes: [...leftOut, ...overrideWarnings(compose), ...warnings, ...usual],
   }
 }

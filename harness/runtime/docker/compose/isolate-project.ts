@@ -82,6 +82,20 @@ export function requireIsolable(config: ComposeConfig, called: readonly string[]
   })
 }
 
+/** Returns the project without those spare services that ordeal cannot isolate, and a warning for each of them. */
+export function withoutObstacles(whole: ComposeConfig, isSpare: (member: Member) => boolean) {
+  const spare = membersOf(whole).flatMap((member) => (!member.isOneShot && isSpare(member) ? member.service : []))
+  const obstacleOf = (name: string) =>
+    obstaclesIn(whole.services[name] ?? {}, false)[0] ?? addressesInFiles(whole, name, false)[0]
+  const names = [...new Set(spare)].filter(obstacleOf)
+  const services = Object.entries(without(whole.services, names)).map(([name, each]) => [
+    name,
+    { ...each, ...(each.depends_on && { depends_on: without(each.depends_on, names) }) },
+  ])
+  const config: ComposeConfig = { ...whole, services: Object.fromEntries(services) }
+  return { config, leftOut: names.map((name) => `${name} is left out, because it ${obstacleOf(name)}`) }
+}
+
 function obstaclesIn(service: ComposeService, isJob: boolean): readonly string[] {
   const { network_mode: mode = 'bridge', volumes = [], volumes_from: from = [], pid, ipc } = service
   return [

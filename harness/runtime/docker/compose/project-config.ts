@@ -98,11 +98,6 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
   })
 }
 
-/** Returns true if the service can write to a volume. A bind mount does not count, since it often holds only code or settings. */
-export function hasVolume({ volumes = [] }: ComposeService = {}): boolean {
-  return volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true)
-}
-
 /** Returns true if the service can write to a volume, or to ordeal's copy of a bind mount. */
 export function mayKeepData({ volumes = [] }: ComposeService): boolean {
   return volumes.some(({ type, read_only }) => type !== 'tmpfs' && read_only !== true)

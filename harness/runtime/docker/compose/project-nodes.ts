@@ -1,12 +1,13 @@
 /** Decides which services of a compose file get clients and which get faults, before any image is pulled or built. */
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import type { UsersCluster } from '../../../contracts/users-cluster.ts'
 import { UsageError } from '../../../core/errors.ts'
 import { areNumberedAlike, type NodeRole } from '../../../core/roles.ts'
+import { isWithin } from '../search/places.ts'
 import { filesOf, servicesNeeded } from './addresses.ts'
 import { regionOf, standInOf } from './eventbridge.ts'
-import { requireIsolable } from './isolate-project.ts'
-import { type ComposeConfig, extensionOf, hasVolume, type Member, programIn } from './project-config.ts'
+import { requireIsolable, withoutObstacles } from './isolate-project.ts'
+import { type ComposeConfig, extensionOf, type Member, programIn } from './project-config.ts'
 import { textOf } from './project-secrets.ts'
 
 /** The services that the user has chosen for the clients, all that `--port` names, and those of `--others`. */
@@ -21,6 +22,7 @@ export function nodesOfProject(
   members: readonly Member[],
   { chosen, withPort, without }: Named,
   system?: UsersCluster,
+  hasOwnClients = false,
 ) {
   const all = members.map(({ service }) => service)
   const standIn = standInOf(config)
@@ -31,7 +33,6 @@ export function nodesOfProject(
   const withClients = wanted.filter((name) => !without.includes(name) && name !== standIn)
   if (system !== undefined && known === undefined && without.length === 0) requireAlike(config, withClients)
   const called = [...withPort, ...withClients]
-  requireIsolable(config, system ? [] : called)
   const needed = servicesNeeded(config, [called, servers, controllers, standIn ?? []].flat())
   // A vendor's server needs only the services that its settings name. The user's own code may call others by hard-coded names.
   const isVendors = system !== undefined && called.every((name) => config.services[name]?.build === undefined)
@@ -44,7 +45,10 @@ export function nodesOfProject(
     return mayBeMember || declared(name).needed === true ? {} : { kind: 'bystander' }
   }
   const isCalled = ({ service }: Member) => withClients.includes(service)
-  const nodes = [...members.filter(isCalled), ...members.filter((member) => !isCalled(member))]
+  const isSpare = (name: string) => kindOf(name).kind === 'bystander' && !needed.has(name) && hasOwnClients
+  const kept = withoutObstacles(config, ({ service }) => isSpare(service)).config
+  requireIsolable(kept, system ? [] : called)
+  const nodes = [...members.filter(isCalled), ...members.filter((m) => !isCalled(m) && m.service in kept.services)]
   const roles = nodes.map(
     ({ service }): NodeRole => ({
       role: service,
@@ -55,14 +59,29 @@ export function nodesOfProject(
       ...('application' in declared(service) && { application: declared(service).application }),
     }),
   )
-  const keepsData = roles.every(({ role, kind }) => kind === 'bystander' || hasVolume(config.services[role]))
+  const keepsData = roles.every(({ role, kind }) => kind === 'bystander' || hasVolume(config, role, system))
   const region = regionOf(config.services[nodes[0]?.service ?? ''])
   return {
     ...(keepsData && { keepsData }),
+    ...(system && hasOwnClients && { project: withClients.flatMap((name) => textsOf(config, name)) }),
     ...(standIn !== undefined && { standIn: { service: standIn, region } }),
     containers: nodes.map(({ name }) => name),
     roles,
   }
+}
+
+function textsOf(config: ComposeConfig, name: string): ReturnType<typeof filesOf> {
+  const files = filesOf(config, name).map(([path, text]) => [basename(path), text.trim()] as const)
+  return [[`the service ${name}`, programIn(config.services[name]).commandLine], ...files]
+}
+
+/** A bind mount counts only if it covers the server's data folder, since it often holds only code or settings. */
+function hasVolume(config: ComposeConfig, name: string, { dataFolder }: Partial<UsersCluster> = {}): boolean {
+  const setting = new RegExp(`^(?!\\s*#).*?${dataFolder?.setting.source}["',=: ]+(/[^\\s"',]*)`, 'im')
+  const stated = textsOf(config, name).flatMap(([, text]) => setting.exec(text)?.[1] ?? [])
+  const holdsData = (target: string) => (stated[0] ? stated : dataFolder?.usual)?.some((each) => isWithin(each, target))
+  const writable = config.services[name]?.volumes?.filter(({ read_only }) => !read_only) ?? []
+  return writable.some(({ type, target = '' }) => type === 'volume' || (type === 'bind' && holdsData(target)))
 }
 
 /** If no server is recognised, all services get clients, unless some are copies of each other and another has nothing in common with them. */

@@ -51,10 +51,10 @@ function isOpaque(value: string, { services }: ComposeConfig): boolean {
 }
 
 /** Returns the text of a small file, or else nothing. Compose reports a file that it needs and cannot read. */
-export function textOf(file: string): string {
+export function textOf(file: string, bytesMax = FILE_BYTES_MAX): string {
   try {
     const stats = statSync(file)
-    return stats.isFile() && stats.size <= FILE_BYTES_MAX ? readFileSync(file, 'utf8') : ''
+    return stats.isFile() && stats.size <= bytesMax ? readFileSync(file, 'utf8') : ''
   } catch {
     return ''
   }
