@@ -1,7 +1,5 @@
-/** In the test of a service, the brokers' facts take the place of probes and timers: an input that they no longer have will not come again. */
-import * as v from 'valibot'
 import type { History } from '../../harness/core/history/history.ts'
-import { type Leftovers, leftoversSchema, READ_LEFTOVERS } from '../../harness/core/service.ts'
+import { isLeftovers, type Leftovers, READ_LEFTOVERS } from '../../harness/core/service.ts'
 
 export type BrokerFacts = {
   /** The history index after which a read of the results is complete. */
@@ -22,7 +20,8 @@ export function brokerFactsOf(history: History): BrokerFacts {
     ({ invocation, outcome }) => outcome === 'ok' && functions[f[invocation] as number] === READ_LEFTOVERS,
   )
   const index = read?.completion ?? Infinity
-  const { unsettled, places } = v.parse(v.fallback(leftoversSchema, UNREAD), read && value[index])
+  const answer = read && value[index]
+  const { unsettled, places } = isLeftovers(answer) ? answer : UNREAD
   const named = new Map(places.flatMap(({ place, inputs }) => inputs.map((input) => [input, place] as const)))
   const dead = new Set(places.flatMap(({ kind, inputs }) => (kind === 'dead' ? inputs : [])))
   const unreadable = places.find(({ kind, nameless }) => kind !== 'other' && nameless > 0)

@@ -17,11 +17,11 @@ import type { Grudge } from '../core/faults/fault.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/faults/link-quality.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { DataStep, InsideStep, MishapCheck, MishapStep, Obstacle } from '../core/faults/mishaps.ts'
+import type { RequestsCheck, RequestsStep } from '../core/faults/requests.ts'
 import type { ResetCheck, ResetStep } from '../core/faults/resets.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
 import { abilityOf } from '../core/plain-words.ts'
-import type { HeldRequests } from '../core/results/service.ts'
 
 /**
  * The name of a port, which is one mechanism for injecting faults, such as `process` or `disk`. `PORTS` says which
@@ -156,18 +156,13 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  *   not reached, or finalizes the upgrade. After `end` the version stays.
  * - shutdown: `request` sends each server its image's stop signal, which is usually SIGTERM, and waits until it has ended.
  *   A server that takes too long is killed.
- * - requests: only the instances of the user's service have it. `hold` returns once it has held a request, and lasts until `pass`.
+ * - requests: only the instances of the user's service have it. See core/faults/requests.ts.
  * - exec: `run` runs the command as root for each node whose server is running, in a temporary container that shares
  *   the server's process and network namespaces. The server is process 1 there. The family must undo the command's
  *   effects. A failing command ends the run.
  */
 export type PortStep =
-  | {
-      readonly port: 'exec'
-      readonly do: 'run'
-      readonly nodes: readonly string[]
-      readonly command: readonly string[]
-    }
+  | (ExecCheck & { readonly do: 'run' })
   | {
       readonly port: 'process'
       readonly do: 'kill' | 'start' | 'pause' | 'resume'
@@ -205,10 +200,7 @@ export type PortStep =
   | DiskStep
   | DataStep
   | InsideStep
-  | ({ readonly port: 'requests'; readonly fault: number; readonly nodes: readonly string[] } & (
-      | { readonly do: 'hold'; readonly kind: HeldRequests }
-      | { readonly do: 'pass' | 'disconnect' | 'backlog' }
-    ))
+  | RequestsStep
   | { readonly port: 'admin'; readonly do: 'transfer'; readonly fault: number; readonly to: string }
   | { readonly port: 'admin'; readonly do: 'members'; readonly fault: number; readonly nodes: readonly string[] }
   | { readonly port: 'admin'; readonly do: 'end'; readonly fault: number }
@@ -228,12 +220,11 @@ export type PortStep =
  * - admin: the leader accepted this fault's request.
  * - version: the node that this fault restarted reports the other version, or the cluster accepted the finalization.
  * - disk: the disk fault with this number is or was in force on these nodes.
- * - requests: this fault has held a request, reset a connection or sent its backlog.
  * - exec: the command, run like an `exec` step, exits with 0 for each node. Its output becomes the measurement's
  *   detail.
  */
 export type PortCheck =
-  | { readonly port: 'exec'; readonly nodes: readonly string[]; readonly command: readonly string[] }
+  | ExecCheck
   | {
       readonly port: 'process'
       readonly nodes: readonly string[]
@@ -254,9 +245,11 @@ export type PortCheck =
   | CpuCheck
   | DiskCheck
   | MishapCheck
-  | { readonly port: 'requests'; readonly fault: number }
+  | RequestsCheck
   | { readonly port: 'admin'; readonly fault: number }
   | { readonly port: 'version'; readonly fault: number }
+
+type ExecCheck = { readonly port: 'exec'; readonly nodes: readonly string[]; readonly command: readonly string[] }
 
 /**
  * The result of checking whether a fault took effect. If `holds` is false, `detail` shows what was observed instead.

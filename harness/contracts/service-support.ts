@@ -1,9 +1,8 @@
 /** What a broker adds to `--app`, which tests the user's unmodified service. See docs/guide/test-a-service.md. */
 
-import type { Action } from '../core/plan/step.ts'
-import type { Habit, HeldRequests, ServiceMistake } from '../core/results/service.ts'
+import type { HeldRequests } from '../core/faults/requests.ts'
+import type { Habit, ServiceMistake } from '../core/results/service.ts'
 import type { ServerAddress } from '../core/server-address.ts'
-import type { StepName } from '../core/service.ts'
 
 export type ServiceSupport = {
   /** The settings that such a test needs, unless the user chooses others. */
@@ -94,18 +93,4 @@ export type ServiceRequest = {
   readonly continues?: true
   /** The frame waits for this promise, which never rejects. Meanwhile ordeal declares a queue that the service takes for granted. */
   readonly after?: Promise<void>
-}
-
-/** The steps of `--nemesis service-steps`, as the runner of plans sees them. `doing` is a text for the status line. */
-export type ServiceSteps = {
-  run(names: readonly StepName[], stage: StepStage): Promise<void>
-  readonly doing: string | undefined
-}
-
-export type StepStage = {
-  /** Carries out an action as a step of a plan, and returns whether a measurement confirmed it. */
-  act(action: Action): Promise<boolean>
-  readonly nowNs: () => number
-  /** It aborts when the main phase ends. */
-  readonly over: AbortSignal
 }

@@ -1,7 +1,5 @@
 /** `--app` tests the user's unmodified service. This is what its options, steps, checker and reports share. See docs/guide/test-a-service.md. */
 import * as v from 'valibot'
-import { unknownName } from './nearest.ts'
-import type { FaultPlan } from './plan/step.ts'
 
 /** In a plan, this word means all instances, because a healthy instance would hide a stuck one. */
 export const APP = 'app'
@@ -28,18 +26,6 @@ export const STEP_TITLES = {
 
 export type StepName = keyof typeof STEP_TITLES
 
-/** Returns the plan for an item of `--nemesis`, or undefined if the item means something else. Throws UsageError UNKNOWN_TARGET. */
-export function serviceStepsPlan(item: string): FaultPlan | undefined {
-  const [name, ...chosen] = item.split(/[:+]/).map((part) => part.trim())
-  if (name !== SERVICE_STEPS) return undefined
-  const all = Object.keys(STEP_TITLES) as StepName[]
-  const unknown = chosen.find((step) => !Object.hasOwn(STEP_TITLES, step))
-  if (unknown !== undefined) throw unknownName('UNKNOWN_TARGET', 'step', unknown, all)
-  const serviceSteps = all.filter((step) => chosen.length === 0 || chosen.includes(step))
-  const uses = ['hold-outputs', 'hold-commits', 'disconnect', 'backlog', 'kill', 'graceful-stop']
-  return { name, body: [], uses, serviceSteps }
-}
-
 /** After the instances have ended, this operation returns what the brokers still have. The last read of the results follows it. */
 export const READ_LEFTOVERS = 'read-leftovers'
 
@@ -58,3 +44,7 @@ export const leftoversSchema = v.object({
 })
 
 export type Leftovers = v.InferOutput<typeof leftoversSchema>
+
+export function isLeftovers(value: unknown): value is Leftovers {
+  return v.is(leftoversSchema, value)
+}

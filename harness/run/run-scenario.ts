@@ -4,11 +4,11 @@
  */
 
 import { knownSystem } from '../../systems/index.ts'
+import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
-import type { ServiceSteps } from '../contracts/service-support.ts'
 import { messageOf } from '../core/errors.ts'
 import { beforeClosing, shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'

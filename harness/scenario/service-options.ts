@@ -5,10 +5,11 @@ import type { ServiceSupport } from '../contracts/service-support.ts'
 import type { System } from '../contracts/system.ts'
 import { canHitInstances, FOR_INSTANCES } from '../contracts/takes-out.ts'
 import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { LOOPBACK } from '../core/server-address.ts'
-import { instancesNamed, instancesOf, SERVICE_STEPS } from '../core/service.ts'
+import { instancesNamed, instancesOf, SERVICE_STEPS, STEP_TITLES, type StepName } from '../core/service.ts'
 import { commandWithoutSecrets } from '../plugins/attached-system.ts'
 import { brokerPlaceholders, placeholdersIn, relayedBy } from '../service/commands.ts'
 import { readTemplate } from '../service/template.ts'
@@ -39,6 +40,18 @@ export function partsWithService(
     workload: ownService,
     system: { ...system, usual, functions: Object.keys(ownService.schema), followsLeader: true },
   }
+}
+
+/** Returns the plan for an item of `--nemesis`, or undefined if the item means something else. Throws UsageError UNKNOWN_TARGET. */
+export function serviceStepsPlan(item: string): FaultPlan | undefined {
+  const [name, ...chosen] = item.split(/[:+]/).map((part) => part.trim())
+  if (name !== SERVICE_STEPS) return undefined
+  const all = Object.keys(STEP_TITLES) as StepName[]
+  const unknown = chosen.find((step) => !Object.hasOwn(STEP_TITLES, step))
+  if (unknown !== undefined) throw unknownName('UNKNOWN_TARGET', 'step', unknown, all)
+  const serviceSteps = all.filter((step) => chosen.length === 0 || chosen.includes(step))
+  const uses = ['hold-outputs', 'hold-commits', 'disconnect', 'backlog', 'kill', 'graceful-stop']
+  return { name, body: [], uses, serviceSteps }
 }
 
 /** Returns the service's commands in the form in which a run may store them. */

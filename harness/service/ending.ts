@@ -1,4 +1,4 @@
-/** Lets the service come to rest, ends its instances, and only then asks what the brokers still have. A loss is thus a fact, not a timeout. */
+/** Lets the service become idle, ends its instances, and only then asks what the brokers still have. A loss is thus a fact, not a timeout. */
 import type { Leftover } from '../contracts/service-support.ts'
 import { messageOf } from '../core/errors.ts'
 import type { Leftovers } from '../core/service.ts'
@@ -13,7 +13,7 @@ const TRIES = { count: 5, pauseMs: 2_000 }
 /** The inputs after `afterId` are owed a result. A service that does not work may still have them in an outbox. */
 export async function endService(service: Service, afterId: number, works: boolean): Promise<Leftovers> {
   const { instances, ledger, results, forbidsDuplicates, signal } = service
-  const isAtRest =
+  const isIdle =
     works && (await awaitQuiet(service, () => !forbidsDuplicates && ledger.missingBetween(afterId).length === 0))
   await Promise.all(instances.map((each) => (works ? each.shutDown() : each.kill())))
   const left = await readLeftovers(service)
@@ -22,7 +22,7 @@ export async function endService(service: Service, afterId: number, works: boole
   const isRead = works && (await until(signal, READ_MS, () => results.completeMs > endedMs))
   const [unsettled = null] = [
     !works && 'the service was not known to work',
-    !isAtRest && 'the service never came to rest',
+    !isIdle && 'the service did not become idle',
     instances.some(({ connections }) => connections > 0) &&
       'the service was still connected after its command had ended',
     typeof left === 'string' && `ordeal could not read what the brokers still have (${left})`,

@@ -13,7 +13,7 @@ const WAITING_MIN = 20
 /** The feed then slows down, but never stops, because only a later result can show that the service has passed an input. */
 const TRICKLE = { leastMs: 500, mostMs: 10_000, shareOfWait: 0.2 }
 const BACKLOG_MAX = 100
-const ACCEPT_MS = 10_000
+const ACCEPT_MS = 30_000
 
 export type FeedParts = {
   readonly broker: ServiceBroker

@@ -1,7 +1,7 @@
 /** All requests of one instance pass through its gate, which can hold back the outputs while the commits pass, or the reverse. */
 import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
-import type { HeldRequests } from '../core/results/service.ts'
+import type { HeldRequests } from '../core/faults/requests.ts'
 
 /** Whatever the service sends to its database counts as an output. */
 export const DATABASE: RequestReader = { lengthOf: ({ length }) => length, read: () => ({ kind: 'outputs' }) }

@@ -1,10 +1,13 @@
 /** Carries out `--nemesis service-steps`. The service must work again after each step, so each loss has one step to blame. */
+
+import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
-import type { StepStage } from '../contracts/service-support.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
-import type { HeldRequests, TriedStep } from '../core/results/service.ts'
+import type { HeldRequests } from '../core/faults/requests.ts'
+import type { TriedStep } from '../core/results/service.ts'
 import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
 import { areResultsRelayed, countOf, type Service } from './service.ts'
+import { asTask, type StepStage } from './step-stage.ts'
 import { until } from './until.ts'
 import { awaitRecovery } from './waits.ts'
 
@@ -21,7 +24,7 @@ const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
 
 export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
 
-export class Steps {
+export class Steps implements ServiceSteps {
   readonly tried: Step[] = []
   /** Why the service does not work, once that is so. */
   failure: Doubt | undefined
@@ -37,7 +40,10 @@ export class Steps {
     this.#passedId = service.ledger.newestId
   }
 
-  async run(names: readonly StepName[], stage: StepStage): Promise<void> {
+  readonly taskOf: ServiceSteps['taskOf'] = (plan, ...rest) =>
+    asTask((stage) => this.#run(plan.serviceSteps ?? [], stage), plan, ...rest)
+
+  async #run(names: readonly StepName[], stage: StepStage): Promise<void> {
     const service = { ...this.#service, signal: AbortSignal.any([this.#service.signal, stage.over]) }
     const steps = names.map(
       (name): Step => ({ name, outcome: 'not-tried', why: 'the run ended first', commitsPassed: 0, overtaking: 0 }),

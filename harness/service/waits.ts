@@ -87,7 +87,7 @@ export function lastLinesOf({ instances }: Service): Pick<Doubt, 'log'> {
 
 /**
  * Waits until `isDone` holds, or until nothing has moved for the quiet time, and longer while the broker still has work for the service.
- * Returns false if the service never came to rest.
+ * Returns false if the service did not become idle.
  */
 export async function awaitQuiet(service: Service, isDone: () => boolean): Promise<boolean> {
   const { broker, ledger, results, instances, quietMs, patienceMs, signal } = service

@@ -31,7 +31,7 @@ export const ownService: Workload = {
   pacesItself: true,
   generator: () => sequence(),
   finalGenerator: () => sequence(),
-  awaited: () => 'the service to come to rest',
+  awaited: () => 'the service to become idle',
   closing: {},
   checkers: [EVENTUALLY, 'stats'],
 }

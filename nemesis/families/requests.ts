@@ -1,5 +1,6 @@
 /** The faults between the user's service and its brokers. They hit only the instances of `--app`. */
-import type { HeldRequests } from '../../harness/core/results/service.ts'
+
+import type { HeldRequests } from '../../harness/core/faults/requests.ts'
 import type { PlanFamily } from './built-in-family.ts'
 
 function onRequests(type: string, summary: string, sentence: string): Omit<PlanFamily, 'apply'> {

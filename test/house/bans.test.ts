@@ -32,6 +32,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/leader/',
       'harness/runtime/local/',
       'harness/runtime/servers/',
+      'harness/service/',
       'harness/client-check/',
       'harness/command-client/',
       'systems/',
@@ -43,6 +44,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
       'harness/fixture/records.ts',
+      'harness/service/calm-phase.ts',
       'harness/cli/job-main.ts',
       'harness/contracts/within.ts',
       'harness/run/drive/async-host.ts',
@@ -93,6 +95,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/servers/',
       'harness/runtime/readiness.ts',
       'harness/runtime/proxy-bypass.ts',
+      'harness/service/',
       'harness/runtime/start.ts',
       'harness/plugins/',
     ],

@@ -100,7 +100,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     ...BASE,
     'checkers/eventually/',
     'node:',
-    ...harness('generator/', 'observers/', 'plugins/', 'run/', 'runtime/'),
+    ...harness('conductor/', 'generator/', 'observers/', 'plugins/', 'run/', 'runtime/'),
   ],
   'harness/scenario/': [
     ...BASE,

@@ -28,7 +28,7 @@ function isSynopsis(line: string): boolean {
  * placeholders.
  */
 export async function commandProblem(line: string): Promise<string | undefined> {
-  const [, ...args] = line.split(/\s+/)
+  const [, ...args] = line.match(/(?:'[^']*'|\S)+/g) ?? []
   const program = createProgram(() => {})
   const check = isSynopsis(line) ? () => {} : checkValues
   for (const command of commandsIn(program)) {

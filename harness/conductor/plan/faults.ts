@@ -125,7 +125,7 @@ export class PlanFaults {
     const measured = yield* this.#perform(fault, steps)
     const doneNs = this.#host.nowNs()
     const detail = appliedDetail(steps, [beganNs, doneNs], applied.hit, hit)
-    if (detail?.beganNs !== undefined) fault.earliestEndNs = doneNs
+    if (detail?.beganNs !== undefined || family.needs.includes('requests')) fault.earliestEndNs = doneNs
     yield recordOf(label, 'applied', hit, flapNs === undefined ? detail : { ...detail, flapNs })
     const waited = waitedNs > 0 && { waitedNs }
     fault.countFlaps = this.#log.add(

@@ -1,6 +1,5 @@
 /** Runs the plans of one run beside its clients, and knows when they have ended. */
 
-import type { ServiceSteps } from '../../contracts/service-support.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Steering } from '../../core/outages/steering.ts'
@@ -13,7 +12,6 @@ import type { Holder } from '../fault-steps.ts'
 import type { InForce, PlansBeside } from '../nemesis-script.ts'
 import type { Stage } from './actions.ts'
 import { PlanFaults } from './faults.ts'
-import { runServiceSteps } from './instances.ts'
 import { dropResult, Interpreter } from './interpreter.ts'
 import { Mistake } from './mistake.ts'
 import { trueTarget } from './node-choice.ts'
@@ -24,6 +22,12 @@ import { type EventSource, type Fired, Triggers } from './triggers.ts'
 import { Bell } from './waiting.ts'
 import { WorkWatch } from './work-watch.ts'
 import { WriteWatch } from './write-watch.ts'
+
+/** Carries out `--nemesis service-steps`. `doing` is a text for the status line. */
+export type ServiceSteps = {
+  taskOf(plan: FaultPlan, stage: Stage, interpreter: Interpreter): Task
+  readonly doing: string | undefined
+}
 
 export type PlanSetting = {
   readonly roles?: Roles | undefined
@@ -167,7 +171,7 @@ export class PlanRunner implements PlansBeside {
   #taskOf(plan: FaultPlan): Task {
     const { interpreter, log } = this
     const { application, serviceSteps } = this.#setting
-    if (plan.serviceSteps && serviceSteps) return runServiceSteps(plan, serviceSteps, this.#stage, interpreter)
+    if (plan.serviceSteps && serviceSteps) return serviceSteps.taskOf(plan, this.#stage, interpreter)
     const scope = new Scope(plan)
     if (plan.crashPoints === undefined || application === undefined)
       return dropResult(interpreter.body(plan.body, scope))

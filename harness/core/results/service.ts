@@ -2,9 +2,6 @@
 import type { StepName } from '../service.ts'
 import type { Damage } from './crash-points.ts'
 
-/** Outputs carry the service's results. Commits give its inputs up, as a commit of offsets or an acknowledgement does. */
-export type HeldRequests = 'outputs' | 'commits'
-
 /** Something that the service's own requests have shown, and that can explain a loss. */
 export type Habit =
   /** It lets the broker forget each input at the moment of its delivery. */
