@@ -7,7 +7,7 @@ import { isClient, pending } from '../generator/steps.ts'
 import { inStages, type Stages, single } from '../run/closing/stages.ts'
 import type { Service } from './service.ts'
 
-const LOOK_AGAIN_NS = 10e6
+const LOOK_AGAIN_NS = 20e6
 /** A read lists all results, so reads get rarer as the list grows, and the history grows only with time. */
 const READ_EVERY_NS = { least: 500e6, perResult: 0.5e6 }
 

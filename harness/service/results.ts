@@ -7,7 +7,7 @@ import { idsIn } from './template.ts'
 import { until } from './until.ts'
 
 /** Each read gives all results, so the reads get rarer in a long run. */
-const PAUSE_MS = { ofBroker: 100, ofCommand: 400, perResult: 0.05 }
+const PAUSE_MS = { ofBroker: 250, ofCommand: 500, perResult: 0.05 }
 
 export type ResultParts = {
   readonly broker: ServiceBroker
