@@ -2,6 +2,7 @@
 import { because, type Doubt } from '../core/doubts/doubt.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
+import { USUAL_EFFECT_RULES } from '../core/eventually.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { ServiceRecord } from '../core/results/service.ts'
 import { relayedBy } from './commands.ts'
@@ -128,11 +129,13 @@ async function awaitFirstResults(service: Service): Promise<Doubt | undefined> {
 async function tryWithoutFaults(service: Service): Promise<Calm> {
   const { feed, ledger, scenario, signal } = service
   const [afterId, before] = [ledger.newestId, ledger.inputs.size]
+  // The first inputs also waited for the service's start, so their delays count only until better ones are known.
+  adaptQuietTime(service)
+  ledger.slowestMs = 0
   feed.rate = Math.max(scenario.rate, CALM.rate)
   await until(signal, Infinity, () => ledger.inputs.size >= before + CALM.inputs)
   feed.rate = 0
   const sent = () => [...ledger.inputs.values()].filter(({ id }) => id > afterId)
-  adaptQuietTime(service)
   await awaitQuiet(service, () => sent().every(({ results }) => results > 0))
   adaptQuietTime(service)
   const counts = sent().flatMap(({ isAccepted, results }) => (isAccepted || results > 0 ? results : []))
@@ -153,5 +156,5 @@ async function tryWithoutFaults(service: Service): Promise<Calm> {
 function adaptQuietTime(service: Service): void {
   const { scenario, ledger } = service
   if (scenario.settings['quiet'] === 'auto')
-    service.quietMs = Math.max(service.quietMs, 2000 * Math.ceil(ledger.slowestMs / 1000))
+    service.quietMs = Math.max(USUAL_EFFECT_RULES.quietMs, 2000 * Math.ceil(ledger.slowestMs / 1000))
 }
