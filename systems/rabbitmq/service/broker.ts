@@ -14,6 +14,8 @@ import { AmqpReader } from './reader.ts'
 import { Usage } from './usage.ts'
 
 const RETRY_MS = 100
+/** A busy broker may delete a quorum queue that it could not start in time. Until then, a second declaration would seem to succeed. */
+const DECLARE_MS = 120_000
 const NOT_FOUND_TRIES = 20
 
 export function serviceBroker(hosts: readonly string[], from: Place, to: Place | undefined): ServiceBroker {
@@ -63,7 +65,7 @@ function send(nodes: Nodes, exchange: string, key: string, input: Message): Prom
 async function declare(nodes: Nodes, declaration: (channel: Channel) => Promise<unknown>): Promise<boolean> {
   for (let misses = 0; !nodes.isClosed && misses < NOT_FOUND_TRIES; await sleep(RETRY_MS)) {
     try {
-      await nodes.use(({ channel }) => declaration(channel))
+      await nodes.use(({ channel }) => declaration(channel), DECLARE_MS)
       return true
     } catch (error) {
       const { code } = error as { readonly code?: unknown }

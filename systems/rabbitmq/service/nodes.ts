@@ -37,14 +37,14 @@ export class Nodes {
   }
 
   /** Each caller has a connection to itself, so a return or an error is its own. NotConnected means that `work` did not run. */
-  async use<Answer>(work: (opened: Opened<ConfirmChannel>) => Promise<Answer>): Promise<Answer> {
+  async use<Answer>(work: (opened: Opened<ConfirmChannel>) => Promise<Answer>, limitMs?: number): Promise<Answer> {
     const { connection, opened } = await this.ask(async (host, deadlineMs) => {
       if (this.isClosed) throw new NotConnected('the test has ended')
       const connection = this.#idle.pop() ?? new Connection(`${host}:${CLIENT_PORT}`)
       return { connection, opened: await connection.publishing(deadlineMs, true) }
     })
     try {
-      const answer = await inTime(work(opened))
+      const answer = await inTime(work(opened), limitMs)
       this.#idle.push(connection)
       if (this.isClosed) await this.close()
       return answer
@@ -66,8 +66,8 @@ export function leaderPosition(queue: QueueReport | undefined): number | undefin
   return number === undefined ? undefined : Number(number) - 1
 }
 
-export async function inTime<Answer>(request: Promise<Answer>): Promise<Answer> {
-  const answer = await within(REQUEST_MS, request, TIMED_OUT)
-  if (answer === TIMED_OUT) throw new Error(`RabbitMQ did not answer within ${REQUEST_MS} ms`)
+export async function inTime<Answer>(request: Promise<Answer>, limitMs: number = REQUEST_MS): Promise<Answer> {
+  const answer = await within(limitMs, request, TIMED_OUT)
+  if (answer === TIMED_OUT) throw new Error(`RabbitMQ did not answer within ${limitMs} ms`)
   return answer as Answer
 }
