@@ -18,7 +18,7 @@ function installPythonClient(cwd) {
 
 async function tour(start, clone) {
   const { exitCode: exit } = await start('npm start')
-  const records = globSync(join(clone, 'runs/start/shard-*/*/2*/record.json')).map((file) =>
+  const records = globSync(join(clone, 'runs/start/shard-*/*wall-jump/2*/record.json')).map((file) =>
     JSON.parse(readFileSync(file, 'utf8')),
   )
   const valid = records.filter(({ verdict }) => verdict === 'valid').map(({ scenario }) => scenario.system)
