@@ -87,6 +87,7 @@ function warningsOf(tested: Tested): readonly string[] {
   const { instances, broker } = tested.service
   const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
   return [
+    ...tested.steps.warnings,
     ...dead.map(
       ({ place, count }) =>
         `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,

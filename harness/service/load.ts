@@ -66,10 +66,11 @@ export class Load {
   }
 
   final(ending: Ending): Generator {
-    return inStages(() => this.#finalStages(ending))
+    return inStages((nowNs) => this.#finalStages(ending, nowNs))
   }
 
-  *#finalStages({ recover, end, fail }: Ending): Stages {
+  *#finalStages({ recover, end, fail }: Ending, beganNs: number): Stages {
+    this.#nowNs = beganNs
     let hasRecovered = false
     recover(() => this.#nowNs).then(() => {
       this.#service.feed.rate = 0

@@ -12,6 +12,8 @@ import { until } from './until.ts'
 import { awaitRecovery } from './waits.ts'
 
 const SHORT_HOLD_MS = 1_000
+/** A service that waits for one of its library's long timeouts is not stuck, but its authors should know. */
+const SLOW_RECOVERY_S = 60
 const TIMER_MARGIN = 1.3
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER_MS = { every: 500, most: 20_000 }
@@ -26,6 +28,7 @@ export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' 
 
 export class Steps implements ServiceSteps {
   readonly tried: Step[] = []
+  readonly warnings: string[] = []
   /** Why the service does not work, once that is so. */
   failure: Doubt | undefined
   /** A text for the status line. */
@@ -135,10 +138,16 @@ export class Steps implements ServiceSteps {
   }
 
   async #recover(step: Step, service: Service, nowNs: () => number): Promise<void> {
+    const beganNs = nowNs()
     const { passedId = Infinity, wasStuck, doubt } = await awaitRecovery(service, this.#passedId)
     service.ledger.blame(this.lastIndex, passedId)
     this.#passedId = passedId
     this.failure = doubt
+    const seconds = Math.floor((nowNs() - beganNs) / 1e9)
+    if (seconds >= SLOW_RECOVERY_S && doubt === undefined && !wasStuck)
+      this.warnings.push(
+        `After ${step.name === 'faults' ? 'the faults' : `the step ${step.name}`}, the service needed ${seconds} s to catch up.`,
+      )
     if (doubt === undefined) step.recoveredNs ??= nowNs()
     if (wasStuck)
       step.stuckNs = nowNs() - Math.round((performance.now() - (service.instances[0]?.startedMs ?? 0)) * 1e6)
