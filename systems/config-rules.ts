@@ -46,9 +46,11 @@ export function assumed(name: string, value: string, remark?: string): SafetyVal
 /** Returns what a compose project's files, flags or variables assign to a server's `key`. What the servers report later replaces it. */
 export function inProject(project: ConfigContext['project'], key: string, name = `server.${key}`) {
   const values = '\\d{1,2}|true|false|classic|quorum|ignore|autoheal|pause_minority'
-  const pattern = new RegExp(`^(?![ \\t]*[#%]).*?(?<![a-z.])${key.replace(/\W/g, '.')}["',=: ]+(${values})\\b`, 'im')
+  const assignment = `(?<![a-z.])${key.replace(/\W/g, '.')}["',=: ]+(${values})\\b`
+  const pattern = new RegExp(`^(?![ \\t]*[#%]).*?(?:${assignment}|--${key}(?![\\w=-]))`, 'im')
   const [origin = 'your servers report it at their start', text = ''] = project?.find(([, t]) => pattern.test(t)) ?? []
-  return project && { name, value: pattern.exec(text)?.[1] ?? 'unknown', origin }
+  // A flag without a value is true.
+  return project && { name, value: text ? (pattern.exec(text)?.[1] ?? 'true') : 'unknown', origin }
 }
 
 export function rule(kind: ConfigRule['kind'], part: ConfigPart, keys: string, reason: string): ConfigRule {

@@ -45,6 +45,7 @@ const OF_WRAPPERS = /^(kind$|replicas$|spec\.|services\.)|^([a-z-]+\.)*([a-z]+[A
 /** A host's folders such as /etc/localtime hold no data. */
 const LASTING_VOLUME =
   /volumeClaimTemplates|\.volumes\.\d+\.(?!name=|emptyDir|configMap|secret|projected|downward|hostPath\.(type|path=\/(etc|usr\/share|var\/log)\/))/
+const FILE_NAME = /\.(conf|config|properties|env|json|ya?ml)$/
 const nameOf = (image = '') => image.replace(/^.*\/|(-native|-amd64)?([:@].*)?$/g, '')
 const linesOf = (entries: Entries) => entries.map(({ key, value }) => `${key}=${value}`).join('\n')
 
@@ -68,7 +69,7 @@ export function serverFiles(program: string, isServer: UsersCluster['isServer'],
   }
 }
 
-/** Marks the size and the version in Helm values. If the server's chart is a dependency, those at the top are an application's. */
+/** Marks the size and the version in Helm values. If the server's chart is a dependency, all values outside its section are another program's. */
 function ofChart(values: Entries, program: string): Entries {
   const imageAt = (prefix: string) => valueAt(values, `${prefix}image.repository`) ?? valueAt(values, `${prefix}image`)
   const section = new RegExp(`^(cp-)?${program}\\.`)
@@ -76,12 +77,32 @@ function ofChart(values: Entries, program: string): Entries {
   return values.map((entry) => {
     const prefix = section.exec(entry.key)?.[0] ?? ''
     const key = entry.key.slice(prefix.length)
-    const isOthers = (isDependency && !prefix) || /(sidecars|Containers|provisioning|metrics|zookeeper)\./.test(key)
+    if (isDependency && !prefix) return asForeign(entry)
+    const isOthers = /(sidecars|Containers|provisioning|metrics|zookeeper)\./.test(key)
     if (isOthers && /^replica|^image|[A-Z]_|(command|args)$/.test(key)) return asForeign(entry)
     if (/^(((statefulset|broker|controller)\.)?replica(s|Count)|brokers)$/.test(key))
       return { ...asForeign(entry), servers: Number(entry.value), pool: /^controller/.test(key) ? 'controller' : '' }
     if (key === 'image.tag') return versioned(entry, program, imageAt(prefix) ?? program)
     return key === 'image' ? versioned(entry, program) : { ...entry, program: 'helm' }
+  })
+}
+
+/** A toolbox has the server's image, but a command that only waits. */
+function isToolbox(container: Entries): boolean {
+  const waits =
+    /^(usr|bin|env|(ba)?sh|exec|sleep|inf|infinity|tail|cat|dev|null|while|true|do|done|trap|TERM|INT|wait)$/
+  const command = container.flatMap(({ key, value }) => (/\d\.(command|args)$/.test(key) ? value : [])).join(' ')
+  return command.match(/\b(?<!-)[a-z]+|--\w+/gi)?.every((word) => waits.test(word)) === true
+}
+
+/** Returns the entries of those volumes of a pod that only other programs mount. */
+function volumesOf(pod: Entries, others: ReadonlySet<ConfigEntry>): Entries {
+  const mounts = pod.filter(({ key }) => /volumeMounts\.\d+\.name$/.test(key))
+  const names = pod.filter(({ key }) => /\.volumes\.\d+\.name$/.test(key))
+  return names.flatMap(({ key, value }) => {
+    const users = mounts.filter((mount) => mount.value === value)
+    const isOthers = users.length > 0 && users.every((mount) => others.has(mount))
+    return isOthers ? pod.filter((entry) => entry.key.startsWith(key.replace(/name$/, ''))) : []
   })
 }
 
@@ -91,12 +112,14 @@ function byOwner(pods: Entries, program: string, isServer: UsersCluster['isServe
   const all = documentsOf(pods.filter(containerOf)).flatMap((pod) => [...Map.groupBy(pod, containerOf).values()])
   const imageOf = (each: Entries) => nameOf(each.find(({ key }) => /\d\.image$/.test(key))?.value)
   const commandOf = (each: Entries) => linesOf(each.filter(({ key }) => /\d\.(command|args|env\.)/.test(key)))
-  const found = all.filter((each) => isServer({ image: imageOf(each), commandLine: commandOf(each) }))
+  const working = all.filter((each) => !isToolbox(each))
+  const found = working.filter((each) => isServer({ image: imageOf(each), commandLine: commandOf(each) }))
   const name = new RegExp(`ers\\.\\d+\\.(name|image|command)=.*${program}(-(kraft|broker|server|\\d+))?([:,]|$)`, 'm')
-  const named = all.filter((each) => name.test(linesOf(each)))
+  const named = working.filter((each) => name.test(linesOf(each)))
   const own = found.length > 0 ? found : named
-  const others = all.filter((each) => imageOf(each) && !own.includes(each) && !named.includes(each))
-  return { own: new Set(own.flat()), others: new Set(others.flat()) }
+  const others = new Set(all.filter((each) => imageOf(each) && !own.includes(each) && !named.includes(each)).flat())
+  const volumes = documentsOf(pods).flatMap((pod) => volumesOf(pod, others))
+  return { own: new Set(own.flat()), others: new Set([...others, ...volumes]) }
 }
 
 /** Keeps the server's own containers, and the ConfigMaps and Secrets that they use. Whatever may also configure them becomes foreign. */
@@ -109,10 +132,15 @@ function ofResources(resources: readonly Entries[], program: string, isServer: U
   const isOthers = (entry: ConfigEntry) => servers.length > 0 && others.has(entry)
   const namesIn = (all: Entries) => new Set(linesOf(all).match(/(?<=((configMap|secret)(Ref)?\.?name)=).+/gi))
   const [used, mentioned] = [namesIn(servers.flat().filter((each) => !isOthers(each))), namesIn(pods)]
+  const counted = resources.flatMap((each) => (valueAt(each, 'spec.replicas') ? valueAt(each, 'metadata.name') : []))
   return resources.flatMap((resource) => {
     const [kind = '', name = ''] = [valueAt(resource, 'kind'), valueAt(resource, 'metadata.name')]
-    if (/^(ConfigMap|Secret)$/.test(kind) && own.size > 0 && !used.has(name))
-      return resource.map(mentioned.has(name) || kind === 'Secret' ? unread : asForeign)
+    if (/^(ConfigMap|Secret)$/.test(kind)) {
+      if (used.has(name)) return resource
+      if (servers.length > 0) return resource.map(mentioned.has(name) || kind === 'Secret' ? unread : asForeign)
+      // Without a server, only the name of a file can show that a Secret holds its configuration.
+      return resource.map((entry) => (kind === 'Secret' && !FILE_NAME.test(entry.key) ? unread(entry) : entry))
+    }
     if (!servers.includes(resource) && resource.some(isOthers)) return resource.map(unread)
     const image = resource.find((entry) => own.has(entry) && /\d\.image$/.test(entry.key))
     const isScaled = /^StatefulSet|^Deployment|Pool$/.test(kind) && names.includes(name)
@@ -123,10 +151,11 @@ function ofResources(resources: readonly Entries[], program: string, isServer: U
       if ((isOperated || pool) && key === 'spec.replicas') return { ...unread(entry), servers: +entry.value, ...pool }
       if (entry === image || (isOperated && key === 'spec.image')) return versioned(entry, program)
       if (isOperated && key === 'spec.version') return versioned(entry, program, program)
-      return /containers\.\d/i.test(key) && !isOperated && !own.has(entry) ? asForeign(entry) : entry
+      return /[cC]ontainers\.\d|\.[A-Z]+_\w+$/.test(key) && !isOperated && !own.has(entry) ? asForeign(entry) : entry
     })
-    if (image && pool && !valueAt(resource, 'spec.replicas')) entries.push({ ...unread(image), servers: 1, ...pool })
-    if (image && !LASTING_VOLUME.test(linesOf(resource))) entries.push({ ...unread(image), note: NO_VOLUME })
+    if (image && pool && !counted.includes(name)) entries.push({ ...unread(image), servers: 1, ...pool })
+    if (image && !LASTING_VOLUME.test(linesOf(entries)))
+      entries.push({ ...unread(image), note: NO_VOLUME, noun: 'pod spec' })
     return entries
   })
 }

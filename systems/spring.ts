@@ -7,7 +7,7 @@ import { asForeign, documentsOf, type Entries } from './config-wrappers.ts'
 export const PROFILES = 'spring.profiles.active'
 const CONDITION = /^spring\.(config\.activate\.|profiles(\.\d+)?$)/
 const ACTIVATION = /^spring\.profiles\.(active|include|default|group)/
-const UNCLEAR = 'ordeal cannot tell whether its profile or condition holds'
+const UNCLEAR = `ordeal cannot tell whether its profile or condition holds (--set client.${PROFILES}=NAME chooses a profile)`
 const INACTIVE = `its profile is not active, which --set client.${PROFILES}=NAME changes`
 /** Placeholders that refer to each other are followed only this often. */
 const DEPTH_MAX = 5
@@ -77,11 +77,12 @@ export function withSharedBindings(entries: Entries): Entries {
   })
 }
 
-/** If nothing names a profile, the user means the one whose file they gave. Among several, the choice stays open, like a variable. */
+/** If nothing names a profile, the user means the one whose file is all that they gave. Otherwise the choice stays open, like a variable. */
 function activeProfiles(entries: Entries, given: Settings, ofFiles: readonly string[]): readonly string[] {
   const at = (name: string) => entries.findLast(({ key }) => relaxed(key) === relaxed(`spring.profiles.${name}`))?.value
   const names = (list = '') => list.split(/\s*,\s*/).filter(Boolean)
-  const chosen = given[`client.${PROFILES}`] ?? at('active') ?? (ofFiles.length > 1 ? '$PROFILE' : ofFiles[0])
+  const isOpen = ofFiles.some((name) => name !== 'default') && (ofFiles.length > 1 || entries.length > 0)
+  const chosen = given[`client.${PROFILES}`] ?? at('active') ?? (isOpen ? '$PROFILE' : ofFiles[0])
   const active = new Set(names([chosen, at('include')].filter(Boolean).join() || (at('default') ?? 'default')))
   for (const name of active) for (const member of names(at(`group.${name}`))) active.add(member)
   return [...active]

@@ -19,6 +19,8 @@ export type ConfigFormat = {
   readonly known?: RegExp
   /** A client's file is refused unless one of its keys matches as written, because only a known library has known defaults. */
   readonly libraries?: RegExp
+  /** Many programs have these keys, such as `username`, so they show a known library only in a file without any other key. */
+  readonly common?: RegExp
   /** A file whose text matches is refused with the name of its format, and with the advice `instead`. */
   readonly unsupported?: readonly { readonly matches: RegExp; readonly name: string; readonly instead: string }[]
 }
@@ -83,6 +85,7 @@ export type ConfigContext = {
   /** The variables and the mounted files of the servers in a compose project. They hold secrets, and are never stored. */
   readonly project?: readonly (readonly [name: string, text: string])[] | undefined
   readonly version?: string | undefined
+  readonly upgradeTo?: string | undefined
   /** The kinds of operation (Jepsen's :f) that the run's clients send. */
   readonly functions: readonly string[]
   readonly workloadOptions?: OptionTable | undefined
@@ -110,12 +113,14 @@ export type Configurable = {
   /** The names of ordeal's settings that apply only to servers that ordeal itself configures. */
   readonly ofServers: readonly string[]
   /** Returns the vendor's defaults where they differ from ordeal's, since a key that a user's file omits must get the vendor's default. */
-  defaults?(context: ConfigContext): Settings
+  defaults?(context: SafetyContext): Settings
   safety?(context: SafetyContext): readonly SafetySetting[]
   /** A key that is left out gets a warning if this matches its dotted words and value, as in 'queue.durable=false'. */
   readonly mayMatter?: RegExp
   /** This is set if every server holds all data, so that even `cluster()` takes the number of its nodes from the user's file. */
   readonly isSizedByFile?: true
+  /** This is set if the vendor's images have a tag for each series of releases, such as 3.13. */
+  readonly hasSeriesTags?: true
   /** Returns the guarantees lost through the server's native settings, except where an equivalent ordeal setting already says so. */
   risks?(inForce: Settings): readonly PromiseRow[]
   /** Names the timeouts that ordeal shortened and on which the length of an outage depends. */

@@ -54,7 +54,7 @@ export type UsersCluster = {
   /** Returns true if clients can call this service of a compose file. `image` has no registry, folder or tag. */
   isServer(service: { readonly image: string; readonly commandLine: string }): boolean
   /** The name of the setting that gives a server's data folder, and the folders that the common images use without it. */
-  readonly dataFolder?: { readonly setting: RegExp; readonly usual: readonly string[] }
+  readonly dataFolder?: { readonly setting: RegExp; readonly usual: readonly string[] } | undefined
   /** Returns true if the service only coordinates the servers. `files` has the texts of its mounted configuration files. */
   isController?(service: {
     readonly image: string

@@ -26,6 +26,8 @@ export type ConfigEntry = {
   readonly isForeign?: boolean
   /** The reason why the entry is not applied, if the user should hear of it. */
   readonly note?: string
+  /** What the note is about, if that is no key. */
+  readonly noun?: string
   /** The number of servers, if the entry gives it. */
   readonly servers?: number
   /** Names the group that `servers` counts, such as a StatefulSet, if a cluster may consist of several. */

@@ -48,20 +48,23 @@ function overrides(a: ConfigEntry, b: ConfigEntry, isLater: boolean): boolean {
   return a.document === b.document && a.written === b.written ? isLater : (a.rank ?? 0) > (b.rank ?? 0)
 }
 
-function checkKnown(path: string, entries: readonly ConfigEntry[], { known, libraries }: ConfigFormat): void {
+function checkKnown(path: string, entries: readonly ConfigEntry[], { known, libraries, common }: ConfigFormat): void {
   const own = entries.filter(({ document }) => document.path === path)
   const nameOf = ({ key, value }: ConfigEntry) =>
     /containers\.\d+\.image$|^image(\.repository)?$/.test(key) ? `image:${value.replace(/.*\/|[:@][^/]*$/g, '')}` : key
   const isKnown = (entry: ConfigEntry) => known?.test(entry.key === 'kind' ? entry.value : nameOf(entry))
-  const isOfLibrary = ({ written, key, value }: ConfigEntry) =>
-    libraries?.test(key === 'kind' ? value : written.replace(/\b[A-Z\d_]+$/, dotted))
+  const keyOf = ({ written, key, value }: ConfigEntry) =>
+    key === 'kind' ? value : written.replace(/\b[A-Z\d_]+$/, dotted)
+  const isOfLibrary = (entry: ConfigEntry) => libraries?.test(keyOf(entry))
+  if (own.length > 0 && own.every((entry) => common?.test(keyOf(entry)))) return
   // The files of one application count together, since some hold only the values of placeholders.
   const together = /(^|\/)application[^/]*$|\.env$/.test(path) ? entries : own
   if (libraries ? together.some(isOfLibrary) : !known || own.some(isKnown)) return
   const advice = libraries
     ? "Leave it out, and give your library's values with --set client.KEY=VALUE. Or test the program itself, with --client or cluster()."
     : 'Check that the file fits the option and the system. A compose file belongs in --compose.'
-  const message = `${path}:${own[0]?.line ?? 1}: ordeal knows no key of this file, so a run would not test it`
+  const what = libraries ? 'this file that identifies a client library' : 'this file'
+  const message = `${path}:${own[0]?.line ?? 1}: ordeal knows no key of ${what}, so a run would not test it`
   throw new UsageError('BAD_CONFIG', message, { hint: `${advice} docs/reference/configuration.md lists the formats.` })
 }
 

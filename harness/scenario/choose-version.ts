@@ -23,7 +23,8 @@ export function versionsToTry(system: System, options: ConfigOptions, chosen?: u
   if ((options.version ?? options.image ?? chosen) !== undefined || system.runtime === 'sim') return []
   const stated = statedBy(system, options).version?.value
   // A tag such as 4.0 stands for any release of its series.
-  const first = system.versions.find((each) => each.startsWith(`${stated}.`)) ?? stated
+  const tag = system.configuration?.hasSeriesTags ? stated : stated?.replace(/^\d+\.\d+$/, '$&.0')
+  const first = system.versions.find((each) => each.startsWith(`${stated}.`)) ?? tag
   const all = [first, system.versions[0], system.fallbackVersion].flatMap((each) => each ?? [])
   return all.length > 1 ? all.filter((each, i) => each !== all[i - 1]) : []
 }

@@ -26,8 +26,12 @@ import { safetyValue } from './safety-settings.ts'
 
 type Place = Omit<SafetyContext, 'given' | 'files' | 'entries'>
 
-/** `keepsSize` is the reason why the files must not decide the number of nodes. With `true`, they decide it only under `isSizedByFile`. */
-export type ConfigOptions = TypedOptions & { readonly keepsSize?: string | true }
+export type ConfigOptions = TypedOptions & {
+  /** The reason why the files must not decide the number of nodes. With `true`, they decide it only under `isSizedByFile`. */
+  readonly keepsSize?: string | true
+  /** If set, the settings and the bind mounts of a compose project decide nothing. */
+  readonly ignoresProject?: true
+}
 
 export type Configured = {
   /** The settings that the user gave, plus the values of ordeal's own settings that they imply. */
@@ -43,7 +47,7 @@ export function configure(system: System, options: ConfigOptions, place: Place, 
   if (!system.configuration || (Object.keys(files).length === 0 && !hasVendorSettings(set) && !place.project))
     return { settings: set }
   const chosen = only(set, (name) => !selectorsOf(system, files).includes(name))
-  const context = { ...place, files, entries, given: { ...valuesOf(entries), ...chosen } }
+  const context = { ...place, upgradeTo: options.upgradeTo, files, entries, given: { ...valuesOf(entries), ...chosen } }
   const rules = system.configuration.rules(context)
   const configurable = { ...system.configuration, rules: () => rules }
   const { aliases, mayMatter } = configurable
@@ -74,7 +78,8 @@ export function configure(system: System, options: ConfigOptions, place: Place, 
   }
   const noRisks = rows.flatMap(({ noRisk }) => (noRisk && !(noRisk in withImplied(aliases, set)) ? noRisk : []))
   const { nodes, version } = statedBy(system, options, place.isAttached ? [] : entries)
-  const why = typeof options.keepsSize === 'string' ? options.keepsSize : 'this test has its own size'
+  const fixed = options.nodes === String(place.nodes) ? `--nodes is ${place.nodes}` : 'this test has its own size'
+  const why = typeof options.keepsSize === 'string' ? options.keepsSize : fixed
   const size = nodes?.value === String(place.nodes) ? nodes.origin : nodes ? `${nodes.origin}, but ${why}` : 'assumed'
   if (nodes || (files.server && !options.nodes)) safety.push({ name: 'nodes', value: `${place.nodes}`, origin: size })
   if (version) safety.push({ ...version, value: String(place.version ?? options.image) })
@@ -129,7 +134,7 @@ function sortOut(context: SafetyContext, set: Settings, ruleOf: RuleOf, safetyKe
 function linesOf(entries: readonly ConfigEntry[]): string {
   const lines = new Set(entries.map(({ line }) => line).sort((a, b) => a - b))
   const ranges = [...lines].map((line) => (lines.has(line - 1) ? (lines.has(line + 1) ? '' : `-${line}`) : `,${line}`))
-  const count = entries.length === 1 ? '1 key' : `${entries.length} keys`
+  const count = `${entries.length} ${entries[0]?.noun ?? 'key'}${entries.length === 1 ? '' : 's'}`
   return `${count} at ${basename(entries[0]?.document.path ?? '')}:${ranges.join('').slice(1)}`
 }
 
@@ -139,11 +144,14 @@ export function statedBy(system: System, options: TypedOptions, entries = readFi
   const inPools = sizes.reduce((sum, { pool, servers = 0 }) => (pool === undefined ? sum : sum + servers), 0)
   // The files may hold only one of the members that a list of peers names, and a list of voters may lack some brokers.
   const nodes = Math.max(inPools, ...sizes.map(({ servers = 0 }) => servers))
-  const entry = entries.find(({ version }) => version)
+  const versions = entries.filter(({ version }) => version)
+  // A later file overrides an earlier one, but an export of queues may be older than the servers.
+  const entry = versions.findLast(({ key }) => partOf(key) === 'server') ?? versions.at(-1)
+  const shown = versions.filter((each) => each === entry || each.version !== entry?.version)
   const textOf = (each: ConfigEntry) => `${basename(placeOf(each))} has ${each.note ?? each.servers ?? each.version}`
   return {
     nodes: sizes[0] && { name: 'nodes', value: String(nodes), origin: sizes.map(textOf).join(', ') },
-    version: entry && { name: 'version', value: String(entry.version), origin: textOf(entry) },
+    version: entry && { name: 'version', value: String(entry.version), origin: shown.map(textOf).join(', ') },
   }
 }
 

@@ -91,6 +91,9 @@ export type CellRunner = {
   run(seed: number, context: CellContext): Promise<CellRun>
 }
 
+/** Baselines know a cell by the size, the queue type and the default faults that it had before files could decide them. */
+const AS_IN_BASELINES = { keepsSize: true, ignoresProject: true } as const
+
 /** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
   if (options.known !== undefined && (options.expect !== undefined || options.stopOnViolation === true))
@@ -111,9 +114,10 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
   const offline = preparer.prepareOffline(0)
   const draft = offline.scenario
   const { system } = preparer
-  // Baselines know a cell by the size that it had before files could decide it.
-  const former = async () => (await loadPreparerWithRisks({ ...asTyped(options), keepsSize: true })).prepareOffline(0)
-  const known = options.serverConfig ? await former().catch(() => offline) : offline
+  const former = async () =>
+    (await loadPreparerWithRisks({ ...asTyped(options), ...AS_IN_BASELINES })).prepareOffline(0)
+  const known =
+    options.serverConfig || (options.compose && options.system) ? await former().catch(() => offline) : offline
   return {
     system,
     identity: identityOfRun({ ...known, ...onLastVersion(known) }),
@@ -169,8 +173,10 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const [first, ...others] = prepareAttempts(names, options, 0)
   invariant(first !== undefined, 'a scenario has a form')
   const { system, spec } = first
+  const project = options.project && { ...options.project, project: undefined }
+  const former = project ? prepareAttempts(names, { ...options, project }, 0) : [first, ...others]
   // A cell still matches its baseline when a release adds optional forms.
-  const identifying = [first, ...others.filter((each) => !each.spec.isOptional)].map(onLastVersion)
+  const identifying = former.filter((each, i) => i === 0 || !each.spec.isOptional).map(onLastVersion)
   return {
     system,
     identity: identityOf(identifying.map(({ spec: { plugins, configuration, ...tested } }) => tested)),

@@ -1,6 +1,6 @@
 /** Reads a user's etcd configuration, from YAML or environment variables, and names each setting by its flag (server/embed/config.go). */
 
-import type { ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
+import type { ConfigFormat, ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
 import {
   access,
   allBut,
@@ -55,7 +55,13 @@ const RULES: readonly ConfigRule[] = [
 ]
 
 const NO_FSYNC = 'unsafe-no-fsync'
-const OF_ETCDCTL = /^etcdctl\.|^-*(consistency|user|password|cacert|cert|endpoints|insecure-.*|\w+-timeout)$/
+const OF_ETCDCTL = /^etcdctl\.|^-*(consistency|cacert|endpoints|insecure-.*|(dial|command)-timeout)$/
+const client: ConfigFormat = {
+  syntax: 'assignments',
+  spell: (key, value) => [flagName(key), value],
+  libraries: OF_ETCDCTL,
+  common: /^-*(user|password|cert|key|\w+-timeout)$/,
+}
 
 /** Up to 3.6 some flags have the prefix `experimental-`. */
 const either = (...flags: string[]) => flags.flatMap((flag) => [`server.${flag}`, `server.experimental-${flag}`])
@@ -77,7 +83,7 @@ export const configuration: Configurable = {
       unwrap: unwrapServer,
       known: keyPattern(`${FLAGS} *auth.rbac.* image:etcd* persisten*.enabled`),
     },
-    client: { syntax: 'assignments', spell: (key, value) => [flagName(key), value], libraries: OF_ETCDCTL },
+    client,
   },
   rules: () => RULES,
   aliases: [

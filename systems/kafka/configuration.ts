@@ -129,11 +129,14 @@ const KNOWN_TO_BROKERS =
   image:*kafka persisten*.enabled externalAccess.*`)
 const KNOWN_TO_TOPICS = keyPattern(`${Object.keys(BROKER_KEY).join(' ')} *partitions Topic`)
 /** An application may put a prefix before these keys. Other libraries spell them differently, and have other defaults. */
-const OF_LIBRARIES = `${OF_JAVA} ${OF_STEPS} ${OF_LIBRDKAFKA.replace(/\S+/g, '$&*')} acks enable.idempotence isolation.level enable.auto.commit
-  bootstrap.servers security.protocol sasl.jaas.config ssl.*store.* group.id transactional.id auto.offset.reset key.*serializer value.*serializer
-  key.converter value.converter connector.class processing.guarantee spring.* mp.messaging.* BootstrapServers Acks EnableIdempotence`
-const UNPREFIXED = 'retries client.id application.id producer.type sasl.* ssl.* KafkaConnect* KafkaMirrorMaker2'
+const OF_LIBRARIES =
+  `${OF_JAVA} ${OF_STEPS} ${OF_LIBRDKAFKA.replace(/\S+/g, '$&*')} acks enable.idempotence isolation.level enable.auto.commit
+  bootstrap.servers security.protocol sasl.jaas.config ssl.*store.* transactional.id auto.offset.reset key.*serializer value.*serializer
+  key.converter value.converter connector.class processing.guarantee spring.kafka.* spring.cloud.stream.* mp.messaging.*
+  BootstrapServers Acks EnableIdempotence`.replace(/batch\.size|compression\.type|sasl\.username\*/g, '')
+const UNPREFIXED = 'group.id application.id producer.type KafkaConnect* KafkaMirrorMaker2'
 const libraries = keyPattern(`${OF_LIBRARIES.replace(/\S+/g, '$& *.$&')} ${UNPREFIXED}`)
+const common = keyPattern('retries client.id *.group.id *batch.size *compression.type sasl.* ssl.*')
 const unsupported = [{ matches: / synonyms=\{/, name: 'the output of kafka-configs', instead: 'Keep only KEY=VALUE.' }]
 const SWITCH = { false: 'off', true: 'on' }
 
@@ -161,7 +164,7 @@ export const configuration: Configurable = {
   parts: {
     server: { ...FORMAT, unwrap: unwrapServer, known: KNOWN_TO_BROKERS, unsupported },
     topic: { ...FORMAT, unwrap: unwrapTopic, selectors: ['name'], known: KNOWN_TO_TOPICS, unsupported },
-    client: { ...FORMAT, unwrap: unwrapClient, selectors: [PROFILES], libraries },
+    client: { ...FORMAT, unwrap: unwrapClient, selectors: [PROFILES], libraries, common },
   },
   rules,
   aliases: [

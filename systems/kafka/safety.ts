@@ -3,6 +3,7 @@ import type { SafetyContext, SafetySetting } from '../../harness/contracts/confi
 import { dotted } from '../../harness/core/config-entry.ts'
 import { partOf, type SafetyValue } from '../../harness/core/configuration.ts'
 import { assumed, byDefault, inProject, mention } from '../config-rules.ts'
+import { isIgnoredBy } from './server-files.ts'
 import { BROKER_KEY, keysOf, OTHER_TOPICS } from './topic-settings.ts'
 
 const JAVA = {
@@ -159,8 +160,10 @@ function ofTopics({ files, isAttached, nodes = 3, entries, project }: SafetyCont
     const found = byDefault(name, value, 'Kafka')
     return host === 'unknown' && ofMsk === 'true' ? { ...found, origin: `${found.origin}, but MSK's is true` } : found
   }
+  const heeded = (text: string) => text.replace(/\bKAFKA_\w+/g, (name) => (isIgnoredBy(text, name) ? '' : name))
+  const texts = project?.map(([origin, text]) => [origin, heeded(text)] as const)
   const omitted = (key: string, values: [kafka: string, msk: string]) =>
-    hasFile && !isAttached ? usual(key, ...values) : inProject(project, BROKER_KEY[key] ?? key, `topic.${key}`)
+    hasFile && !isAttached ? usual(key, ...values) : inProject(texts, BROKER_KEY[key] ?? key, `topic.${key}`)
   const row = (key: string, names: string, values?: [string, string]): SafetySetting => ({
     keys: keysOf(key),
     mention: topicMention(key, `${key} ${names}`, values ? parts : 'server|topic'),

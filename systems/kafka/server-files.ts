@@ -57,6 +57,13 @@ const brokerFiles = serverFiles('kafka', isServer, [
 const NOT_OF_BITNAMI =
   /^KAFKA_(?!CFG_|DEFAULT_REPL|PROCESS_R|CONTROLLER_QUORUM_V|LOG_(FLUSH|RETENTION_[BH])|OFFSETS_TOPIC_R|TRANSACTION_STATE)/
 
+/** Returns true if the broker does not read this variable. `signs` has its image, or a key that only Bitnami's chart has. */
+export function isIgnoredBy(signs: string, variable: string): boolean {
+  const isApache = /(apache\/|cp-)kafka/.test(signs)
+  const isBitnami = /bitnami\w*\/kafka\b(?!-)/.test(signs) || (!isApache && signs.includes('extraEnvVars'))
+  return isBitnami ? NOT_OF_BITNAMI.test(variable) : isApache && variable.includes('_CFG_')
+}
+
 export const unwrapServer: Unwrap = (written, tools) => {
   const listed = written.filter(({ key }) => /^(kafka\.)?(provisioning\.(topics|repl)|topics\.\d)/.test(key))
   const ofTopics = new Set([...resourcesOf(written, 'KafkaTopic').flat(), ...listed])
@@ -65,8 +72,7 @@ export const unwrapServer: Unwrap = (written, tools) => {
   const ofBrokers = written.filter((entry) => !ofTopics.has(entry))
   const entries = brokerFiles(ofBrokers, tools)
   const images = entries.flatMap(({ key, value }) => (/image(\.repository)?$/.test(key) ? value : [])).join()
-  const [isBitnami, isApache] = [/bitnami\w*\/kafka\b(?!-)/.test(images), /(apache\/|cp-)kafka/.test(images)]
-  const isIgnored = ({ key }: ConfigEntry) => (isBitnami ? NOT_OF_BITNAMI.test(key) : isApache && key.includes('_CFG_'))
+  const isIgnored = ({ key, written }: ConfigEntry) => isIgnoredBy(`${images} ${written}`, key)
   return [...withBrokersCounted(entries.map((each) => (isIgnored(each) ? asForeign(each) : each))), ...named]
 }
 

@@ -1,12 +1,12 @@
 /** Reads a user's rabbitmq.conf (rabbit.schema), the arguments or policy of a queue, and the settings of a client. */
-import type { ConfigContext, ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
+import type { ConfigContext, ConfigRule, Configurable, SafetyContext } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security } from '../config-rules.ts'
 import { PROFILES } from '../spring.ts'
 import { unwrapQueue } from './definitions.ts'
 import { risks } from './promises.ts'
 import { argumentName, LACKING_KEYS, queueType, typeInProject } from './queue-settings.ts'
-import { safety } from './safety.ts'
+import { impliesMnesia, safety } from './safety.ts'
 import { unwrapClient, unwrapServer } from './wrapped-files.ts'
 
 /** A node refuses to start with the key of a plugin that is not enabled. */
@@ -21,8 +21,8 @@ const OF_QUEUE = `durable auto_delete x-queue-type x-delivery-limit x-max-length
 const NOT_PASSED_ON =
   'listeners.* default_* loopback_users* management.* log.* ssl_options.* auth_* disk_free_limit.* load_definitions definitions.* heartbeat mqtt.*'
 
-const OF_CLIENTS = 'publisher.?confirm(s|.?type)|(auto|no).?ack|(acknowledge|delivery).?mode'
-const OF_LOGINS = 'username|password|uri|vhost|tls|(ca)?certfile'
+const OF_CLIENTS = 'publisher.?confirm(s|.?type)|(auto|no).?ack|(acknowledge|delivery).?mode|vhost|virtual.?host'
+const OF_CONNECTIONS = 'username|password|uri|host|port|addresses|tls|ssl.*|(cacert|cert|key)file|prefetch.*|heartbeat'
 
 const ERLANG_TERMS = {
   matches: /^(%|\[\s*(%|\{\s*[a-z']|\]\.))/,
@@ -94,11 +94,12 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
   ]
 }
 
-function defaults(context: ConfigContext): Settings {
+function defaults(context: SafetyContext): Settings {
   const { given, files } = context
   const type = given['server.default_queue_type'] ?? typeInProject(context)?.value
   return {
     ...(files.server !== undefined && { 'failure-detector': '5' }),
+    ...(impliesMnesia(context) && { metadata: 'mnesia' }),
     ...(type !== undefined && { 'queue-type': type }),
     ...(files.queue !== undefined && { 'delivery-limit': 'default' }),
     ...('queue.x-dead-letter-exchange' in given &&
@@ -156,7 +157,8 @@ export const configuration: Configurable = {
       spell: (key, value) => [clientKey(key), value],
       unwrap: unwrapClient,
       selectors: [PROFILES],
-      libraries: new RegExp(String.raw`(^|\.)spring\.|^(rabbitmq\.)?(${OF_CLIENTS})$|^(${OF_LOGINS})$`, 'i'),
+      libraries: new RegExp(String.raw`(^|\.)spring\.(rabbitmq|cloud\.stream)\.|^(rabbitmq\.)?(${OF_CLIENTS})$`, 'i'),
+      common: new RegExp(String.raw`^(rabbitmq\.)?(${OF_CONNECTIONS})$`, 'i'),
     },
   },
   rules,
@@ -190,6 +192,7 @@ export const configuration: Configurable = {
       ? ["the failure detector's poll_interval (5 s to 1 s)"]
       : [],
   mayMatter: MAY_MATTER,
+  hasSeriesTags: true,
   risks,
   readBack: async (probe) => (await import('./read-back.ts')).readBack(probe),
 }

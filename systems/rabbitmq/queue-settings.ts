@@ -46,19 +46,38 @@ export function queueType(context: ConfigContext): string {
   return stated?.toLowerCase() ?? typeInProject(context)?.value ?? (files.queue === undefined ? 'quorum' : 'classic')
 }
 
-/** Returns the least safe type among a compose project's durable queues, or else the default type of its vhosts or its servers. */
+type Definitions = {
+  readonly vhosts?: readonly { name: string; default_queue_type?: string; metadata?: Settings }[]
+  readonly queues?: readonly { vhost?: string; type?: string; durable?: boolean; arguments?: Settings }[]
+}
+
+/** Returns the types of the durable queues in exported definitions, or else the default types of their vhosts. */
+function typesIn(text: string, usual: string | undefined): readonly string[] {
+  try {
+    const { vhosts = [], queues = [] }: Definitions = JSON.parse(text)
+    const defaults = new Map<string, string | undefined>()
+    for (const { name, metadata, default_queue_type: type = metadata?.['default_queue_type'] } of vhosts)
+      defaults.set(name, type && type in LACKING_KEYS ? type : usual)
+    const types = queues
+      .filter(({ durable }) => durable)
+      .map((each) => each.arguments?.['x-queue-type'] ?? each.type ?? defaults.get(each.vhost ?? '/') ?? usual)
+    return types.length > 0
+      ? types.map((type) => type ?? 'classic')
+      : [...defaults.values()].flatMap((type) => type ?? [])
+  } catch {
+    return [] // The file holds no definitions.
+  }
+}
+
+/** Returns the least safe type in a compose project's definitions, or else the default type of its servers. */
 export function typeInProject({ project = [], files }: ConfigContext): SafetyValue | undefined {
   const name = 'queue.x-queue-type'
-  const usual = [inProject(project, 'default_queue_type', name) ?? []].flat().filter(({ value }) => value !== 'unknown')
-  const declared = project.flatMap(([origin, text]) => {
-    try {
-      const queues: readonly { type?: string; durable?: boolean; arguments?: Settings }[] = JSON.parse(text).queues
-      const types = queues.filter((each) => each.durable).map((each) => each.arguments?.['x-queue-type'] ?? each.type)
-      return types.map((value = usual[0]?.value ?? 'classic') => ({ name, value, origin }))
-    } catch {
-      return [] // The file holds no definitions.
-    }
-  })
-  const all = files.queue ? [] : declared.length > 0 ? declared : usual
-  return all.find(({ value }) => value === 'classic') ?? all.find(({ value }) => value === 'quorum')
+  const ofServers = project.filter(([, text]) => !text.startsWith('{'))
+  const found = inProject(ofServers, 'default_queue_type', name)
+  const usual = found?.value === 'unknown' ? undefined : found
+  const declared = project.flatMap(([origin, text]) =>
+    typesIn(text, usual?.value).map((value) => ({ name, value, origin })),
+  )
+  const all = files.queue ? [] : declared.length > 0 ? declared : [usual]
+  return all.find((each) => each?.value === 'classic') ?? all.find((each) => each?.value === 'quorum')
 }

@@ -3,7 +3,7 @@ import type { SafetyContext, SafetySetting } from '../../harness/contracts/confi
 import { assumed, byDefault, inProject, mention } from '../config-rules.ts'
 import { isOfSpring } from '../spring.ts'
 import { isBefore } from '../version-order.ts'
-import { prefersKhepri } from './metadata.ts'
+import { hasKhepriAlone, prefersKhepri } from './metadata.ts'
 import { queueType, typeInProject } from './queue-settings.ts'
 
 const HANDLING = 'server.cluster_partition_handling'
@@ -19,10 +19,17 @@ function partitionHandling({ entries }: SafetyContext) {
   return byDefault(HANDLING, 'ignore', 'RabbitMQ')
 }
 
+/** Only Mnesia has partition handling, so that key shows a cluster on Mnesia, unless the files state a version that prefers Khepri. */
+export function impliesMnesia({ given, entries, version, upgradeTo }: SafetyContext): boolean {
+  const hasChoice = prefersKhepri(version) && !hasKhepriAlone(upgradeTo ?? version) && !('metadata' in given)
+  return hasChoice && HANDLING in given && !entries.some((entry) => prefersKhepri(entry.version))
+}
+
 export function safety(context: SafetyContext): readonly SafetySetting[] {
   const { files, version, entries, given, project } = context
   const isSpring = entries.some(isOfSpring)
-  const hasMnesia = given['metadata'] === 'mnesia' || (given['metadata'] !== 'khepri' && !prefersKhepri(version))
+  const store = impliesMnesia(context) ? 'mnesia' : given['metadata']
+  const hasMnesia = store === 'mnesia' || (store !== 'khepri' && !prefersKhepri(version))
   const hasLimit = queueType(context) === 'quorum' && version && !isBefore(version, '4.0')
   const isDescribed =
     files.queue || entries.some(({ key }) => /^(server\.default_queue_type|queue\.x-queue-type)$/.test(key))

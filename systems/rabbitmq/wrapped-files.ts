@@ -42,7 +42,11 @@ export const unwrapServer: Unwrap = (entries, tools) => {
   const backend = valueAt(all, 'cluster_formation.peer_discovery_backend') ?? 'classic_config'
   const peers = all.filter(({ key }) => /classic/.test(backend) && /^cluster_formation.classic_config/.test(key))
   const size = peers[0] ? [{ ...asForeign(peers[0]), servers: new Set(peers.map(({ value }) => value)).size }] : []
-  return [...all, ...size].map((entry) =>
+  // The operator starts a single node by default.
+  const operated = all.find(({ key, value }) => key === 'kind' && value === 'RabbitmqCluster')
+  const isAlone = operated && all.every(({ servers }) => servers === undefined)
+  const alone = isAlone ? [{ ...operated, servers: 1, note: 'no spec.replicas' }] : []
+  return [...all, ...alone, ...size].map((entry) =>
     entry.document.path.endsWith('.conf')
       ? { ...entry, program: 'rabbitmq', rank: ofFolder.indexOf(entry.document.path) }
       : entry,

@@ -1,10 +1,13 @@
 /** Plans runs of compose files that have controllers, proxies and dashboards. That needs compose, but no engine. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { DEFAULTS } from '../../../harness/core/defaults.ts'
 import { projectPreview } from '../../../harness/scenario/attach-option.ts'
 import { drawSchedule } from '../../../harness/scenario/check-scenario.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { cellRunner } from '../../../harness/suite/cell-runner.ts'
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -52,6 +55,8 @@ describe('a compose file of a known system', needs(COMPOSE), () => {
     ['default_queue_type = classic', 'classic', 'own'],
     ['{"queues": [{"durable": true, "type": "quorum"}, {"durable": true}]}', 'classic', 'own'],
     ['{"queues": [{"durable": true, "type": "quorum"}, {"durable": false}]}', 'quorum', 'own'],
+    ['{"vhosts": [{"name": "x", "default_queue_type": "quorum"}], "queues": [{"durable": true}]}', 'classic', 'own'],
+    ['{"vhosts": [{"name": "/", "default_queue_type": "quorum"}], "queues": [{"durable": true}]}', 'quorum', 'own'],
   ])('that mounts %j gets a %s queue', async (own, value, origin) => {
     const { scenario } = await planned(
       { mq: { image: 'rabbitmq', volumes: ['./own:/a'] } },
@@ -60,6 +65,24 @@ describe('a compose file of a known system', needs(COMPOSE), () => {
     )
     expect(scenario.settings['queue-type']).toBe(value)
     expect(scenario.configuration.safety[0]).toMatchObject({ value, origin: expect.stringContaining(origin) })
+  })
+
+  it('follows load_definitions, and keeps the identity by which baselines know it', async () => {
+    const files = { own: 'load_definitions = /b/d.json', 'd.json': '{"queues": [{"durable": true}]}' }
+    const mq = { image: 'rabbitmq', scale: 3, volumes: ['./own:/a', '.:/b:ro', './data:/var/lib/rabbitmq'] }
+    const { scenario } = await planned({ mq }, { system: 'rabbitmq' }, files)
+    expect(scenario.settings['queue-type']).toBe('classic')
+    const cell = { system: 'rabbitmq', compose: scenario.attached.compose }
+    const former = await cellRunner({ ...cell, nemesis: DEFAULTS.nemesis, settings: { 'queue-type': 'quorum' } })
+    expect((await cellRunner(cell)).identity).toEqual(former.identity)
+  })
+
+  it.each([
+    ['kafka', { image: 'bitnami/kafka', environment: { KAFKA_MIN_INSYNC_REPLICAS: 2 } }, 'insync.replicas', 'unknown'],
+    ['etcd', { image: 'etcd', command: 'etcd --unsafe-no-fsync --name a' }, 'no-fsync', 'true'],
+  ])('shows what %s makes of %j', async (system, server, key, value) => {
+    const { scenario } = await planned({ server }, { system })
+    expect(scenario.configuration.safety.find(({ name }) => name.endsWith(key)).value).toBe(value)
   })
 
   it('loses a bystander that cannot be isolated, unless a server needs it', async () => {

@@ -94,7 +94,11 @@ describe('a file means what it means to its own program', () => {
     ['kafka client', 'linger.ms=${LINGER}\nshop.acks=all', 'acks=all'],
     ['kafka client', `${ACKS}=1${profile('test', 'all')}`, 'acks=1'],
     ['kafka client', `spring.profiles.active=eu\n${ACKS}=1${profile('eu & !test', 0)}`, 'acks=0'],
-    ['kafka client application-eu.yml application.yml', `${ACKS}: 0\n====\n${ACKS}: 1`, 'acks=0'],
+    [
+      'kafka client application-eu.yml application.yml',
+      `${ACKS}: 0\n====\n${ACKS}: 1\nspring.profiles.active: eu`,
+      'acks=0',
+    ],
     ['kafka client', 'spring.kafka.producer.properties[acks]=1\nspring.kafka.properties.acks=all', 'acks=1'],
     ['kafka client', `level=0\n${ACKS}=\${ACKS:\${level}}`, 'acks=0'],
     ['kafka client a.yml', 'version: @project.version@\nshop.kafka.acks: 1', 'acks=1'],
@@ -311,7 +315,7 @@ describe('a result', () => {
     ['kafka server a.yaml', 'kind: Kafka\nspec.kafka.storage.type: ephemeral', 'your pods lose it'],
     ['etcd server a.yaml', 'auth.rbac.create: false\npersistence.enabled: false', 'your pods lose it'],
     ['rabbitmq server a.yaml', 'auth.username: a\npersistentVolume.enabled: False', 'your pods lose it'],
-    ['rabbitmq server a.yaml', 'kind: RabbitmqCluster', 'nodes=3 (assumed)'],
+    ['rabbitmq server a.yaml', 'kind: RabbitmqCluster', 'nodes=1 (a.yaml:1 has no spec.replicas)'],
     [
       'kafka server a.yaml',
       'kind: KafkaNodePool\nspec.replicas: 1\n---\nkind: Kafka\nspec.kafka.replicas: 3',
@@ -357,7 +361,7 @@ describe('a result', () => {
     ['kafka client', 'transactional.id=a', 'transactional.id'],
     ['rabbitmq server a.yaml', 'clustering.forceBoot: true', 'force.boot'],
     ['rabbitmq server a.yaml', 'kind: RabbitmqCluster\nv: [{name: a, emptyDir: {}}]', 'empty.dir'],
-    ['rabbitmq client', 'spring.a=1\nshop.queue.durable=false', 'durable'],
+    ['rabbitmq client', 'spring.rabbitmq.host=a\nshop.queue.durable=false', 'durable'],
     ['rabbitmq queue', '{queues: [{name: a}], exchanges: [{durable: false}]}', 'durable'],
     ['etcd server', 'ETCD_NAME=a\nETCD_FORCE_NEW_CLUSTER=true', 'force.new.cluster'],
   ])('%s: %j warns of %s', (what, text, name) => {

@@ -3,15 +3,30 @@ import { execFileSync, spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { printDryRun } from '../../../harness/cli/commands/dry-run.ts'
+import { print, printMessage } from '../../../harness/cli/terminal/output.ts'
 import { declaredBy } from '../../../harness/contracts/declared-by.ts'
 import { safetyText } from '../../../harness/core/configuration.ts'
 import { UsageError } from '../../../harness/core/errors.ts'
 import { risksIn } from '../../../harness/core/results/risks.ts'
 import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
+import { prepareCluster } from '../../../harness/execute/prepare-cluster.ts'
+import { cluster } from '../../../harness/fixture/cluster.ts'
+import { startTestServers } from '../../../harness/fixture/servers.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
+import { onAvailableVersion } from '../../../harness/scenario/choose-version.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { cellRunner } from '../../../harness/suite/cell-runner.ts'
+import { htmlReport } from '../../../reports/html/page.ts'
+import { textReport } from '../../../reports/text/run.ts'
+import { ImageEngine } from '../../support/image-engine.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { emptyRun } from '../../support/sample-run.ts'
+
+vi.mock('../../../harness/execute/prepare-cluster.ts', () => ({ prepareCluster: vi.fn() }))
+vi.mock('../../../harness/cli/terminal/output.ts')
 
 /** `what` is a system and a part. `files` is one text, or maps names to texts. */
 function optionsOf(what, files, folder = temporaryFolder()) {
@@ -38,6 +53,10 @@ const IN_SYNC = '{KAFKA_MIN_INSYNC_REPLICAS: 2}'
 describe('the cluster that a file states', () => {
   it.each([
     ['rabbitmq', PEERS, 2],
+    ['rabbitmq', resource('RabbitmqCluster', 'a', ''), 1],
+    ['rabbitmq', resource('RabbitmqCluster', 'a', 'spec.replicas: 2') + resource('RabbitmqCluster', 'a', ''), 2],
+    ['rabbitmq', workload('a', 1, '{image: rabbitmq}') + workload('b', 1, '{image: rabbitmq, args: [sleep, 1d]}'), 1],
+    ['kafka', workload('a', 2, '{image: kafka, command: [sh, -c, sleep 5; /start]}'), 2],
     ['rabbitmq', `${PEERS}cluster_formation.peer_discovery_backend = dns`, 3],
     ['kafka', `${VOTERS}broker,controller`, 2],
     ['kafka', `${VOTERS}broker`, 3],
@@ -54,6 +73,9 @@ describe('the cluster that a file states', () => {
     ['rabbitmq', '{image: {tag: 4.0-management}, auth: {username: a}}', '4.0.5'],
     ['rabbitmq queue', '{rabbit_version: 4.1.2, queues: [{name: a}]}', '4.1.2'],
     ['kafka', strimzi('version: 3.9.1'), '3.9.1'],
+    ['kafka', { a: strimzi('version: 3.9.1'), b: strimzi('version: 4.0.0') }, '4.0.0'],
+    ['kafka', workload('a', 3, '{image: "bitnami/kafka:3.7"}'), '3.7.0'],
+    ['rabbitmq', workload('a', 3, '{image: "rabbitmq:3.13"}'), '3.13'],
     ['kafka', workload('a', 3, '{image: "cp-kafka:7.6.0"}'), '4.3.1'],
     ['kafka', '{version: 3.9.1, image: {tag: 3.9.1}, kafka: {replicaCount: 3}}', '4.3.1'],
     ['kafka', 'node.id=1\ninter.broker.protocol.version=3.9', '4.3.1'],
@@ -62,7 +84,7 @@ describe('the cluster that a file states', () => {
   })
 
   it.each([
-    ['replicas: 1', { nodes: '2' }, 'nodes=2 (a:4 has 1'],
+    ['replicas: 1', { nodes: '2' }, 'nodes=2 (a:4 has 1, but --nodes is 2'],
     ['replicas: 1', { nemesis: 'partition' }, 'nodes=3 (a:4 has 1, but partition cannot'],
     ['replicas: 1', { keepsSize: true }, 'nodes=3 (a:4 has 1'],
     ['replicas: 1, config: {default.replication.factor: 3}', {}, 'nodes=3 (a:4 has 1'],
@@ -71,6 +93,38 @@ describe('the cluster that a file states', () => {
     ['version: 3.9.1', { version: '4.4.0' }, 'version=4.4.0 (a:4 has 3.9.1'],
   ])('is shown beside the tested one for %j with %j', async (fields, more, text) => {
     expect(safetyText((await planned('kafka', strimzi(fields), more)).configuration.safety)).toContain(text)
+  })
+
+  it.each([
+    ['', {}, 'mnesia'],
+    ['image.tag: 4.2.5', {}, 'by-version'],
+    ['', { set: ['metadata=khepri'] }, 'khepri'],
+    ['', { upgradeTo: '4.3.6', nemesis: 'upgrade' }, 'by-version'],
+  ])('with partition handling, %j and %j has the store %s', async (line, more, metadata) => {
+    const scenario = await planned('rabbitmq', `---\nclustering.partitionHandling: ignore\n${line}`, more)
+    expect(scenario).toMatchObject({ version: '4.2.5', settings: { metadata } })
+  })
+
+  it('runs on the usual version if its image cannot be had, and names both', async () => {
+    const engine = await ImageEngine.start({ ORDEAL_GET_IMAGES: 'pull' })
+    engine.add(imageTag(LINKS_IMAGE))
+    engine.registry.set('rabbitmq:4.2.5', '4.2.5')
+    const run = await prepared(optionsOf('rabbitmq', workload('a', 2, '{image: "rabbitmq:4.1.99"}')))
+    const { scenario, versionWarnings } = await onAvailableVersion(run, {})
+    expect(safetyText(scenario.configuration.safety)).toContain('version=4.2.5 (a:4 has 4.1.99')
+    expect([scenario.nodes, ...versionWarnings]).toEqual([2, expect.stringContaining('4.1.99 cannot be used')])
+  })
+
+  it('gives its size to the servers of `ordeal up`, but not to those of cluster()', async () => {
+    prepareCluster.mockImplementation((_, { nodes }) => Promise.reject(new Error(`${nodes} nodes would start`)))
+    const options = { ...optionsOf('rabbitmq', PEERS), version: '4.2.5' }
+    await expect(startTestServers(options, { uses: [] }, {})).rejects.toThrow('2 nodes would start')
+    await expect(cluster(options)).rejects.toThrow('3 nodes would start')
+  })
+
+  it('has the line of a pod without a volume', async () => {
+    const { configuration } = await planned('etcd', workload('a', 3, '{image: etcd}'))
+    expect(configuration.omitted.map(({ name }) => name)).toContain('1 pod spec at a:4')
   })
 
   it('gives a directed scenario its version, but not its size', () => {
@@ -90,6 +144,10 @@ describe('a setting counts only if its program reads it', () => {
   const secret = resource('Secret', 's', `data: {KAFKA_MIN_INSYNC_REPLICAS: ${btoa('2')}}`)
   const exported =
     '{kind: Kafka, metadata: {annotations: {a: min.insync.replicas=3}}, spec.kafka.config.min.insync.replicas: 2}'
+  const mount = 'volumeMounts: [{name: v}]'
+  const withVolume = (containers) =>
+    resource('ConfigMap', 'c', 'data: {kafka.properties: min.insync.replicas=2}') +
+    resource('Pod', 'a', `spec: {containers: [${containers}], volumes: [{name: v, configMap: {name: c}}]}`)
   const acks = (value) => `spring.kafka.producer.acks: ${value}\n`
   const profiles = { 'application-test.yml': acks('all'), 'application-prod.yml': 'a: b' }
 
@@ -98,6 +156,10 @@ describe('a setting counts only if its program reads it', () => {
     [workload('a', 3, `{image: kafka}, {image: shop, env: ${IN_SYNC}}`), '1'],
     [secret + workload('a', 3, `{image: kafka, ${from}}`), '2'],
     [secret + workload('a', 3, '{image: kafka}') + workload('b', 1, `{image: shop, ${from}}`), '1'],
+    [secret + strimzi('replicas: 3'), '1'],
+    [{ a: 'node.id=1', b: secret + resource('Secret', 't', 'stringData: {server.properties: node.id=1}') }, '1'],
+    [withVolume(`{image: kafka}, {image: shop, ${mount}}`), '1'],
+    [withVolume(`{image: kafka, ${mount}}, {image: shop, ${mount}}`), '2'],
     [`{kind: List, items: [${exported}]}`, '2'],
   ])('%j needs %s replicas in sync', async (text, value) => {
     expect((await planned('kafka', text)).settings['server.min.insync.replicas']).toBe(value)
@@ -110,7 +172,20 @@ describe('a setting counts only if its program reads it', () => {
     expect((await planned('kafka client', files)).settings.acks).toBe('1')
   })
 
+  it.each(['host=a\nport=1\nprefetch=1', 'rabbitmq.username=a'])('%j is a file of a RabbitMQ client', async (text) => {
+    expect(safetyText((await planned('rabbitmq client', text)).configuration.safety)).toContain('mode=2 (assumed')
+  })
+
   it.each([
+    ['kafka', '{kafka: {replicaCount: 3}, config: {min.insync.replicas: 2}}', 'may set'],
+    ['kafka', `{extraConfig: a=1, extraEnvVars: ${IN_SYNC}}`, 'may set'],
+    ['kafka client', { 'application-test.yml': acks('all'), 'application.yml': acks(1) }, 'cannot tell whether'],
+    ['kafka client', '{bootstrap_servers: a, retries: 3}', 'knows no key'],
+    ['kafka client', '{brokers: [a], sasl: {mechanism: plain, username: a}}', 'knows no key'],
+    ['kafka client', '{kafka: {brokers: a, group: {id: b}}}', 'knows no key'],
+    ['kafka client', 'spring.datasource.url=a', 'knows no key'],
+    ['rabbitmq client', '{adapter: postgres, username: a}', 'knows no key'],
+    ['etcd client', '{adapter: postgres, user: a}', 'knows no key'],
     ['kafka', workload('a', 3, `{image: bitnami/kafka, env: ${IN_SYNC}}`), 'may set'],
     ['kafka', '---\na: &a\n  b: *a', 'a:3: the alias'],
     ['kafka client', { ...profiles, 'application.yml': acks(1) }, 'cannot tell whether'],
@@ -148,11 +223,23 @@ it('a list of topics may come through a pipe, and be larger than 1 MiB', async (
   expect((await prepared({ system: 'kafka', topicConfig: `${file}.pipe` })).scenario.settings.replication).toBe('2')
 })
 
+/** Returns what a dry run prints, and the record, the result and the report of a run without operations. */
+async function outputsOf(run, folder) {
+  const { record: empty, history } = emptyRun()
+  const record = { ...empty, scenario: run.scenario, declared: declaredBy(run, run.scenario) }
+  vi.clearAllMocks()
+  await printDryRun({ kind: 'run', prepared: run }, folder, false)
+  const texts = [print.mock.calls.join(), textReport(record, history, {}), htmlReport(record, history)]
+  for (const text of texts) expect(text).toContain(run.scenario.configuration.safety[0].name)
+  return [record, printMessage.mock.calls, texts]
+}
+
 describe('a secret in a place that ordeal does not apply', () => {
   const LINES = ['§', '§=1', 'x.§=1', 'x=§', '# §', 'ssl.§=§', 'x.§.durable=false', 'x.password=§', 'listeners.§=1']
   const YAML = ['§: 1', 'x: §', 'y: {§: [§]}', 'z: {§: {emptyDir: {}}}', 'w: {§: {existingConfigmap: §}}', 'v: *§']
+  const KEYS = ['§', 'a.conf', 'server.properties', 'etcd.conf', 'KAFKA_CONNECTION_STRING', 'ETCD_MAX_X']
   const RESOURCES = ['data', 'stringData']
-    .flatMap((field) => ['§', 'a.conf', 'server.properties', 'etcd.conf'].map((key) => `${field}: {${key}: §}`))
+    .flatMap((field) => KEYS.map((key) => `${field}: {${key}: §}`))
     .flatMap((body) => [resource('Secret', '§', body), resource('ConfigMap', 'a', body)])
     .concat(workload('§', 1, '{image: "§:§", args: [--§], env: [{name: §, value: §}]}'))
 
@@ -178,7 +265,7 @@ describe('a secret in a place that ordeal does not apply', () => {
     ['etcd', 'name: a', YAML],
     ['etcd', workload('a', 3, '{image: etcd}'), RESOURCES],
     ['etcd client', 'consistency=l', LINES],
-  ])('reaches neither the scenario nor an error: %s, %j', async (what, base, places) => {
+  ])('appears in no output: %s, %j', async (what, base, places) => {
     const [folder, name] = [temporaryFolder(), places.includes('§') ? 'a' : 'a.yaml']
     const spellings = [(text) => text, btoa, (text) => btoa(`default_pass = ${text}\n`)]
     const someLines = fc.shuffledSubarray(places, { minLength: 1, maxLength: 3 })
@@ -186,13 +273,12 @@ describe('a secret in a place that ordeal does not apply', () => {
     const property = fc.asyncProperty(fc.nat(), fc.constantFrom(...spellings), someLines, async (n, spell, lines) => {
       const secret = `tulip${n}`
       const text = [base, ...lines].join('\n').replaceAll('§', spell(secret))
-      // Terminals, records, reports and bundles know the files only through the scenario.
       const output = await prepared({ ...optionsOf(what, { [name]: text }, folder), nemesis: 'none' }).then(
-        ({ scenario }) => [accepted++, scenario],
+        async (run) => [accepted++, await outputsOf(run, folder)],
         (error) => (error instanceof UsageError ? [error.message, error.hint, error.facts] : Promise.reject(error)),
       )
       const letters = (value) => JSON.stringify(value).toLowerCase().replace(/\W/g, '')
-      for (const each of [secret, spell(secret)]) expect(letters(output)).not.toContain(letters(each))
+      expect(letters(output)).not.toMatch(new RegExp(`${secret}|${letters(spell(secret))}`))
     })
     await fc.assert(property, { seed: 1, numRuns: 30 })
     expect(accepted).toBeGreaterThan(5)

@@ -1,5 +1,5 @@
 /** Decides which services of a compose file get clients and which get faults, before any image is pulled or built. */
-import { basename, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import type { UsersCluster } from '../../../contracts/users-cluster.ts'
 import { UsageError } from '../../../core/errors.ts'
 import { areNumberedAlike, type NodeRole } from '../../../core/roles.ts'
@@ -7,6 +7,7 @@ import { isWithin } from '../search/places.ts'
 import { filesOf, servicesNeeded } from './addresses.ts'
 import { regionOf, standInOf } from './eventbridge.ts'
 import { requireIsolable, withoutObstacles } from './isolate-project.ts'
+import { pathOf } from './mounts.ts'
 import { type ComposeConfig, extensionOf, type Member, programIn } from './project-config.ts'
 import { textOf } from './project-secrets.ts'
 
@@ -70,9 +71,19 @@ export function nodesOfProject(
   }
 }
 
+/** Returns a service's own settings, its mounted files, and the mounted JSON files that those name, which may be large exports. */
 function textsOf(config: ComposeConfig, name: string): ReturnType<typeof filesOf> {
-  const files = filesOf(config, name).map(([path, text]) => [basename(path), text.trim()] as const)
-  return [[`the service ${name}`, programIn(config.services[name]).commandLine], ...files]
+  const service = config.services[name]
+  const own = [`the service ${name}`, `${service?.image ?? ''} ${programIn(service).commandLine}`] as const
+  const texts = [own, ...filesOf(config, name)]
+  const paths = texts.flatMap(
+    ([, text]) => text.replace(/^[ \t]*[#%].*/gm, '').match(/(?<=[\s="'])\/[\w./-]+\.json/g) ?? [],
+  )
+  const named = paths.flatMap((path) => {
+    const mount = service?.volumes?.findLast(({ type, target = '' }) => type === 'bind' && isWithin(path, target))
+    return mount ? [[path, textOf(join(pathOf(mount), path.slice(mount.target?.length)), 2 ** 24)] as const] : []
+  })
+  return [...texts, ...named].map(([path, text]) => [basename(path), text.trim()])
 }
 
 /** A bind mount counts only if it covers the server's data folder, since it often holds only code or settings. */
