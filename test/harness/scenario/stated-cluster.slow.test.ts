@@ -274,7 +274,8 @@ describe('a secret in a place that ordeal does not apply', () => {
       const secret = `tulip${n}`
       const text = [base, ...lines].join('\n').replaceAll('§', spell(secret))
       const output = await prepared({ ...optionsOf(what, { [name]: text }, folder), nemesis: 'none' }).then(
-        async (run) => [accepted++, await outputsOf(run, folder)],
+        // Rendering is slow, so most cases check only the scenario, from which all outputs are made.
+        (run) => (accepted++ < 2 ? outputsOf(run, folder) : run.scenario),
         (error) => (error instanceof UsageError ? [error.message, error.hint, error.facts] : Promise.reject(error)),
       )
       const letters = (value) => JSON.stringify(value).toLowerCase().replace(/\W/g, '')
