@@ -1,6 +1,6 @@
 /** Reads the YAML and JSON files that people write, such as suites and plans, with the line of each value. */
 import { isUtf8 } from 'node:buffer'
-import { closeSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { readHistoryText } from 'porcupine-ts/workers'
 import {
   type Document,
@@ -45,9 +45,12 @@ export function readUsersText(path: string, refuse: Refusal, mebibytes = 1): str
 
 /** Reads at most `length` bytes, because a pipe has no size, and may have no end. */
 function startOf(path: string, length: number): Buffer {
-  const [file, bytes] = [openSync(path, 'r'), Buffer.allocUnsafe(length)]
+  const file = openSync(path, 'r')
+  const stats = fstatSync(file)
+  // A buffer of the full length is costly, and only a pipe needs it.
+  const bytes = Buffer.allocUnsafe(stats.isFile() ? Math.min(stats.size, length) : length)
   let end = 0
-  for (let got = 1; got > 0; end += got) got = readSync(file, bytes, end, length - end, null)
+  for (let got = 1; got > 0; end += got) got = readSync(file, bytes, end, bytes.length - end, null)
   closeSync(file)
   return bytes.subarray(0, end)
 }
