@@ -115,6 +115,8 @@ export type DeclaredVerbs = {
   holdCommits(nodes: Nodes, options?: FaultOptions): Verb
   /** Resets the connections of your service (--app), and drops what was held. */
   disconnect(nodes: Nodes, options?: FaultOptions): Verb
+  /** Resets the connections on which outputs are held, unless inputs come over them too. */
+  failOutputs(nodes: Nodes, options?: FaultOptions): Verb
   /** Sends your service (--app) up to 100 inputs at once. */
   backlog(nodes: Nodes, options?: FaultOptions): Verb
 }

@@ -15,6 +15,8 @@ export type ServiceSupport = {
   readonly holdMs: number
   /** By default a service may stand still for this long, which outlasts the timeouts of the usual libraries. */
   readonly patienceMs: number
+  /** If set, an input can be acknowledged only on the connection over which it came. */
+  readonly acksNeedConnection?: true
   /** The last step kills these brokers. */
   readonly victims: 'leader' | 'all'
   /** Returns what an instance's command can use, such as `brokers`. The first address is the one that it should prefer. */

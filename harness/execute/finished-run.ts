@@ -6,7 +6,7 @@ import type { RunFacts } from '../contracts/checker.ts'
 import type { Workload } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
-import { damageCount, withDamage, worstFirst } from '../core/results/crash-points.ts'
+import { type Damage, damageCount, withDamage, worstFirst } from '../core/results/crash-points.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
@@ -41,15 +41,16 @@ function factsOf(found: Findings, workload: Workload, notRecovered?: string): Ru
 
 /**
  * If the run killed services behind cut links (crash points), attributes each lost or duplicated request to one of those kills. A
- * request hit by the worst kill becomes the first anomaly, so that the report's example matches the cause that it gives.
+ * request hit by the worst kill or step becomes the first anomaly, so that the report's example matches the cause that it gives.
  */
 export function withBlame<Found extends Findings>(found: Found, history: History, workload: Workload): Found {
-  const { results, crashPoints } = found
-  if (crashPoints === undefined) return found
+  const { results, crashPoints, app } = found
+  if (crashPoints === undefined && app === undefined) return found
   const isHarmed = results.some(({ checker, verdict }) => checker === EVENTUALLY && verdict === 'invalid')
   const damaged = isHarmed ? damagedInputs(history, factsOf(found, workload, whyNotRecovered(found))) : []
-  const blamed = withDamage(crashPoints.points, damaged)
-  const [worst] = damageCount(blamed.outside) > 0 ? [] : worstFirst(blamed.points)
+  const blamed = crashPoints && withDamage(crashPoints.points, damaged)
+  const [worst] =
+    blamed && damageCount(blamed.outside) > 0 ? [] : worstFirst<Damage>(blamed?.points ?? app?.steps ?? [])
   const kind = worst?.lost.length === 0 ? 'twice' : 'lost'
   const witness = damaged.find((input) => input.kind === kind && input.number === worst?.[kind][0])?.anomaly()
   const withWitness = (result: CheckResult): CheckResult => {
@@ -57,7 +58,7 @@ export function withBlame<Found extends Findings>(found: Found, history: History
     const others = result.anomalies.filter(({ sentence }) => sentence !== witness.sentence)
     return { ...result, anomalies: [witness, ...others] }
   }
-  return { ...found, results: results.map(withWitness), crashPoints: blamed }
+  return { ...found, results: results.map(withWitness), ...(blamed && { crashPoints: blamed }) }
 }
 
 /** Returns the path to show for the plan that a run wrote, or an empty object if the folder has none. */

@@ -50,7 +50,7 @@ export function serviceStepsPlan(item: string): FaultPlan | undefined {
   const unknown = chosen.find((step) => !Object.hasOwn(STEP_TITLES, step))
   if (unknown !== undefined) throw unknownName('UNKNOWN_TARGET', 'step', unknown, all)
   const serviceSteps = all.filter((step) => chosen.length === 0 || chosen.includes(step))
-  const uses = ['hold-outputs', 'hold-commits', 'disconnect', 'backlog', 'kill', 'graceful-stop']
+  const uses = ['hold-outputs', 'hold-commits', 'fail-outputs', 'disconnect', 'backlog', 'kill', 'graceful-stop']
   return { name, body: [], uses, serviceSteps }
 }
 

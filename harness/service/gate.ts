@@ -3,13 +3,10 @@ import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 
-/** Whatever the service sends to its database counts as an output. */
-export const DATABASE: RequestReader = { lengthOf: ({ length }) => length, read: () => ({ kind: 'outputs' }) }
-
 type Waiting = ServiceRequest & { readonly frame: Buffer }
 
 /** `mayBeOvertaken` says that a commit may pass all that waits. */
-type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean }
+type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean; consumes: boolean }
 
 type Hold = { readonly kind: HeldRequests; held: number; readonly spared: Set<Connection> }
 
@@ -28,6 +25,13 @@ export class Gate {
     return this.#holds.get(fault)?.held ?? 0
   }
 
+  /** The streams of the connections on which requests are held, and over which no input comes. */
+  get heldWriters(): readonly Transform[] {
+    return [...this.#connections].flatMap(({ stream, waiting, consumes }) =>
+      waiting.length > 0 && !consumes ? [stream] : [],
+    )
+  }
+
   release(fault: number): void {
     this.#holds.delete(fault)
     for (const connection of this.#connections)
@@ -37,11 +41,11 @@ export class Gate {
   /** Returns the stream for one connection. What it holds when the connection ends is dropped, as if it had never been sent. */
   pass(reader: RequestReader): Transform {
     const framesOf = splitter(reader)
-    if (reader === DATABASE) this.counts.toDatabases += 1
     const take = async (chunk: Buffer): Promise<void> => {
       for (const frame of framesOf(chunk)) {
         const request = reader.read(frame)
         if (!request.continues) this.counts[request.kind] += 1
+        connection.consumes ||= request.kind === 'consume'
         if (request.after !== undefined) await request.after
         this.#offer(connection, { ...request, frame })
       }
@@ -54,7 +58,7 @@ export class Gate {
         done()
       },
     })
-    const connection: Connection = { stream, waiting: [], mayBeOvertaken: true }
+    const connection: Connection = { stream, waiting: [], mayBeOvertaken: true, consumes: false }
     this.#connections.add(connection)
     return stream.once('close', forget)
   }

@@ -11,7 +11,9 @@ import { killMarked, MARK } from '../runtime/local/process-tree.ts'
 import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { brokerPlaceholders, filledIn, relayedBy } from './commands.ts'
-import { DATABASE, Gate } from './gate.ts'
+import { databaseReader } from './database.ts'
+import { Gate } from './gate.ts'
+import type { Ledger } from './ledger.ts'
 import { until } from './until.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
@@ -26,6 +28,7 @@ export type InstanceParts = {
   readonly advertising: ContainerSystem['advertising']
   readonly watch: WatchCluster | undefined
   readonly broker: ServiceBroker
+  readonly ledger: Ledger
   /** A temporary folder, and the run's folder of logs. */
   readonly folder: string
   readonly logs: string
@@ -52,7 +55,13 @@ export async function prepareInstance(name: string, index: number, parts: Instan
     requests: () => gate.pass(followed.reader()),
   })
   made.add(async () => toBrokers.close())
-  const toDatabases = await Entrances.open(databases, { requests: () => gate.pass(DATABASE) })
+  const ofDatabases = databaseReader((id) => parts.ledger.inputs.has(id))
+  const toDatabases = await Entrances.open(databases, {
+    requests() {
+      gate.counts.toDatabases += 1
+      return gate.pass(ofDatabases)
+    },
+  })
   made.add(async () => toDatabases.close())
   const { port, release } = await reservePorts()
   made.add(release)
@@ -141,8 +150,10 @@ export class Instance {
     await this.#cleanedUp
   }
 
-  /** Resets all its connections, and returns their number. */
-  disconnect(): number {
+  /** Resets its connections, and returns their number. */
+  disconnect(onlyWriters: boolean): number {
+    if (onlyWriters)
+      return this.gate.heldWriters.map((stream) => stream.destroy(new Error('ordeal resets the connection'))).length
     return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
   }
 

@@ -48,8 +48,9 @@ async function actOnRequests(
   switch (step.do) {
     case 'backlog':
       return { holds: await service.feed.sendBacklog(), detail: null }
-    case 'disconnect': {
-      const connections = total((each) => each.disconnect())
+    case 'disconnect':
+    case 'fail-outputs': {
+      const connections = total((each) => each.disconnect(step.do === 'fail-outputs'))
       return { holds: connections > 0, detail: { connections } }
     }
     case 'pass':

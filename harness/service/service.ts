@@ -32,7 +32,7 @@ export type Service = {
   start: { readonly consumers: number; readonly timeMs: number }
 }
 
-type ServicePlace = Omit<InstanceParts, 'command' | 'broker' | 'folder' | 'onProcess'> & {
+type ServicePlace = Omit<InstanceParts, 'command' | 'broker' | 'ledger' | 'folder' | 'onProcess'> & {
   readonly hosts: readonly string[]
 }
 
@@ -44,10 +44,10 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
   made.add(() => broker.close())
   const folder = await makeTemporaryFolder('nodes')
   made.add(() => rm(folder, { recursive: true, force: true }))
-  const parts = { ...place, command, broker, folder, onProcess: await startKeeper(folder, made) }
+  const ledger = new Ledger()
+  const parts = { ...place, command, broker, ledger, folder, onProcess: await startKeeper(folder, made) }
   const instances: Instance[] = []
   for (const [i, name] of instancesOf(scenario).entries()) instances.push(await prepareInstance(name, i, parts))
-  const ledger = new Ledger()
   const { each, quietMs } = effectRulesOf(settings, true)
   return {
     scenario,

@@ -95,7 +95,7 @@ export class Steps implements ServiceSteps {
   async #try(step: Step, service: Service, stage: StepStage): Promise<void> {
     const before = passedIn(service)
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
-    const why = await this.#injectFaults(step.name, service, stage)
+    const why = await this.#injectFaults(step, service, stage)
     const after = passedIn(service)
     step.commitsPassed = after.commitsPassed - before.commitsPassed
     step.overtaking = after.overtaking - before.overtaking
@@ -108,12 +108,13 @@ export class Steps implements ServiceSteps {
     }
     await stage.act({ do: 'heal', what: 'all' })
     this.doing = `waiting for the service to work after step ${this.lastIndex + 1}`
-    await this.#recover(step, service, stage.nowNs)
+    if (this.failure === undefined) await this.#recover(step, service, stage.nowNs)
   }
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #injectFaults(name: Step['name'], service: Service, stage: StepStage): Promise<string | undefined> {
-    const { scenario, support, signal } = service
+  async #injectFaults(step: Step, service: Service, stage: StepStage): Promise<string | undefined> {
+    const { name } = step
+    const { scenario, support, instances, signal } = service
     const inject = (family: string, nodes: string = APP) => stage.act({ do: 'fault', family, nodes, parameters: {} })
     const held = HELD[name]
     if (held === 'outputs' && bypassesRelay(service))
@@ -122,6 +123,19 @@ export class Steps implements ServiceSteps {
       const longMs = Math.max(support.holdMs, TIMER_MARGIN * service.commitEveryMs)
       if (!(await inject(`hold-${held}`))) return `no ${held} came that could be held`
       await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS))
+    }
+    // A reset of everything would also stop the acknowledgement of a service that ignores its failed write. So the writes fail first.
+    if (
+      name === 'disconnect' &&
+      support.acksNeedConnection &&
+      instances.some(({ gate }) => gate.heldWriters.length > 0)
+    ) {
+      await inject('fail-outputs')
+      await stage.act({ do: 'heal', what: 'all' })
+      await this.#recover(step, service, stage.nowNs)
+      delete step.recoveredNs
+      if (this.failure !== undefined || step.stuckNs !== undefined) return undefined
+      await inject('hold-outputs')
     }
     if (name === 'disconnect') return (await inject('disconnect')) ? undefined : 'the service had no connection'
     if (name === 'kill-brokers') {

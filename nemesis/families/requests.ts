@@ -24,7 +24,7 @@ function holding(kind: HeldRequests, summary: string): PlanFamily {
   }
 }
 
-function instant(type: 'disconnect' | 'backlog', summary: string, sentence: string): PlanFamily {
+function instant(type: 'disconnect' | 'fail-outputs' | 'backlog', summary: string, sentence: string): PlanFamily {
   return {
     ...onRequests(type, summary, sentence),
     isInstant: true,
@@ -40,6 +40,11 @@ export const REQUEST_FAMILIES: readonly PlanFamily[] = [
     'disconnect',
     'resets the connections of your service (--app), and drops what was held',
     'The connections of {nodes} were reset',
+  ),
+  instant(
+    'fail-outputs',
+    'resets the connections on which outputs are held, unless inputs come over them too',
+    'The held outputs of {nodes} failed',
   ),
   instant('backlog', 'sends your service (--app) up to 100 inputs at once', '{nodes} got a backlog of inputs'),
 ]

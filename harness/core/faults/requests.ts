@@ -9,5 +9,5 @@ export type RequestsCheck = { readonly port: 'requests'; readonly fault: number 
 /** `hold` returns once it has held a request, and lasts until `pass`. */
 export type RequestsStep = RequestsCheck & { readonly nodes: readonly string[] } & (
     | { readonly do: 'hold'; readonly kind: HeldRequests }
-    | { readonly do: 'pass' | 'disconnect' | 'backlog' }
+    | { readonly do: 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
   )

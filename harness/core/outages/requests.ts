@@ -5,6 +5,7 @@ import { type OpError, TRANSACTION } from '../history/op.ts'
 import type { Json } from '../json.ts'
 import { isProbeKey } from '../probes.ts'
 import { seriesOf } from '../retirement.ts'
+import { READ_LEFTOVERS } from '../service.ts'
 import { clientOf, type Windows } from '../windows.ts'
 import type { Conditions, Outage, ServiceRules } from './outage.ts'
 
@@ -32,9 +33,9 @@ export const BLOCKED_NS = 2_500_000_000
 /** A shorter gap between successes is not an outage. Such gaps are normal, for example when transactions conflict. */
 export const SHORTEST_OUTAGE_NS = 100_000_000
 
-/** Election workloads cannot show outages, because a node's answer that it does not lead also counts as a success. */
+/** In an election, a node's answer that it does not lead counts as a success. A service's inputs show only the brokers' outages. */
 export function showsOutages(functions: readonly string[]): boolean {
-  return !functions.includes('leads')
+  return !functions.includes('leads') && !functions.includes(READ_LEFTOVERS)
 }
 
 export type Call = { readonly f: string; readonly value: Json }

@@ -85,7 +85,7 @@ export function damageCount({ lost, twice }: Damage): number {
 }
 
 /** Returns the crashes that lost or duplicated requests, the worst first. One lost request is worse than any number of duplicates. */
-export function worstFirst(points: CrashPointsRecord['points']): CrashPointsRecord['points'] {
+export function worstFirst<Point extends Damage>(points: readonly Point[]): readonly Point[] {
   const damaging = points.filter((point) => damageCount(point) > 0)
   return damaging.sort((a, b) => b.lost.length - a.lost.length || b.twice.length - a.twice.length)
 }

@@ -6,12 +6,13 @@ export const rabbitmqServices: ServiceSupport = {
   settings: {},
   fixes: {
     'auto-ack':
-      'Turn off automatic acknowledgements (auto_ack, autoAck or noAck), and send basic.ack after the result is stored.',
+      'Consume with acknowledgements, and send basic.ack after the result is stored. Remove auto_ack, autoAck, noAck, or acknowledge-mode=none in Spring.',
     'early-commit':
       "Send basic.ack only after the result is stored: wait for the publisher confirm, or for the database's commit.",
     'no-confirms':
       'Turn on publisher confirms (confirm.select), and send basic.ack only after the result is confirmed.',
-    'ignored-error': 'If storing a result fails, send basic.nack with requeue=true in place of basic.ack.',
+    'ignored-error':
+      'If storing a result fails, send basic.nack with requeue=true in place of basic.ack, or let the error reach your framework.',
     rejects:
       'Give the queue an x-dead-letter-exchange. Reject with requeue=true and only after a pause, since a quorum queue drops a message at its delivery limit.',
     transient: 'Declare queues with durable=true, and neither exclusive nor auto-delete. Publish with delivery_mode=2.',
@@ -21,6 +22,7 @@ export const rabbitmqServices: ServiceSupport = {
   holdMs: 1_500,
   // A client may notice a dead connection only after two heartbeats of 60 s.
   patienceMs: 130_000,
+  acksNeedConnection: true,
   victims: 'all',
   placeholders(addresses) {
     const brokers = addresses.map(({ host, port }) => `${host}:${port}`)

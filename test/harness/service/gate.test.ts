@@ -1,6 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { databaseReader } from '../../../harness/service/database.ts'
 import { Gate } from '../../../harness/service/gate.ts'
 
 /** Each letter is a frame: an output, the rest of an output, a commit, a commit that may overtake, and another request. */
@@ -74,4 +75,18 @@ it('finds the same frames however the bytes are split', async () => {
     expect(seen).toEqual(sizes)
   })
   await fc.assert(property, { seed: 1, numRuns: 50 })
+})
+
+it("takes every request to a database for an output, until one has shown an input's id", () => {
+  const { read } = databaseReader((id) => id === 0x11223344)
+  const requests = ['ping', '\x17\x03\x11"3D', 'ping', 'bind \x11"3D', 'ping', 'bind D3"\x11', 'insert 287454020']
+  expect(requests.map((text) => read(Buffer.from(text)).kind === 'outputs')).toEqual([
+    true,
+    true,
+    true,
+    true,
+    false,
+    true,
+    true,
+  ])
 })

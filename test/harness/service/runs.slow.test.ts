@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { appendFile, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -105,6 +105,17 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
       ])
     },
   )
+
+  it('finds a service that acknowledges an input although the write to its database has failed', async () => {
+    const rows = join(out, 'inserted')
+    const database = createServer((socket) =>
+      socket.on('error', () => {}).on('data', (row) => appendFile(rows, row, () => socket.end())),
+    )
+    await once(database.listen(0, '127.0.0.1').unref(), 'listening')
+    const options = { to: undefined, results: `cat '${rows}'`, nemesis: 'service-steps:disconnect+kill-before-output' }
+    const { app } = await tested(`ignores-errors - {relay-port:127.0.0.1:${database.address().port}}`, options)
+    expect(app.steps.map(({ mistake }) => mistake)).toEqual(['ignored-error', undefined])
+  })
 
   it('refuses a service that never connects', async () => {
     const refused = tested('', { app: 'echo calling elsewhere; sleep 100 # {brokers}', recoveryTime: '2s' })

@@ -4,7 +4,14 @@ import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
 const [address, style, file, databasePort] = process.argv.slice(2)
-if (databasePort) connect(Number(databasePort), '127.0.0.1')
+if (style === 'file' && databasePort) connect(Number(databasePort), '127.0.0.1')
+
+const insert = (id) =>
+  connect(Number(databasePort), '127.0.0.1', function () {
+    this.write(`${id}\n`)
+  })
+    .on('error', () => {})
+    .resume()
 
 function serve(isFirst) {
   const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
@@ -18,6 +25,7 @@ function serve(isFirst) {
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
     if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
+    if (style === 'ignores-errors') return insert(id).on('close', () => send('A', id))
     if (style === 'early-ack') send('A', id)
     send('P', id)
   })

@@ -83,6 +83,7 @@ export const toyBroker = {
     settings: {},
     holdMs: 200,
     patienceMs: 30_000,
+    acksNeedConnection: true,
     victims: 'all',
     placeholders: ([{ host, port }]) => ({ brokers: `${host}:${port}` }),
     checkPlace() {},
