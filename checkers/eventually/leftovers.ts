@@ -1,3 +1,4 @@
+/** In the test of a service, the facts of the brokers replace probes and timers: an input that they no longer have will not come again. */
 import type { History } from '../../harness/core/history/history.ts'
 import { isLeftovers, type Leftovers, READ_LEFTOVERS } from '../../harness/core/service.ts'
 

@@ -1,3 +1,4 @@
+/** One instance of the user's service is a local process that reaches the brokers and its database only through its own entrances. */
 import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { FollowedInstance, ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'

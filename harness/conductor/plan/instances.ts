@@ -1,3 +1,4 @@
+/** The instances of the user's service are nodes that a plan can name. They are no servers, so words such as `all` leave them out. */
 import { canHitInstances, FOR_INSTANCES } from '../../contracts/takes-out.ts'
 import type { Action } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
