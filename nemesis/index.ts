@@ -21,7 +21,7 @@ import { partition } from './families/partition.ts'
 import { pause } from './families/pause.ts'
 import { power } from './families/power.ts'
 import { rate } from './families/rate.ts'
-import { REQUEST_FAMILIES } from './families/requests.ts'
+import { backlog, disconnect, failOutputs, holdCommits, holdOutputs } from './families/requests.ts'
 import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
 import { transfer } from './families/transfer.ts'
@@ -69,7 +69,18 @@ export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
 ]
 
 /** The faults that imitate operators' mistakes, and those on a service's requests. They run only where a plan names them. */
-export const MISHAPS: readonly PlanFamily[] = [wipe, backup, restore, killProcess, exec, ...REQUEST_FAMILIES]
+export const MISHAPS: readonly PlanFamily[] = [
+  wipe,
+  backup,
+  restore,
+  killProcess,
+  exec,
+  holdOutputs,
+  holdCommits,
+  disconnect,
+  failOutputs,
+  backlog,
+]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */
 export const PLAN_FAMILIES: readonly PlanFamily[] = [cut, cutPort, lag, lagPort, resetConnections, ...MISHAPS]

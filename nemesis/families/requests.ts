@@ -33,18 +33,30 @@ function instant(type: 'disconnect' | 'fail-outputs' | 'backlog', summary: strin
   }
 }
 
-export const REQUEST_FAMILIES: readonly PlanFamily[] = [
-  holding('outputs', 'holds back the results of your service (--app), while its commits pass'),
-  holding('commits', 'holds back the commits or acknowledgements of your service (--app)'),
-  instant(
-    'disconnect',
-    'resets the connections of your service (--app), and drops what was held',
-    'The connections of {nodes} were reset',
-  ),
-  instant(
-    'fail-outputs',
-    'resets the connections on which outputs are held, unless inputs come over them too',
-    'The held outputs of {nodes} failed',
-  ),
-  instant('backlog', 'sends your service (--app) up to 100 inputs at once', '{nodes} got a backlog of inputs'),
-]
+export const holdOutputs: PlanFamily = holding(
+  'outputs',
+  'holds back the results of your service (--app), while its commits pass',
+)
+
+export const holdCommits: PlanFamily = holding(
+  'commits',
+  'holds back the commits or acknowledgements of your service (--app)',
+)
+
+export const disconnect: PlanFamily = instant(
+  'disconnect',
+  'resets the connections of your service (--app), and drops what was held',
+  'The connections of {nodes} were reset',
+)
+
+export const failOutputs: PlanFamily = instant(
+  'fail-outputs',
+  'resets the connections on which outputs are held, unless inputs come over them too',
+  'The held outputs of {nodes} failed',
+)
+
+export const backlog: PlanFamily = instant(
+  'backlog',
+  'sends your service (--app) up to 100 inputs at once',
+  '{nodes} got a backlog of inputs',
+)

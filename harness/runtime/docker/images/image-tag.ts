@@ -16,7 +16,6 @@ const DIGITS = 12
  */
 const RELEASED_AS: { readonly [hash: string]: string } = {
   '67310f439ab3': '7f22b83b3f39', // debian:trixie
-  '9600ee6a262b': 'ee0f70a4b1d7', // links:3
   '5d3cf2bd9b0f': 'a94652ad5a6e', // kafka:4.3.1
   '735978b72e85': '5c7d5c4dff19', // kafka:4.4.0
   a659ddd536dd: 'dcb3cb7319cb', // kafka:3.9.1
