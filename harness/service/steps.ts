@@ -114,41 +114,42 @@ export class Steps implements ServiceSteps {
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
   async #injectFaults(step: Step, service: Service, stage: StepStage): Promise<string | undefined> {
     const { name } = step
-    const { scenario, support, instances, signal } = service
-    const inject = (family: string, nodes: string = APP) => stage.act({ do: 'fault', family, nodes, parameters: {} })
+    const { scenario, support, signal } = service
     const held = HELD[name]
     if (held === 'outputs' && bypassesRelay(service))
       return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
     if (held !== undefined) {
       const longMs = Math.max(support.holdMs, TIMER_MARGIN * service.commitEveryMs)
-      if (!(await inject(`hold-${held}`))) return `no ${held} came that could be held`
+      if (!(await inject(stage, `hold-${held}`))) return `no ${held} came that could be held`
       await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS))
     }
-    // A reset of everything would also stop the acknowledgement of a service that ignores its failed write. So the writes fail first.
-    if (
-      name === 'disconnect' &&
-      support.acksNeedConnection &&
-      instances.some(({ gate }) => gate.heldWriters.length > 0)
-    ) {
-      await inject('fail-outputs')
+    if (name === 'disconnect') return this.#disconnect(step, service, stage)
+    if (name === 'kill-brokers') return this.#killBrokers(service, stage)
+    if (name === 'shutdown' && !(await inject(stage, 'backlog'))) return 'the broker did not take the backlog'
+    const hasEnded = await inject(stage, name === 'shutdown' ? 'graceful-stop' : 'kill')
+    return hasEnded ? undefined : "the service's connections outlived its command, so the program itself was not hit"
+  }
+
+  /** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
+  async #disconnect(step: Step, service: Service, stage: StepStage): Promise<string | undefined> {
+    if (service.support.acksNeedConnection && service.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
+      await inject(stage, 'fail-outputs')
       await stage.act({ do: 'heal', what: 'all' })
       await this.#recover(step, service, stage.nowNs)
       delete step.recoveredNs
       if (this.failure !== undefined || step.stuckNs !== undefined) return undefined
-      await inject('hold-outputs')
+      await inject(stage, 'hold-outputs')
     }
-    if (name === 'disconnect') return (await inject('disconnect')) ? undefined : 'the service had no connection'
-    if (name === 'kill-brokers') {
-      const leader = await this.#cluster.leader?.()
-      if (!(await inject('kill', support.victims))) return 'no measurement confirmed the kill'
-      const endMs = performance.now() + (support.victims === 'leader' && scenario.nodes >= 3 ? FAILOVER_MS.most : 0)
-      do await until(signal, FAILOVER_MS.every)
-      while (performance.now() < endMs && ((await this.#cluster.leader?.()) ?? leader) === leader)
-      return undefined
-    }
-    if (name === 'shutdown' && !(await inject('backlog'))) return 'the broker did not take the backlog'
-    const hasEnded = await inject(name === 'shutdown' ? 'graceful-stop' : 'kill')
-    return hasEnded ? undefined : "the service's connections outlived its command, so the program itself was not hit"
+    return (await inject(stage, 'disconnect')) ? undefined : 'the service had no connection'
+  }
+
+  async #killBrokers({ support, scenario, signal }: Service, stage: StepStage): Promise<string | undefined> {
+    const leader = await this.#cluster.leader?.()
+    if (!(await inject(stage, 'kill', support.victims))) return 'no measurement confirmed the kill'
+    const endMs = performance.now() + (support.victims === 'leader' && scenario.nodes >= 3 ? FAILOVER_MS.most : 0)
+    do await until(signal, FAILOVER_MS.every)
+    while (performance.now() < endMs && ((await this.#cluster.leader?.()) ?? leader) === leader)
+    return undefined
   }
 
   async #recover(step: Step, service: Service, nowNs: () => number): Promise<void> {
@@ -166,6 +167,10 @@ export class Steps implements ServiceSteps {
     if (wasStuck)
       step.stuckNs = nowNs() - Math.round((performance.now() - (service.instances[0]?.startedMs ?? 0)) * 1e6)
   }
+}
+
+function inject(stage: StepStage, family: string, nodes: string = APP): Promise<boolean> {
+  return stage.act({ do: 'fault', family, nodes, parameters: {} })
 }
 
 /** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
