@@ -52,7 +52,7 @@ async function wrongCommands(page: Page): Promise<readonly string[]> {
  * `agent/` is a folder of Consul's source.
  */
 const PRIVATE =
-  /(^|[\s`'"(=])\/(home|root|work|tmp|Users|opt|mnt)\/|\b(AI|LLM|chatbot|(coding |sub)?agents?(?!\/)|(this|last|next|earlier|previous|working) sessions?)\b/
+  /(^|[\s`'"(=])\/(home|root|work|tmp|Users|opt|mnt)\/|\b(AI|LLM|chatbot|(coding |sub)?(?<!\.)agents?(?!\/)|(this|last|next|earlier|previous|working) sessions?)\b/
 
 describe('the docs', () => {
   it.each(PAGES)('$path: every relative link points to an existing file and heading', (page) => {

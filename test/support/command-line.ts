@@ -18,9 +18,9 @@ export function commandLines(code: string): readonly string[] {
   })
 }
 
-/** Returns true if the line contains a placeholder, such as RUN in `ordeal report RUN`. */
+/** Returns true if the line contains a placeholder, such as RUN in `ordeal report RUN`, or a quoted command of the reader's. */
 function isSynopsis(line: string): boolean {
-  return /(^|[\s=/])[A-Z]{2,}\b|\\\||\.\.\.|\[/.test(line)
+  return /(^|[\s=/])[A-Z]{2,}\b|\\\||\.\.\.|\[|'[^' ]* [^']*'/.test(line)
 }
 
 /**

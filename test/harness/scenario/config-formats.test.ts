@@ -1,32 +1,19 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These are the placeholders of configuration files.
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../../harness/contracts/declared-by.ts'
 import { omissionSummary, only, partOf, safetyText } from '../../../harness/core/configuration.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
 import { clientFileOf } from '../../../harness/plugins/vendor-config.ts'
 import { partsOfScenario } from '../../../harness/scenario/parts.ts'
-import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
-import { asTyped, callOptions, combined } from '../../../harness/suite/cell-options.ts'
+import { combined } from '../../../harness/suite/cell-options.ts'
 import { settingSentences } from '../../../reports/diagnosis/setting-sentences.ts'
 import { outageNotes } from '../../../reports/outage-sentences.ts'
 import { safetyRows } from '../../../reports/safety-sentences.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
-
-/** `what` is a system, a part and the names of files, whose texts are separated by a line of equals signs. */
-function planned(what, texts, options = {}) {
-  const [system, part, ...names] = what.split(' ')
-  const folder = temporaryFolder()
-  const paths = texts.split('\n====\n').map((text, i) => {
-    const path = join(folder, names[i] ?? `file${i + 1}`)
-    mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, text)
-    return path
-  })
-  return scenarioFromOptions(asTyped(callOptions({ system, nemesis: 'none', [`${part}Config`]: paths, ...options })), 1)
-}
+import { planned } from './planned.ts'
 
 const settingsIn = (text) => Object.fromEntries(text.split(' ').map((each) => each.split('=')))
 const declared = (scenario) => declaredBy(partsOfScenario(scenario), scenario)
