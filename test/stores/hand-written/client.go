@@ -32,6 +32,14 @@ func runClient(target string) {
 }
 
 func perform(target string, op operation) map[string]any {
+	limit := time.Duration(op.DeadlineMs * float64(time.Millisecond))
+	if op.F == "status" {
+		status, err := call(context.Background(), oneShot, "GET", "http://"+target+"/status", nil, limit)
+		if err != nil {
+			return map[string]any{"type": "fail", "error": err.Error()}
+		}
+		return map[string]any{"type": "ok", "value": json.RawMessage(status)}
+	}
 	if _, ok := routes[op.F]; !ok {
 		return map[string]any{"type": "fail", "error": "the store has no " + op.F}
 	}
@@ -42,7 +50,7 @@ func perform(target string, op operation) map[string]any {
 	if op.F != "read" && json.Unmarshal(op.Value, &c.Value) != nil {
 		return map[string]any{"type": "fail", "error": "the value must be an integer"}
 	}
-	value, err := sendCommand(context.Background(), target, c, time.Duration(op.DeadlineMs*float64(time.Millisecond)))
+	value, err := sendCommand(context.Background(), target, c, limit)
 	if err == nil {
 		return map[string]any{"type": "ok", "value": value}
 	}

@@ -47,8 +47,12 @@ func main() {
 	if mistake = cmp.Or(os.Getenv("MISTAKE"), "none"); !slices.Contains(mistakes, mistake) {
 		log.Fatalf("MISTAKE must be one of %v", mistakes)
 	}
+	isFirst := name == members[0]
 	peers := slices.DeleteFunc(members, func(member string) bool { return member == name })
 	n := newNode(name, peers, cmp.Or(os.Getenv("DATA"), "/data"), sendRPC)
+	if mistake == neverJoined {
+		n.peers, n.passive = nil, !isFirst
+	}
 
 	internal := api(n.execute)
 	internal.HandleFunc("POST /raft", func(w http.ResponseWriter, r *http.Request) {
@@ -61,7 +65,9 @@ func main() {
 	})
 	go func() { must(http.ListenAndServe(os.Getenv("LISTEN")+peerPort, internal)) }()
 	go n.run(context.Background())
-	must(http.ListenAndServe(os.Getenv("LISTEN")+clientPort, api(n.serve)))
+	public := api(n.serve)
+	public.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { w.Write(encode(n.status())) })
+	must(http.ListenAndServe(os.Getenv("LISTEN")+clientPort, public))
 }
 
 func api(perform func(context.Context, command) (json.RawMessage, error)) *http.ServeMux {

@@ -12,10 +12,15 @@ const (
 	commitPastMatch  = "commit-past-match"
 	refuseWhenOusted = "refuse-when-ousted"
 	voteByLength     = "vote-by-length"
+	clearVote        = "heartbeat-clears-vote"
+	noElectionTimer  = "no-election-timer"
+	noSnapshotSent   = "no-snapshot-sent"
+	neverJoined      = "never-joined"
 )
 
 var mistakes = []string{"none", ackByIndex, readBeforeNoOp, restoreMerges, countOldVotes, resendForward,
-	matchFromLogEnd, readUnconfirmed, commitPastMatch, refuseWhenOusted, voteByLength}
+	matchFromLogEnd, readUnconfirmed, commitPastMatch, refuseWhenOusted, voteByLength,
+	clearVote, noElectionTimer, noSnapshotSent, neverJoined}
 
 // mistake is set once, before the node starts.
 var mistake = "none"

@@ -57,6 +57,7 @@ type node struct {
 	commit, applied int
 	leader          string
 	deadline        time.Time
+	passive         bool            // A passive node never campaigns. Only a mistake sets this.
 	votes           map[string]bool // It is nil unless the node is a candidate.
 	followers       map[string]*progress
 	round           int               // Each read starts a new round of heartbeats.
@@ -74,7 +75,7 @@ func newNode(name string, peers []string, dir string, send func(string, request)
 func (n *node) run(ctx context.Context) {
 	for compacted := time.Now(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
 		n.mu.Lock()
-		if n.leader != n.name && time.Now().After(n.deadline) {
+		if n.leader != n.name && !n.passive && time.Now().After(n.deadline) {
 			n.campaign()
 		}
 		if time.Since(compacted) > snapshotInterval && n.snap.Index < n.applied && n.applied <= n.last().Index {
@@ -120,6 +121,7 @@ func (n *node) observe(term int) {
 	if term > n.Term {
 		if n.leader == n.name {
 			n.resetTimer()
+			n.passive = mistake == noElectionTimer
 		}
 		n.saveBallot(term, "")
 		n.leader, n.votes = "", nil
@@ -131,6 +133,9 @@ func (n *node) campaign() {
 	n.saveBallot(n.Term+1, n.name)
 	n.leader, n.votes = "", map[string]bool{n.name: true}
 	n.resetTimer()
+	if n.majority(1) {
+		n.lead()
+	}
 	r := request{Term: n.Term, From: n.name, Vote: true, Prev: n.last()}
 	for _, peer := range n.peers {
 		go func() {
@@ -158,6 +163,7 @@ func (n *node) lead() {
 		go n.replicate(peer, n.followers[peer], n.Term)
 	}
 	n.propose(command{})
+	n.countReplicas()
 }
 
 func (n *node) propose(c command) position {
@@ -169,11 +175,17 @@ func (n *node) propose(c command) position {
 // replicate serves one follower for one term, with one request in flight at a time.
 // At first, and after any failure, it probes without entries until it knows where the logs agree.
 func (n *node) replicate(peer string, p *progress, term int) {
+	if mistake == clearVote {
+		time.Sleep(100 * time.Millisecond)
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for probing := true; n.leads(term); {
 		r, round := request{Term: term, From: n.name, Commit: n.commit}, n.round
-		if p.next <= n.base() {
+		if p.next <= n.base() && mistake == noSnapshotSent {
+			n.wait(context.Background(), heartbeat, func() bool { return false })
+			r.Prev = n.at(n.base()).position
+		} else if p.next <= n.base() {
 			snap := n.snap
 			r.Snapshot, r.Prev = &snap, snap.position
 		} else if r.Prev = n.at(p.next - 1).position; !probing {
@@ -245,6 +257,9 @@ func (n *node) handle(r request) reply {
 	defer n.changed.Broadcast()
 	defer n.resetTimer()
 	n.leader, n.votes = r.From, nil
+	if mistake == clearVote && n.Vote != "" {
+		n.saveBallot(n.Term, "")
+	}
 	if r.Snapshot != nil {
 		return n.installSnapshot(*r.Snapshot)
 	}
@@ -308,6 +323,9 @@ func (n *node) execute(ctx context.Context, c command) (json.RawMessage, error) 
 	p := n.propose(c)
 	n.proposals[p] = false
 	defer delete(n.proposals, p)
+	if n.majority(1) {
+		n.countReplicas()
+	}
 	// The wait goes on after the node has lost its leadership, because the next leader may commit the entry.
 	ousted := func() bool { return mistake == refuseWhenOusted && !n.leads(p.Term) }
 	n.wait(ctx, clientTimeout, func() bool { return n.applied >= p.Index || ousted() })
@@ -342,6 +360,19 @@ func (n *node) read(ctx context.Context, key string) (json.RawMessage, error) {
 		return nil, errRefused
 	}
 	return value, nil
+}
+
+// status returns the node's own view, and asks no other node.
+func (n *node) status() map[string]any {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	role := "follower"
+	if n.leader == n.name {
+		role = "leader"
+	} else if n.votes != nil {
+		role = "candidate"
+	}
+	return map[string]any{"term": n.Term, "role": role}
 }
 
 // findLeader waits briefly for an election to end, and returns "" if it does not.
