@@ -25,6 +25,9 @@ export type EngineGateway = {
   vanish(): void
 }
 
+/** A request's path begins with the API version that ordeal agreed with this engine, which a test cannot know. */
+const withoutVersion = (request: Buffer | string) => String(request).replace(/^(\w+ )\/v[\d.]+/, '$1')
+
 export async function openGateway(): Promise<EngineGateway> {
   const path = join(temporaryFolder(), 'engine.sock')
   const sockets = new Set<Socket>()
@@ -43,7 +46,7 @@ export async function openGateway(): Promise<EngineGateway> {
         to.destroy() // The close is passed on even while the proxy forwards no data.
       })
       from.on('data', (bytes) => {
-        if (from === client) for (const each of waiting) if (each.isMet(String(bytes))) each.resolve()
+        if (from === client) for (const each of waiting) if (each.isMet(withoutVersion(bytes))) each.resolve()
         if (!hangs) to.write(bytes)
       })
       from.on('end', () => to.end())
