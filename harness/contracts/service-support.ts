@@ -29,6 +29,8 @@ export type ServiceSupport = {
 
 export type Message = {
   readonly body: Buffer
+  /** A tombstone has no value at all, and its `body` is empty. */
+  readonly isTombstone?: true
   readonly key?: Buffer | undefined
   readonly headers: { readonly [name: string]: string }
 }
