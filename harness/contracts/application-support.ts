@@ -4,6 +4,8 @@ import type { Leftover, Message, ServiceBroker } from './service-support.ts'
 export type ApplicationSupport = {
   /** Returns what client libraries take for the node at this `host:port`. The default is that address itself. */
   connectionString?(address: string): string
+  /** Adds the scheme, the user and the database to a connection string that lacks them. */
+  connectionUrl?(endpoint: string): string
   /** Returns the node that leads the topic, or undefined if none does. */
   leaderOf?(topic: string, partition: number): Promise<string | undefined>
   /** Returns the node that the word `leader` means in a test of this topic, or in a test that has named none. */

@@ -1,6 +1,7 @@
 /**
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
 import { within } from '../contracts/within.ts'
 import { parseDurationMs } from '../core/duration.ts'
@@ -41,10 +42,13 @@ const REFUSED = /ECONNREFUSED|connection (refused|to \S+ failed)/i
 const TIMED_OUT = /no answer|time.?out|timed out|deadline|aborted|within \d+ ms/i
 const DEFAULT_LIMIT_MS = 600_000
 
+/** Within `run`, this limit replaces the variable, which all clusters of a process share. */
+export const ownReadyLimitMs: AsyncLocalStorage<number | undefined> = new AsyncLocalStorage()
+
 /** Returns the longest wait for nodes whose logs show progress. `--ready-limit` sets it through ORDEAL_READY_LIMIT. */
 export function readyLimitMs(defaultMs = DEFAULT_LIMIT_MS): number {
   const text = process.env['ORDEAL_READY_LIMIT']?.trim() ?? ''
-  const limitMs = text === '' ? defaultMs : parseDurationMs(text)
+  const limitMs = ownReadyLimitMs.getStore() ?? (text === '' ? defaultMs : parseDurationMs(text))
   if (limitMs !== undefined) return limitMs
   throw new UsageError(
     'BAD_OPTION',
@@ -165,7 +169,7 @@ async function notReady(
       ? 'Check the address, the port and the client. `ordeal client-check` tries a client by itself.'
       : 'The lines above are the last of its log.'
   return new EnvironmentError('NOT_READY', [message, ...lines.map((line) => `  ${line}`)].join('\n'), {
-    hint: `${advice}\nIf the node is only slow, give it more time, for example with --ready-limit 30m.`,
+    hint: `${advice}\nIf the node is only slow, give it more time, for example with --ready-limit 30m, or with readyLimit in cluster().`,
     facts: { node: node.name, deadlineMs, answer, lines },
   })
 }

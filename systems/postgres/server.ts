@@ -28,7 +28,7 @@ const INITDB = 'initdb --username=postgres --locale=C --auth=reject --no-sync'
  * The start script's arguments are the node's folder, the folder of an initial database (the seed), the connection
  * string of the primary or nothing on the primary itself, and the server's options. Nodes begin as copies of the seed,
  * since the builds from npm have no pg_basebackup. Only ordeal's own images have a seed. Only the role `ordeal` can log
- * in, and it is not a superuser.
+ * in. It is not a superuser, but owns the database, so that an application can create its schemas and trusted extensions.
  *
  * From PostgreSQL 18 on, autovacuum_worker_slots and not autovacuum_max_workers counts towards the number of backends.
  * Older servers exit if it is set, so the script asks the server, whose version the layout may not know.
@@ -51,7 +51,8 @@ if [ ! -d "$data" ]; then
   fi
   printf 'host %s ordeal all trust\\n' postgres replication > "$data/pg_hba.conf"
   if [ -z "$primary" ]; then
-    echo 'CREATE ROLE ordeal LOGIN REPLICATION; GRANT ALL ON SCHEMA public TO ordeal' | postgres --single -D "$data" "$@" -F postgres
+    echo 'CREATE ROLE ordeal LOGIN REPLICATION; GRANT ALL ON SCHEMA public TO ordeal; ALTER DATABASE postgres OWNER TO ordeal' |
+      postgres --single -D "$data" "$@" -F postgres
   else
     touch "$data/standby.signal"
   fi

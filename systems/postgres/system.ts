@@ -40,6 +40,7 @@ const common: ContainerSystem = {
   examine,
   examinesAttached: true,
   features,
+  applicationSupport: async () => ({ connectionUrl: (endpoint) => `postgresql://ordeal@${endpoint}/postgres` }),
   checkedClient: async () =>
     (await import('../sql/checked-client.ts')).checkedSqlClient(options, { connect, perform }, [
       { f: 'count-held', effect: 'none' },

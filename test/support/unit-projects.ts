@@ -23,6 +23,7 @@ const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_IMAGES, REAL_RUNS]
 const OWN_PROCESS = [
   // They register plugins.
   'test/harness/fixture/cluster.slow.test.ts',
+  'test/harness/fixture/ready-limit.test.ts',
   'test/harness/cli/servers.slow.test.ts',
   'test/harness/service/runs.slow.test.ts',
   'test/harness/cli/workload-settings.slow.test.ts',

@@ -2,8 +2,10 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import pg from 'pg'
 import { describe, expect, it } from 'vitest'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
+import { cluster } from '../../../harness/fixture/cluster.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { LINUX, needs } from '../../support/prerequisites.ts'
 import { ROOT } from '../../support/source-files.ts'
@@ -21,6 +23,19 @@ describe('postgres-local', { ...needs(LINUX), timeout: 240_000 }, () => {
       { outcome: 'violated', results: [{ anomalies: [{ name: 'write-skew' }] }], versions: { server: '18.7' } },
       { outcome: 'held', verdict: 'valid' },
     ])
+  })
+
+  it('gives a test the URL of a user who owns the database, but is no superuser', async () => {
+    await using postgres = await cluster('postgres-local', { out: temporaryFolder(), onMessage() {} })
+    expect(postgres.url).toMatch(/^[\d.]+:\d+$/)
+    const client = new pg.Client(postgres.connectionUrl)
+    await client.connect()
+    try {
+      await client.query('CREATE SCHEMA jobs; CREATE EXTENSION pgcrypto; CREATE EXTENSION "uuid-ossp"')
+      expect((await client.query('SHOW is_superuser')).rows).toEqual([{ is_superuser: 'off' }])
+    } finally {
+      await client.end()
+    }
   })
 
   it('does not unpack a downloaded server whose checksum is wrong', () => {
