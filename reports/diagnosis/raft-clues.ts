@@ -22,8 +22,16 @@ const OBSERVED: Readonly<Record<string, string>> = {
   removed: 'a removed element came back',
 }
 
-/** A failure needs an explanation. Any other clue is a circumstance, which only speaks for or against one. */
-export type Clue = { readonly name: string; readonly sentence: string; readonly isFailure: boolean }
+/** The kinds of failure, with the gravest first. */
+export const FAILURES = ['loss', 'other', 'staleness'] as const
+
+export type Clue = {
+  readonly name: string
+  readonly sentence: string
+  readonly form?: string
+  /** A failure needs an explanation. Any other clue is a circumstance, which only speaks for or against one. */
+  readonly failure?: (typeof FAILURES)[number]
+}
 
 export function cluesOf(records: readonly ScriptRecord[]): readonly Clue[] {
   const facts = Map.groupBy(
@@ -34,20 +42,26 @@ export function cluesOf(records: readonly ScriptRecord[]): readonly Clue[] {
     same.every(({ status }) => status === 'proved') ? `${name} held` : [],
   )
   const found = records.filter(({ verdict }) => verdict === 'invalid').flatMap(cluesOfViolation)
-  const firstOfEach = found.filter((clue) => clue === found.find(({ name }) => name === clue.name))
-  return [...firstOfEach, ...held.map((name) => ({ name, sentence: name, isFailure: false }))]
+  return [...found, ...held.map((name) => ({ name, sentence: name }))]
 }
 
 function cluesOfViolation(record: ScriptRecord): readonly Clue[] {
   const refuted = record.facts.filter(({ kind, status }) => kind === 'held' && status === 'refuted')
-  const clue = (name: string, isFailure: boolean): Clue => {
+  const form = formName(record.plan)
+  const clue = (name: string): Clue => {
     const text = OBSERVED[generalName(name)] ?? `${name} was ${refuted.length > 0 ? 'refuted' : 'found'}`
-    return { name, sentence: `${text} (${formName(record.plan)})`, isFailure }
+    return { name, form, sentence: `${text} (${form})` }
   }
   return [
-    ...failuresOf(record, refuted).map((name) => clue(name, true)),
-    ...circumstancesOf(record, refuted).map((name) => clue(name, false)),
+    ...failuresOf(record, refuted).map((name) => ({ ...clue(name), failure: kindOf(name, refuted) })),
+    ...circumstancesOf(record, refuted).map(clue),
   ]
+}
+
+function kindOf(failure: string, refuted: readonly Fact[]): (typeof FAILURES)[number] {
+  const symptom = refuted.find(({ name }) => name === failure)?.symptom ?? generalName(failure)
+  if (['old-value', 'lost', 'missing'].includes(symptom)) return 'loss'
+  return ['stale', 'stale-read'].includes(symptom) ? 'staleness' : 'other'
 }
 
 /** Drops the form from a name such as 'lost in FORM'. The rest stands for that clue in any form. */
@@ -59,11 +73,14 @@ function failuresOf({ plan, results, violations = [] }: ScriptRecord, refuted: r
   const others = violations.flatMap((each) =>
     each === 'lost-write' ? [] : each === 'stale-read' ? each : `${each} in ${plan.form}`,
   )
-  if (refuted.length > 0)
-    return [...refuted.map(({ name, symptom = '' }) => (symptom in OBSERVED ? symptom : name)), ...others]
+  const facts = refuted.map(({ name, symptom = '' }) => (symptom in OBSERVED ? symptom : name))
   const found = results.flatMap(({ anomalies }) => anomalies).flatMap(({ name, whiteBox }) => (whiteBox ? [] : name))
-  if (found.includes('lost-write') || found.includes('vanished-effect')) return [`lost in ${plan.form}`, ...others]
-  return others.length > 0 ? others : found
+  // A fact about a stale read says nothing about a loss that the closing reads found in the same form.
+  const isLost =
+    (found.includes('lost-write') || found.includes('vanished-effect')) &&
+    refuted.every(({ symptom }) => symptom === 'stale')
+  const failures = [...(isLost ? [`lost in ${plan.form}`] : []), ...facts, ...others]
+  return failures.length > 0 ? failures : found
 }
 
 function circumstancesOf({ story, divergence }: ScriptRecord, refuted: readonly Fact[]): readonly string[] {

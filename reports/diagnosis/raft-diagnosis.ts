@@ -1,41 +1,67 @@
-/** Names one cause for all forms from outside that ran on a system: the one that explains the most, and that nothing contradicts. */
+/** Gives each failure of the forms from outside its cause. A store may have several bugs, so it explains losses first, and then what remains. */
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { counted } from '../format.ts'
 import { systemName, VIOLATIONS } from '../guarantee-cases.ts'
 import { CAUSES, type Cause } from './raft-causes.ts'
-import { type Clue, cluesOf, generalName } from './raft-clues.ts'
+import { type Clue, cluesOf, FAILURES, generalName } from './raft-clues.ts'
 
 const CLUES_SHOWN = 4
 
-/** `causes` has several names if the evidence cannot decide between them, and none if no known cause fits. */
+/** `causes` begins with those of losses. It has all causes between which the evidence cannot decide. */
 export type RaftDiagnosis = { readonly causes: readonly string[]; readonly paragraphs: readonly string[] }
+
+/** Each cause in `best` explains all these failures. The `rivals` would fit as well, but are contradicted. */
+type Finding = { readonly failures: readonly Clue[] } & Readonly<Record<'best' | 'rivals', readonly Weighed[]>>
 
 export function diagnosisOfForms(forms: readonly FormAttempts[], system: string): RaftDiagnosis | undefined {
   const records = forms.flatMap(({ plan, shown }) =>
     plan.system === system && shown?.record.evidence ? shown.record : [],
   )
-  // A scenario of the user's own may bring its own guess.
-  const clues = cluesOf(records.filter(({ facts }) => facts.every(({ guess }) => guess === undefined)))
-  if (!clues.some(({ isFailure }) => isFailure)) return undefined
-  const weighed = Object.entries(CAUSES).map(([name, cause]) => weigh(name, cause, clues))
-  const ranked = weighed.filter(({ pro }) => pro.length > 0).sort(byFit)
-  const open = ranked.filter(({ contra }) => contra.length === 0)
-  const best = open.filter((each) => byFit(each, open[0] ?? each) === 0)
-  const rivals = ranked.filter((each) => each.contra.length > 0 && byFit(each, best[0] ?? each) <= 0)
-  const unexplained = clues.filter((clue) => clue.isFailure && best.every((each) => each.unexplained.includes(clue)))
+  const findings = findingsOf(records)
+  if (findings.length === 0) return undefined
   const paragraphs = [
-    ...resultsOf(records),
-    `${conclusionOf(best.length)} This rests on ${counted(records.length, 'form')} on ${systemName((records[0] as ScriptRecord).plan)}.`,
-    ...best.flatMap(({ name, mistake, rule, pro }) => [
-      `Cause (${name}): ${mistake}`,
-      `Raft paper: ${rule}`,
-      `Supported by: ${textOf(pro)}.`,
-    ]),
-    ...rivals.map(({ name, contra }) => `Not ${name}, because ${textOf(contra)}.`),
-    ...(unexplained.length > 0 ? [`Not explained: ${textOf(unexplained)}.`] : []),
+    ...resultsOf(records, findings),
+    `This rests on ${counted(records.length, 'form')} on ${systemName((records[0] as ScriptRecord).plan)}.`,
+    ...findings.flatMap(paragraphsOf),
   ]
-  return { causes: best.map(({ name }) => name), paragraphs }
+  return { causes: findings.flatMap(({ best }) => best.map(({ name }) => name)), paragraphs }
+}
+
+export function findingsOf(records: readonly ScriptRecord[]): readonly Finding[] {
+  // A scenario of the user's own may bring its own guess.
+  let clues = cluesOf(records.filter(({ evidence, facts }) => evidence && facts.every(({ guess }) => !guess)))
+  const findings: Finding[] = []
+  for (const kind of FAILURES)
+    while (clues.some(({ failure }) => failure === kind)) {
+      const finding = explain(kind, clues)
+      findings.push(finding)
+      clues = clues.filter((clue) => !finding.failures.includes(clue))
+    }
+  return findings
+}
+
+/** Finds the cause that best explains failures of this kind. Without one, the finding has all of them. */
+function explain(kind: Clue['failure'], clues: readonly Clue[]): Finding {
+  const ofKind = (some: readonly Clue[]) => some.filter(({ failure }) => failure === kind)
+  // Prefer a cause that a failure points to, then one that explains more, and then one with more support.
+  const scoresOf = ({ pro, explained }: Weighed) => [
+    Number(pro.some(({ failure }) => failure)),
+    ...[ofKind(explained), explained, pro].map((some) => distinct(some).length),
+  ]
+  const byFit = (a: Weighed, b: Weighed) =>
+    scoresOf(b).reduce((order, score, i) => order || score - (scoresOf(a)[i] as number), 0)
+  const ranked = Object.entries(CAUSES)
+    .map(([name, cause]) => weigh(name, cause, clues))
+    .filter(({ pro, explained }) => pro.length > 0 && ofKind(explained).length > 0)
+    .sort(byFit)
+  const first = ranked.find(({ contra }) => contra.length === 0)
+  const failures = first?.explained ?? ofKind(clues)
+  const fitting = ranked.filter(
+    (each) => byFit(each, first ?? each) <= 0 && failures.every((clue) => each.explained.includes(clue)),
+  )
+  const { best = [], rivals = [] } = Object.groupBy(fitting, ({ contra }) => (contra.length > 0 ? 'rivals' : 'best'))
+  return { failures, best, rivals }
 }
 
 /** Returns the paragraphs of the diagnosis of each system. */
@@ -45,42 +71,55 @@ export function diagnosisParagraphs(forms: readonly FormAttempts[]): readonly st
   )
 }
 
-type Weighed = Cause & { readonly name: string } & Readonly<Record<'pro' | 'contra' | 'unexplained', readonly Clue[]>>
+type Weighed = Cause & { readonly name: string } & Readonly<Record<'pro' | 'contra' | 'explained', readonly Clue[]>>
 
 function weigh(name: string, cause: Cause, clues: readonly Clue[]): Weighed {
   const { supports, explains = [], contradicts = [] } = cause
   const among = (names: readonly string[]) =>
     clues.filter((clue) => names.includes(clue.name) || names.includes(generalName(clue.name)))
-  const explained = among([...supports, ...explains])
-  const unexplained = clues.filter((clue) => clue.isFailure && !explained.includes(clue))
-  return { ...cause, name, pro: among(supports), contra: among(contradicts), unexplained }
+  const explained = among([...supports, ...explains]).filter(({ failure }) => failure)
+  // The circumstances of a failure that the cause does not explain are no evidence for it.
+  const pro = among(supports).filter((clue) => explained.some(({ form }) => form === clue.form))
+  return { ...cause, name, pro, contra: among(contradicts), explained }
 }
 
-/** Prefers a cause that a failure points to, then one that leaves less unexplained, and then one with more support. */
-function byFit(a: Weighed, b: Weighed): number {
-  const isDirect = ({ pro }: Weighed) => Number(pro.some(({ isFailure }) => isFailure))
-  return isDirect(b) - isDirect(a) || a.unexplained.length - b.unexplained.length || b.pro.length - a.pro.length
+function paragraphsOf({ failures, best, rivals }: Finding): readonly string[] {
+  return [
+    `Failed: ${textOf(failures)}. ${conclusionOf(best.length)}`,
+    ...best.flatMap(({ name, mistake, rule, pro }) => [
+      `Cause (${name}): ${mistake}`,
+      `Raft paper: ${rule}`,
+      ...(textOf(pro) === textOf(failures) ? [] : [`Supported by: ${textOf(pro)}.`]),
+    ]),
+    ...rivals.map(({ name, contra }) => `Not ${name}, because ${textOf(contra)}.`),
+  ]
 }
 
-function resultsOf(records: readonly ScriptRecord[]): readonly string[] {
+function resultsOf(records: readonly ScriptRecord[], findings: readonly Finding[]): readonly string[] {
   const found = Map.groupBy(
     records.flatMap(({ violations = [] }) => violations),
     (violation) => violation,
   )
   const lines = [...found].map(([violation, same]) => `${VIOLATIONS[violation]}, in ${counted(same.length, 'form')}.`)
-  return found.has('stale-read') && found.size === 1
+  const isOnlyStale = findings.every(({ failures }) => failures.every(({ failure }) => failure === 'staleness'))
+  return isOnlyStale && found.has('stale-read') && records.every(({ divergence }) => !divergence)
     ? [`${lines[0]} If the store documents stale reads, add --weak-reads.`]
     : lines
 }
 
-function conclusionOf(causes: number): string {
-  if (causes === 0) return 'The evidence points to no cause that ordeal knows. Look in the nodes’ server.log.'
+export function conclusionOf(causes: number): string {
+  if (causes === 0) return 'No cause is known.'
   return causes === 1
     ? 'One cause fits best, but is not proved.'
     : `The evidence cannot decide between ${causes} causes.`
 }
 
-function textOf(clues: readonly Clue[]): string {
+/** A clue that several forms gave counts once. */
+function distinct(clues: readonly Clue[]): readonly Clue[] {
+  return clues.filter((clue) => clue === clues.find(({ name }) => name === clue.name))
+}
+
+export function textOf(clues: readonly Clue[]): string {
   const more = clues.length > CLUES_SHOWN ? [`and ${clues.length - CLUES_SHOWN} more`] : []
   return [...clues.slice(0, CLUES_SHOWN).map(({ sentence }) => sentence), ...more].join('; ')
 }
