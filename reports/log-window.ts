@@ -35,6 +35,18 @@ export type RunLog = {
   readonly tails?: readonly { readonly node: string; readonly lines: readonly string[] }[]
 }
 
+/** The lines of one step of a script. */
+export type StepLines = RunLog & { readonly title: string; readonly fromNs: number; readonly toNs: number }
+
+/** Keeps the first and last lines of each kind, so that heartbeats do not crowd out an election. Lines of a kind differ only in numbers. */
+export function variedLines(lines: readonly LogLine[], most: number): readonly LogLine[] {
+  return [...Map.groupBy(lines, ({ text }) => text.replaceAll(/[\da-f]+/g, '')).values()]
+    .flatMap((same) => same.map((line, i) => ({ line, rank: Math.min(i, same.length - i - 0.5) })))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, most)
+    .map(({ line }) => shortLine(line))
+}
+
 /** Returns the time at which an anomaly's witness ends, or undefined if none of its operations is in the history. */
 export function caughtAt(history: History, { ops }: Anomaly): number | undefined {
   const { operations } = operationsOf(history, ops.slice(-OPS_LOOKED_AT))
@@ -60,11 +72,11 @@ export function linesAround(text: string, zeroMs: number, atNs: number): readonl
   return [...before, ...after].map(shortLine).sort((a, b) => a.timeNs - b.timeNs)
 }
 
-/** Returns the lines that have a timestamp. Those from before time 0 belong to the node's start-up and are left out. */
-export function stampedLines(text: string, zeroMs: number): readonly LogLine[] {
+/** Returns the lines that have a timestamp. By default those of the node's start-up, before time 0, are left out. */
+export function stampedLines(text: string, zeroMs: number, fromNs = 0): readonly LogLine[] {
   return text.split('\n').flatMap((line) => {
     const timeNs = stampOf(line, zeroMs)
-    return timeNs === undefined || timeNs < 0 ? [] : [{ timeNs, text: line.slice(line.indexOf(' ') + 1) }]
+    return timeNs === undefined || timeNs < fromNs ? [] : [{ timeNs, text: line.slice(line.indexOf(' ') + 1) }]
   })
 }
 

@@ -8,8 +8,19 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
+import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import { instancesOf } from '../harness/core/service.ts'
-import { type LogWindow, linesAround, logMoments, type RunLog, shortLine, stampedLines, stampOf } from './log-window.ts'
+import {
+  type LogWindow,
+  linesAround,
+  logMoments,
+  type RunLog,
+  type StepLines,
+  shortLine,
+  stampedLines,
+  stampOf,
+  variedLines,
+} from './log-window.ts'
 
 const MOST_NODES = 16
 const PROBE_BYTES = 16_384
@@ -18,6 +29,9 @@ const WINDOW_BYTES = 400_000
 const RUN_BYTES = 2_000_000
 const RUN_LINES = 4000
 const TAIL_LINES = 200
+/** The page of a script reads SCRIPT_BYTES of each node's log, and keeps STEP_LINES of its lines for each step. */
+const SCRIPT_BYTES = 16_000_000
+const STEP_LINES = 30
 
 /**
  * Returns the log lines around the end of each witness. The list is empty if the run was simulated, found no anomaly,
@@ -60,13 +74,43 @@ export function readRunLog(directory: string, record: RunRecord, history: Histor
     return { lines, isWhole: isWhole && lines.length === all.length }
   })
   return {
-    lines: logs.flatMap(({ lines }) => lines).sort((a, b) => a.timeNs - b.timeNs),
-    isWhole: logs.every(({ isWhole }) => isWhole),
+    ...merged(logs),
     tails: instancesOf(record.scenario).map((node) => {
       const { text } = textNear(directory, node, zeroMs, Infinity, WINDOW_BYTES)
       return { node, lines: (stripVTControlCharacters(text).match(/.+/g) ?? []).slice(-TAIL_LINES) }
     }),
   }
+}
+
+/** Returns the lines of the start-up, of each step of a script, and of the time after it. A step's moment is its end. */
+export function readStepLogs(directory: string, { zeroAt = '', story }: ScriptRecord): readonly StepLines[] {
+  const zeroMs = Date.parse(zeroAt)
+  const logs = (Number.isFinite(zeroMs) ? nodesIn(join(directory, 'nodes')) : []).map((node) => {
+    const { text, isWhole } = textNear(directory, node, zeroMs, 0, SCRIPT_BYTES)
+    return { node, isWhole, all: stampedLines(text, zeroMs, -Infinity) }
+  })
+  if (logs.every(({ all }) => all.length === 0)) return []
+  const scenes = story.moments.filter(({ scene }) => scene)
+  const steps = scenes.length > 0 ? scenes : story.moments.toSorted((a, b) => a.timeNs - b.timeNs)
+  const ends = [
+    { title: 'The cluster starts.', toNs: 0 },
+    ...steps.map(({ name, sentence = name, timeNs }) => ({ title: sentence, toNs: timeNs })),
+    { title: 'The rest of the attempt', toNs: Infinity },
+  ]
+  return ends.map(({ title, toNs }, i) => {
+    const fromNs = ends[i - 1]?.toNs ?? -Infinity
+    const parts = logs.map(({ node, all, isWhole }) => {
+      const during = all.filter(({ timeNs }) => timeNs > fromNs && timeNs <= toNs)
+      const lines = variedLines(during, STEP_LINES).map((line) => ({ node, ...line }))
+      return { lines, isWhole: isWhole && lines.length === during.length }
+    })
+    return { title, fromNs, toNs, ...merged(parts) }
+  })
+}
+
+function merged(logs: readonly RunLog[]): RunLog {
+  const lines = logs.flatMap((log) => log.lines).sort((a, b) => a.timeNs - b.timeNs)
+  return { lines, isWhole: logs.every(({ isWhole }) => isWhole) }
 }
 
 function nodesIn(folder: string): readonly string[] {

@@ -22,8 +22,9 @@ export function amountText(amount: Count | undefined): string {
 }
 
 export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | undefined {
-  const { unread, lost } = totals
+  const { unread, lost, readBack } = totals
   if (damage === 'lost' && unread) return `${count(unread)} ${lost?.count ? 'more ' : ''}not read at the end`
+  if (damage === 'lost' && readBack && !lost?.count) return `${count(readBack)} read back`
   return totals[damage]?.isAllowed && 'allowed'
 }
 
@@ -35,6 +36,7 @@ export function totalsText(totals: Totals, damages: Damages = DAMAGES): string {
     .map(({ name, label, plural }) => {
       const remark = remarkOn(totals, name)
       const isOpen = totals[name]?.count === 0 && !totals[name].isExact
+      if (isOpen && name === 'lost' && totals.readBack && !totals.unread) return `${remark} and none of those lost`
       // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
       const doubt = name === 'stale' && totals.lost?.count ? 'not counted separately' : 'neither proved nor ruled out'
       const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`

@@ -18,7 +18,7 @@ import { scriptReport } from './html/script/page.ts'
 import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
 import type { LogWindow, RunLog } from './log-window.ts'
-import { readNodeLogs, readRunLog } from './read-node-logs.ts'
+import { readNodeLogs, readRunLog, readStepLogs } from './read-node-logs.ts'
 import { writeWhole } from './write-whole.ts'
 
 /**
@@ -75,7 +75,7 @@ export function writeScriptReports(directory: string, record: ScriptRecord, hist
   return [
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
     ...written(directory, 'junit.xml', () => tryJunit(record)),
-    ...written(directory, 'report.html', () => scriptReport(record, history)),
+    ...written(directory, 'report.html', () => scriptReport(record, history, readStepLogs(directory, record))),
   ]
 }
 

@@ -3,6 +3,7 @@
  * use if the options name none.
  */
 
+import type { Settings } from '../contracts/options.ts'
 import { defaultsOfLength } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
@@ -115,7 +116,12 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const context = { ...where, nodes, workloadOptions: workload.options, project: running?.project }
   const { defaults, configuration, settings: given } = configure(system, options, context)
   const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
-  const settings = resolveAll(system, table, { ...usual, ...defaults, ...given }, where)
+  const settings = resolveAll(
+    system,
+    table,
+    { ...usual, ...defaults, ...given, ...weakCheck(options, loaded, given) },
+    where,
+  )
   const place = { system, refusals, settings: { ...settings }, nodes, roles }
   const election = 'leads' in workload.schema ? system.election?.(settings) : undefined
   const run = { ...place, ...length, version, election, workload: workload.name }
@@ -152,6 +158,16 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     seed: readOption(options, 'seed') ?? randomSeed,
     ...monitorsOf(system, fields),
   }
+}
+
+/** In a run, `--weak-reads` stands for `--set check=durability`. */
+function weakCheck({ weakReads }: ScenarioOptions, { workload }: Parts, given: Settings): Settings {
+  if (!weakReads) return {}
+  const check = 'durability'
+  if (workload.options?.['check']?.values.includes(check) && (given['check'] ?? check) === check) return { check }
+  throw new UsageError('BAD_OPTION', `--weak-reads stands for --set check=${check}, which this run cannot have`, {
+    hint: 'Use a workload with that setting, such as plain-register on your own store, and do not set `check` yourself.',
+  })
 }
 
 function monitorsOf(system: System, { stopOnViolation, expect }: Partial<Scenario>): Partial<Scenario> {

@@ -110,6 +110,8 @@ type OfRunAndCellAndGuarantee = {
   readonly client?: string
   /** `--before`: command to run first, for example to empty the store */
   readonly before?: string
+  /** `--weak-reads`: the store may return stale reads: look for lost writes, but not for stale reads */
+  readonly weakReads?: boolean
   /** `--node-memory`: memory: 512m, 2g (default: as the system states, else no limit) */
   readonly nodeMemory?: string
   /** `--node-processes`: number of processes and threads (default: 4096) */
@@ -145,8 +147,6 @@ type OfCellAndGuarantee = {
   readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
   /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
   readonly powerLoss?: boolean
-  /** `--weak-reads`: the store may return stale reads: test from outside, but not that reads are fresh */
-  readonly weakReads?: boolean
 }
 
 type OfGuarantee = {

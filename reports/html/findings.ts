@@ -37,7 +37,7 @@ const MOST_PICTURES = 10
 const MOST_NAMED = 50
 const SENTENCE_LENGTH = 1000
 
-const LOG_COLUMNS: readonly Column<{ node: string; timeNs: number; text: string }>[] = [
+export const LOG_COLUMNS: readonly Column<{ node: string; timeNs: number; text: string }>[] = [
   { head: 'Time, s', isNumber: true, cell: ({ timeNs }) => (timeNs / 1e9).toFixed(3) },
   { head: 'Node', class: 'plain', cell: ({ node }) => clipped(node, 20) },
   { head: 'Line', class: 'mono', cell: ({ text }) => text },

@@ -69,3 +69,28 @@ it('a suite passes with declared weak reads, and has the diagnosis without them'
   })
   expect((await run({})).failure.witness).toContain('Cause (local-read)')
 })
+
+const [STALE, LONGER] = [`${SURVIVES}:deposed-leader-reads`, 'committed-write-not-overwritten:longer-older-log']
+const TWO_BUGS = { set: ['bug=log-check-by-length', 'reads=serializable'] }
+
+it('a loss and a stale read each get their cause, the loss first, and no advice to accept stale reads', () => {
+  const { causes, paragraphs } = diagnosis([STALE, LONGER], TWO_BUGS)
+  expect(causes).toEqual(['vote-by-length', 'local-read'])
+  expect(paragraphs.join()).not.toContain('--weak-reads')
+  expect(diagnosis([STALE], TWO_BUGS).paragraphs.join()).toContain('--weak-reads')
+})
+
+it('a circumstance does not name a cause that explains no failure', () => {
+  const found = attempt(LONGER, TWO_BUGS)
+  const facts = found.facts.map((fact) => ({ ...fact, name: 'write-stays-committed' }))
+  const record = { ...found, facts, divergence: 'cured-by-restart' }
+  const { causes, paragraphs } = diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv')
+  expect(causes).toEqual([])
+  expect(paragraphs.at(-1)).toMatch(/write-stays-committed was refuted .* No cause is known/)
+})
+
+it('with weak reads, a form that held says how many writes were read back', async () => {
+  const args = `guarantees ${FAILOVERS[0]} --system raft-kv --weak-reads --seed 1 --out`.split(' ')
+  const { stdout } = await ordealHere([...args, temporaryFolder()])
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/acknowledged, [1-9]\d* read back and none of those lost/)
+})

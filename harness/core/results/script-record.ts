@@ -102,6 +102,8 @@ export type ScriptRecord = Retrying & {
   readonly upstream?: string
   /** The wall clock time at which the attempt began, in ISO 8601 and UTC. */
   readonly startedAt: string
+  /** The wall clock time at the history's time 0. Simulated attempts and those of earlier releases lack it. */
+  readonly zeroAt?: string
   readonly outcome: ScenarioOutcome
   /** The reason why the script, the healing or the final reads stopped early, if one of them did. */
   readonly stopped?: string

@@ -16,6 +16,8 @@ export type Totals = {
   readonly lost?: Count | undefined
   /** This many more were not read at the end, so they may be lost or only late. */
   readonly unread?: number | undefined
+  /** If only a sample of the acknowledged writes was checked, this many were read back and found. */
+  readonly readBack?: number
   readonly duplicated?: Count | undefined
   readonly stale?: Count | undefined
 }
@@ -115,5 +117,7 @@ export function addedTotals(runs: readonly (Totals | undefined)[]): Totals | und
   const damage = { lost: added('lost'), duplicated: added('duplicated'), stale: added('stale') }
   const unread = sum(runs.map((run) => run?.unread ?? 0))
   const isMixed = runs.some((run) => run && run.noun !== first?.noun)
-  return first && { ...(isMixed ? WRITES : first), acknowledged: added('acknowledged'), unread, ...damage }
+  const readBack = sum(runs.map((run) => run?.readBack ?? 0))
+  const counts = { acknowledged: added('acknowledged'), unread, ...damage, ...(readBack > 0 && { readBack }) }
+  return first && { ...(isMixed ? WRITES : first), ...counts }
 }

@@ -97,7 +97,8 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
     cluster = keepingLogs(await servers.start(store.directory), store)
     const startMs = Math.round(performance.now() - beganMs)
     const logged = withLoggedClients(cluster, log)
-    await runContainerAttempt({ ...parts, ...forRecord, startMs, monotonicNs: process.hrtime.bigint }, logged)
+    const times = { startMs, zeroAt: new Date(), monotonicNs: process.hrtime.bigint }
+    await runContainerAttempt({ ...parts, ...forRecord, ...times }, logged)
   } finally {
     if (cluster !== undefined) onStep('removing the cluster')
     await tearDown({ store }, cluster)

@@ -27,6 +27,7 @@ const ATTEMPT_FILE = 'play.json'
  */
 export type AttemptFacts = Retrying & {
   readonly startedAt: string
+  readonly zeroAt?: string
   readonly versions: { readonly [name: string]: string }
   readonly readBack?: ReadBack
   readonly replay: string

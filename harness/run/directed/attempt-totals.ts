@@ -6,11 +6,14 @@ import type { OpSchema } from '../../core/history/op-schema.ts'
 import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { type Totals, totalsOf } from '../../core/results/totals.ts'
 import { summarize } from '../judge/summary.ts'
+import type { Closing } from './closing-reads.ts'
+import { registerCalls } from './register-calls.ts'
 
 export function attemptTotals(
   { verdict, results, violations }: Pick<ScriptRecord, 'verdict' | 'results' | 'violations'>,
   evidence: ScriptEvidence,
   schema: OpSchema,
+  closing?: Closing,
 ): Totals {
   const calls = Object.entries(summarize(evidence.history).counts.byFunction).filter(([f]) => !schema[f]?.outsideModel)
   // A refuted fact may show damage in the nodes' files that no client saw, so the checkers' counts are then only lower bounds.
@@ -20,6 +23,9 @@ export function attemptTotals(
     verdict: isUnseen ? 'unknown' : verdict,
     counts: { byFunction: Object.fromEntries(calls) },
   })
+  // Without a check of linearizability, only the sample of the closing reads rules out losses.
+  if (verdict === 'valid' && closing?.reads && !totals.lost?.isExact)
+    return { ...totals, readBack: writesReadBack(evidence, closing.reads) }
   if (violations === undefined && !totals.stale?.count) return totals
   // To linearizability, a lost write looks like a stale read. The closing reads or the members' logs tell them apart.
   const lost = violations ? Number(violations.includes('lost-write')) : lostInLogs(evidence)
@@ -29,6 +35,13 @@ export function attemptTotals(
     lost: totals.lost?.count ? totals.lost : { count: lost, isExact: false },
     stale: isStale && totals.stale?.count ? totals.stale : totals.stale && { count: Number(isStale), isExact: false },
   }
+}
+
+function writesReadBack({ history }: ScriptEvidence, reads: readonly number[]): number {
+  return [...registerCalls(history.ops()).values()].filter((calls) => {
+    const values = calls.filter(({ index }) => reads.includes(index)).map(({ value }) => value)
+    return calls.some(({ f, end, value }) => f === 'write' && end < Infinity && values.includes(value))
+  }).length
 }
 
 function lostInLogs({ history, raft, logged }: ScriptEvidence): number {

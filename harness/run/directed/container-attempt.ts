@@ -13,6 +13,8 @@ import { ContainerRuntime } from './container-runtime.ts'
 export type ContainerAttemptParts = Attempted & {
   readonly store: RunStore
   readonly startedAt: Date
+  /** The wall clock time of this call, which relates the nodes' log lines to the history. */
+  readonly zeroAt?: Date
   /** The time that the cluster took to start. */
   readonly startMs: number
   /** The reader of the nodes' logs, if the system has one. */
@@ -69,6 +71,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const warnings = [...script.warnings, ...(parts.warnings ?? []), ...(parts.clientWarnings?.() ?? [])]
   const facts: AttemptFacts = {
     startedAt: parts.startedAt.toISOString(),
+    ...(parts.zeroAt && { zeroAt: parts.zeroAt.toISOString() }),
     versions: { ...parts.versions, ...cluster.versions, ...parts.sharing?.() },
     ...(cluster.readBack && { readBack: cluster.readBack }),
     replay: parts.replay,

@@ -73,7 +73,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
   const violations = isFromOutside(judged) && verdict === 'invalid' && { violations: violationsOf({ facts, results }) }
-  const totals = attemptTotals({ verdict, results, ...violations }, evidence, checks.facts.schema)
+  const totals = attemptTotals({ verdict, results, ...violations }, evidence, checks.facts.schema, details.closing)
   return {
     outcome,
     verdict,
@@ -134,6 +134,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     summary: scenario.summary,
     ...(scenario.upstream === undefined ? {} : { upstream: scenario.upstream }),
     startedAt,
+    ...(details.zeroAt && { zeroAt: details.zeroAt }),
     outcome,
     ...(stopped === undefined ? {} : { stopped }),
     ...(warnings.length === 0 ? {} : { warnings }),

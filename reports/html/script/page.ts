@@ -1,6 +1,6 @@
 /**
  * Renders the page of one attempt of a directed scenario: what was proved, the members' logs side by side, their
- * messages, and what clients saw. The page is static, and depends only on the record and the history.
+ * messages, and what clients saw. The page is static, and depends only on the attempt's files.
  */
 
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
@@ -8,8 +8,9 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import { outcomeWord, type ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
-import { dateText, seconds, value } from '../../format.ts'
+import { counted, dateText, seconds, value } from '../../format.ts'
 import { guessText } from '../../guarantee-cases.ts'
+import type { StepLines } from '../../log-window.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
@@ -22,6 +23,7 @@ import { type Column, table } from '../table.ts'
 import { scriptLogs, scriptMessages } from './diagrams.ts'
 import { membersOf, withNodeNames } from './roles.ts'
 import { scriptBanner, scriptTitle } from './script-banner.ts'
+import { stepLog } from './step-logs.ts'
 import { STEPPER_STYLE } from './stepper-style.ts'
 
 const FILES: readonly (readonly [string, string])[] = [
@@ -47,12 +49,15 @@ const SCRIPT_STYLE = constantMarkup(`
 .proofs { padding-left: 18px; margin-top: 4px; font-size: 13px; }
 `)
 
-export function scriptReport(record: ScriptRecord, history: History): string {
+export function scriptReport(record: ScriptRecord, history: History, logs: readonly StepLines[] = []): string {
+  // Steps that are drawn from the Raft logs have no times, so only the section of all lines has theirs.
+  const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
+  const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, history, true))
   return htmlDocument({
     title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
     brand: ['directed scenario', `${record.plan.scenario} · ${dateText(record.startedAt)}`],
     styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, SCRIPT_STYLE],
-    main: html`${scriptBanner(record, history)}
+    main: html`${scriptBanner(record, history, underSteps)}${logSection(record, history, logs)}
 ${factSection(record)}
 ${record.sequence === undefined && scriptLogs(record)}
 ${scriptMessages(record, history)}
@@ -62,15 +67,23 @@ ${checks(record)}${settingsSection(record.plan.configuration, record.declared)}
 ${files(record)}`,
     footer:
       'Times are seconds since the script\u2019s start. ' +
-      'The page is made from the attempt\u2019s record and history alone; making it again never changes a verdict.',
+      'The page is made from the attempt\u2019s files alone; making it again never changes a verdict.',
   })
+}
+
+function logSection(record: ScriptRecord, history: History, logs: readonly StepLines[]): Content {
+  // If the script stopped early, the reason is in the lines after its last step.
+  const steps = logs.map((step) =>
+    stepLog(withNodeNames(record, clipped(step.title, 300)), step, history, !!record.stopped && step === logs.at(-1)),
+  )
+  return logs.length > 0 && card('logged', 'What the nodes logged', [note(`Time 0 is ${record.zeroAt}.`), steps])
 }
 
 /** Lists the events that the script noted, with their times. It is shown only with the step-by-step section, which cites them. */
 function momentSection(record: ScriptRecord): Content {
-  const moments = record.story.moments.map(({ name, timeNs }): [string, string] => [
+  const moments = record.story.moments.map(({ name, timeNs, sentence, scene }): [string, string] => [
     seconds(timeNs),
-    withNodeNames(record, name),
+    (scene && sentence) ?? withNodeNames(record, name),
   ])
   return (
     record.sequence &&
@@ -211,8 +224,13 @@ function operationSection(record: ScriptRecord, history: History): Markup {
     if (!isClientOp(begun)) return []
     return [{ begun, ended: ended !== undefined && isClientOp(ended) ? ended : undefined, name: names.get(invocation) }]
   })
+  const { main = [], filler = [] } = Object.groupBy(rows, ({ begun, ended }) =>
+    cited.size === 0 || cited.has(begun.index) || cited.has(ended?.index ?? -1) ? 'main' : 'filler',
+  )
+  const others = scrollable('Other operations', table(OPERATION_COLUMNS, filler), 'flowing')
   const body = ownLines(
-    scrollable('Operations', table(OPERATION_COLUMNS, rows), 'flowing'),
+    scrollable('Operations', table(OPERATION_COLUMNS, main), 'flowing'),
+    filler.length > 0 && details(`${counted(filler.length, 'other request')}, which no finding cites`, others),
     all.length > OPERATIONS_SHOWN && note(`And ${all.length - OPERATIONS_SHOWN} more in history.jsonl.`),
   )
   return card('operations', 'What clients saw', body)

@@ -5,15 +5,16 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
+import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
 import { blamedRows, settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
 import { firstGuess, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
-import { definition, keyFigure, tag, totalFigures, verdictCard } from '../blocks.ts'
+import { definition, keyFigure, note, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
-import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
+import { type Content, html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { safetySummary } from '../settings.ts'
 import { watchTable } from '../watch-table.ts'
 import { withNodeNames } from './roles.ts'
@@ -67,7 +68,8 @@ export const UNACKNOWLEDGED_WRITE = html`<p class="lesson"><b>A write that seems
 A later leader may overwrite it, or commit it. So after an error, a client must treat the outcome as unknown. \
 It can read to find out, or retry with an id by which a duplicate is dropped.</p>`
 
-export function scriptBanner(record: ScriptRecord, history: History): Markup {
+/** `logs` has what the nodes logged during each step. */
+export function scriptBanner(record: ScriptRecord, history: History, logs: readonly Content[]): Markup {
   const { plan, verdict, upstream, stopped, warnings, sequence } = record
   const settings = chosenSettings({ ...plan, ...plan.load }, record.declared).map((setting) => [
     ' ',
@@ -78,7 +80,7 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    [record.totals && totalFigures(record.totals), safetySummary(record), explanation(record)],
+    [causes(record), record.totals && totalFigures(record.totals), safetySummary(record), explanation(record)],
     meaning !== '' && html`<p class="lead">${meaning}</p>`,
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
@@ -86,7 +88,7 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
     sequence && [
       stepperKey([sequence]),
-      stepper(record, sequence, { id: 'steps', label: 'Steps of the attempt', page: '' }),
+      stepper(record, sequence, { id: 'steps', label: 'Steps of the attempt', page: '', logs }),
     ],
     // Omit the note that a failed write may still commit if a cause is suggested, since it would seem to excuse the bug.
     record.violations === undefined &&
@@ -96,6 +98,17 @@ export function scriptBanner(record: ScriptRecord, history: History): Markup {
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
   ])
+}
+
+function causes(record: ScriptRecord): Content {
+  const entries = findingsOf([record]).map(({ failures, best }) =>
+    definition('Cause', [
+      best.map(({ name, mistake, rule }) => html`<p><b>${mistake}</b> (${name})<br>Raft paper: ${rule}</p>`),
+      html`<p>${conclusionOf(best.length)}</p>`,
+      note(`This rests on this attempt alone, in which ${textOf(failures)}.`),
+    ]),
+  )
+  return entries.length > 0 && html`<dl class="cause">${entries}</dl>`
 }
 
 function explanation(record: ScriptRecord): Markup {

@@ -22,6 +22,8 @@ export type StepperPlace = {
   readonly label: string
   /** The URL of the report that holds the evidence for these steps. It is empty if the steps are shown in that same report. */
   readonly page: string
+  /** What the nodes logged during each step. */
+  readonly logs?: readonly Content[]
 }
 
 export function stepper(record: ScriptRecord, sequence: Sequence, place: StepperPlace): Markup {
@@ -35,7 +37,7 @@ export function stepper(record: ScriptRecord, sequence: Sequence, place: Stepper
     const input = html`<input type="radio" name="${place.id}"${i === first && html` checked=""`}>`
     const label = html`<label class="step ${step.status}">${input}<b>${i + 1}</b><span>${stepText(record, step)}</span></label>`
     const picture = showsLogs(sequence) ? logsPicture(record, sequence, step, i + 1) : nodesPicture(record, step, i + 1)
-    return html`${label}<figure>${picture}</figure>${evidence(record, step, i + 1, place.page)}`
+    return html`${label}<figure>${picture}</figure>${evidence(record, step, i + 1, place)}`
   })
   return html`<div class="stepper-frame"><div class="stepper" role="group" aria-label="${place.label}">${ownLines(...parts)}</div></div>`
 }
@@ -110,7 +112,7 @@ function shownLog(record: ScriptRecord, { node, state, commit, entries, overwrit
 }
 
 /** Links a step of the report to the checks and client responses that support it. A step with neither points to the history. */
-function evidence(record: ScriptRecord, step: RecordedStep, number: number, page: string): Markup {
+function evidence(record: ScriptRecord, step: RecordedStep, number: number, { page, logs }: StepperPlace): Markup {
   const items = [
     ...factsOf(record, step).map(
       (fact) => html`${FACT_SYMBOL[fact.status]} <a href="${page}#fact-${fact.name}">${factText(record, fact)}</a>`,
@@ -120,5 +122,6 @@ function evidence(record: ScriptRecord, step: RecordedStep, number: number, page
     ),
   ]
   const ofScript = html`<a href="${page}#script">what the script did, and when</a>`
-  return html`<div class="evidence"><b>Evidence for step ${number}</b>${bulletList(items.length > 0 ? items : [ofScript])}</div>`
+  const links = bulletList(items.length > 0 ? items : [ofScript])
+  return html`<div class="evidence"><b>Evidence for step ${number}</b>${links}${logs?.[number - 1]}</div>`
 }

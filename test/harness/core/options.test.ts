@@ -14,7 +14,8 @@ describe('the table of options', () => {
       const { entries, key: keys } = schema?.wrapped ?? schema ?? {}
       return entries?.[key] ?? keys?.options.includes(key)
     }
-    const schemaOf = (row) => (row.in.includes('run') ? scenarioSchema : attemptSchema)
+    // A run stores weak reads as a setting.
+    const schemaOf = (row) => (row.in.includes('run') && row.name !== 'weakReads' ? scenarioSchema : attemptSchema)
     const wrong = ROWS.filter((row) => row.storedAt && !row.storedAt.split('.').reduce(inner, schemaOf(row)))
     expect(names(wrong)).toEqual([])
   })

@@ -1,0 +1,30 @@
+/** Shows what the nodes logged during each step of a script, between the faults of that step. */
+import type { History } from '../../../harness/core/history/history.ts'
+import { isFaultOp } from '../../../harness/core/history/op.ts'
+import { counted, listed, seconds } from '../../format.ts'
+import type { StepLines } from '../../log-window.ts'
+import { details, note, scrollable } from '../blocks.ts'
+import { LOG_COLUMNS } from '../findings.ts'
+import { type Content, html } from '../markup.ts'
+import { table } from '../table.ts'
+
+export function stepLog(title: string, step: StepLines, history: History, isOpen = false): Content {
+  const { fromNs, toNs, lines, isWhole } = step
+  const faults = [...history.ops()]
+    .filter(isFaultOp)
+    .filter(({ time, value }) => time > fromNs && time <= toNs && ['applied', 'healed'].includes(value.phase))
+  const rows = [...lines, ...faults.map((op) => ({ timeNs: op.time, op }))]
+    .sort((a, b) => a.timeNs - b.timeNs)
+    .map((row) =>
+      'op' in row
+        ? html`<tr><td class="number">${(row.timeNs / 1e9).toFixed(3)}</td><td></td>\
+<th scope="row">${row.op.f} of ${listed(row.op.value.nodes)} ${row.op.value.phase}</th></tr>`
+        : row,
+    )
+  const body = [
+    rows.length > 0 && scrollable(title, table(LOG_COLUMNS, rows), 'flowing'),
+    !isWhole && note('Some lines are left out. Each node’s server.log has them all.'),
+  ]
+  const until = toNs < Infinity ? `, until ${seconds(toNs)}` : ''
+  return details(`${title} (${counted(lines.length, 'line')}${until})`, body, 'node-lines', isOpen)
+}
