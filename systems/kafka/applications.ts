@@ -6,8 +6,12 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { FindLeader } from '../leader/find-leader.ts'
 import { ACCESS } from './access.ts'
 import { polled } from './records.ts'
+import { following, prepare } from './service/broker.ts'
+import { Cluster } from './service/cluster.ts'
+import { Traffic } from './service/traffic.ts'
 import { fetchFrom } from './session.ts'
 import { type Claim, controllerClaim, finderOf, leader, READY_LOG, withConnection } from './status.ts'
+import { topicView } from './topic-view.ts'
 
 const LEADER_MS = 1_000
 const REQUEST_MS = 10_000
@@ -17,6 +21,7 @@ export function applicationSupport(
   settings: Settings,
   cluster: LiveCluster,
 ): ApplicationSupport {
+  const hosts = () => nodes().map(({ address }) => address)
   const finders = new Map<string, FindLeader>()
   const leaderOf = (topic: string | undefined, partition: number) => {
     const key = `${topic ?? ''} ${partition}`
@@ -30,6 +35,13 @@ export function applicationSupport(
     leaderOf,
     leader: (topic) =>
       settings['leader'] === 'controller' ? leader(nodes(), LEADER_MS, settings, cluster) : leaderOf(topic, 0),
+    view: (topic) => topicView(hosts, topic),
+    partitions: (topic, wanted) =>
+      Cluster.use(hosts(), async (brokers) => {
+        if (wanted === undefined && !(await brokers.partitions()).some((at) => at.topic === topic)) return 0
+        return (await prepare(brokers, topic, wanted)).length
+      }),
+    followApp: () => following(new Cluster(hosts()), new Traffic()),
     readAll: (topic) => readAll((nodes()[0] as NodeAddress).address, topic),
   }
 }

@@ -6,9 +6,13 @@ import { ACCESS, GUEST } from './access.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT } from './container.ts'
 import { Elections } from './elections.ts'
-import { type QueueReport, queues, unacknowledged } from './management.ts'
+import { type QueueReport, queues, queuesNamed, unacknowledged } from './management.ts'
 import { PROBE } from './probe-queue.ts'
+import type { QueueView } from './service/queue-view.ts'
+import { AmqpReader } from './service/reader.ts'
+import { Usage } from './service/usage.ts'
 import { leaderAmong } from './status.ts'
+import { topicView } from './topic-view.ts'
 
 const FIRST_ELECTION = /queue '(.+)' in vhost '.+': \w+ -> leader in term: 1\b/
 const LIST_MS = 2_000
@@ -27,12 +31,14 @@ export function applicationSupport(
     elections.forget(queue)
   })
   const elections = new Elections(watch)
+  const views = new Map<string, QueueView>()
   const first = () => (nodes()[0] as NodeAddress).address
   // In a compose project only the queues with a known prefix count, and the empty prefix admits all.
   ACCESS.at(first())?.keys.add('')
 
-  async function listQueues(): Promise<readonly QueueReport[]> {
-    const all = await Promise.any(nodes().map(({ address }) => queues(address, LIST_MS))).catch(() => [])
+  async function listQueues(only?: string): Promise<readonly QueueReport[]> {
+    const list = ({ address }: NodeAddress) => (only ? queuesNamed(address, LIST_MS, only) : queues(address, LIST_MS))
+    const all = await Promise.any(nodes().map(list)).catch(() => [])
     const own = all.filter(({ name }) => isUsers(name))
     for (const { name } of own) if (!firstSeenMs.has(name)) firstSeenMs.set(name, performance.now())
     return own
@@ -41,7 +47,7 @@ export function applicationSupport(
   async function leaderOf(queue = [...firstSeenMs.keys()].filter(isUsers).sort()[0]): Promise<string | undefined> {
     const elected = elections.of(queue ?? '')
     if (elected !== undefined) return elected.node
-    const reports = (await listQueues()).filter(({ name }) => name === (queue ?? name))
+    const reports = await listQueues(queue)
     const names = nodes().map(({ name }) => name)
     return leaderAmong(names, [reports])
   }
@@ -55,6 +61,8 @@ export function applicationSupport(
     },
     leaderOf,
     leader: leaderOf,
+    view: (queue) => topicView(nodes, views, queue),
+    followApp,
     readAll: (queue) => readAll(first(), queue),
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
     async awaitStored() {
@@ -63,6 +71,12 @@ export function applicationSupport(
       if (leftMs > 0) await sleep(leftMs, undefined, { signal: stopped })
     },
   }
+}
+
+function followApp(): ReturnType<Required<ApplicationSupport>['followApp']> {
+  const usage = new Usage(undefined, undefined, async () => true)
+  const follow = () => ({ reader: () => new AmqpReader(usage), expire: async () => [] })
+  return { follow, habits: () => [...usage.habits], close: async () => {} }
 }
 
 function isUsers(queue: string): boolean {

@@ -23,12 +23,14 @@ export class NotConnected extends Error {}
 
 export class Connection {
   readonly #target: string
+  readonly #vhost: string | undefined
   #model: ChannelModel | undefined
   #publishing: Opened<ConfirmChannel> | undefined
   #closed = false
 
   /** Does not connect until a channel is needed. `target` is an address with a port. */
-  constructor(target: string) {
+  constructor(target: string, vhost?: string) {
+    this.#vhost = vhost
     this.#target = target
   }
 
@@ -109,7 +111,7 @@ export class Connection {
     if (this.#model !== undefined) return this.#model
     const access = ACCESS.at(this.#target)
     const { tls, login = GUEST } = access ?? {}
-    const place = access ? `${access.node.address}:${access.port}/${encodeURIComponent(access.vhost)}` : this.#target
+    const place = `${ACCESS.addressOf(this.#target)}/${encodeURIComponent(this.#vhost ?? access?.vhost ?? '/')}`
     // `noDelay` is set because Nagle's algorithm would delay an acknowledgement by 40 ms.
     const model = await connect(`${tls ? 'amqps' : 'amqp'}://${place}?heartbeat=${HEARTBEAT_S}`, {
       ...tls,

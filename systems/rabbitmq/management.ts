@@ -11,12 +11,17 @@ import { erlangName } from './container.ts'
 
 const PORT = 15672
 
+type Arguments = { readonly [name: string]: string | number | boolean }
+
 export type QueueReport = {
   readonly name: string
+  readonly vhost?: string
   readonly type?: string
   readonly exclusive?: boolean
   readonly auto_delete?: boolean
-  readonly arguments?: { readonly [name: string]: string | number | boolean }
+  readonly arguments?: Arguments
+  readonly policy?: string
+  readonly effective_policy_definition?: Arguments
   /** The Erlang name of the node that leads the queue, or that hosts it if the queue is not replicated. */
   readonly node?: string
   /** The queue's state. It is `down` if the queue's node is known to be gone. */
@@ -54,14 +59,42 @@ export async function unacknowledged(address: string, queue: string, deadlineMs:
   return messages - ready
 }
 
-export function queueTotals(address: string, deadlineMs: number): Promise<readonly QueueReport[]> {
-  return ask(address, `${queuesPath(address)}?disable_stats=true&enable_queue_totals=true`, deadlineMs)
+export function queueTotals(address: string, deadlineMs: number, vhost?: string): Promise<readonly QueueReport[]> {
+  return ask(address, `${queuesPath(address, vhost)}?disable_stats=true&enable_queue_totals=true`, deadlineMs)
+}
+
+/** Returns the queue of this name in the clients' vhost, or else those in all other vhosts. */
+export async function queuesNamed(address: string, deadlineMs: number, queue: string): Promise<readonly QueueReport[]> {
+  const all = await ask<readonly QueueReport[]>(address, '/api/queues?disable_stats=true', deadlineMs)
+  const named = all.filter(({ name }) => name === queue)
+  const usual = named.find(({ vhost }) => vhostOf(address, vhost) === vhostOf(address))
+  return usual ? [usual] : named
+}
+
+/** Adds each queue's policy to its arguments. Of two limits the lower one applies, and otherwise the argument. */
+export async function queuesWithPolicies(address: string, deadlineMs: number, vhost?: string): Promise<QueueReport[]> {
+  type Policy = { readonly name: string; readonly definition: Arguments }
+  const policies = await ask<readonly Policy[]>(address, `/api/policies/${vhostOf(address, vhost)}`, deadlineMs)
+  return (await queueTotals(address, deadlineMs, vhost)).map((queue) => {
+    const [all, policy] = [{ ...queue.arguments }, policies.find(({ name }) => name === queue.policy)]
+    for (const [key, value] of Object.entries({ ...policy?.definition, ...queue.effective_policy_definition })) {
+      const limits = [value, all[`x-${key}`]].filter((each): each is number => typeof each === 'number' && each >= 0)
+      all[`x-${key}`] = limits.length > 0 ? Math.min(...limits) : (all[`x-${key}`] ?? value)
+    }
+    return { ...queue, arguments: all }
+  })
+}
+
+export type ExchangeReport = Readonly<Record<'name' | 'type', string>>
+
+export function exchanges(address: string, deadlineMs: number, vhost?: string): Promise<readonly ExchangeReport[]> {
+  return ask(address, `/api/exchanges/${vhostOf(address, vhost)}?disable_stats=true`, deadlineMs)
 }
 
 export type BindingReport = Readonly<Record<'source' | 'destination' | 'destination_type' | 'routing_key', string>>
 
-export function bindings(address: string, deadlineMs: number): Promise<readonly BindingReport[]> {
-  return ask(address, `/api/bindings/${vhostOf(address)}`, deadlineMs)
+export function bindings(address: string, deadlineMs: number, vhost?: string): Promise<readonly BindingReport[]> {
+  return ask(address, `/api/bindings/${vhostOf(address, vhost)}`, deadlineMs)
 }
 
 /** Resolves if the node answers a request for which it needs no other node. */
@@ -86,8 +119,13 @@ export type MemberReport = {
   readonly 'Last Applied'?: number | string
 }
 
-export function members(address: string, queue: string, deadlineMs: number): Promise<readonly MemberReport[]> {
-  return ask(address, `/api/queues/quorum/${vhostOf(address)}/${encodeURIComponent(queue)}/status`, deadlineMs)
+export function members(
+  address: string,
+  queue: string,
+  deadlineMs: number,
+  vhost?: string,
+): Promise<readonly MemberReport[]> {
+  return ask(address, `/api/queues/quorum/${vhostOf(address, vhost)}/${encodeURIComponent(queue)}/status`, deadlineMs)
 }
 
 /** Adds a member to a quorum queue, or deletes one. `node` is an Erlang name. Both succeed if there is nothing to do. */
@@ -124,12 +162,12 @@ export function agentFor(address: string): Agent {
   return new (MANAGEMENT.at(address)?.tls ? SecureAgent : Agent)({ keepAlive: true })
 }
 
-function vhostOf(address: string): string {
-  return encodeURIComponent(ACCESS.at(address)?.vhost ?? '/')
+function vhostOf(address: string, vhost?: string): string {
+  return encodeURIComponent(vhost ?? ACCESS.at(address)?.vhost ?? '/')
 }
 
-function queuesPath(address: string): string {
-  return ACCESS.at(address) === undefined ? '/api/queues' : `/api/queues/${vhostOf(address)}`
+function queuesPath(address: string, vhost?: string): string {
+  return (vhost ?? ACCESS.at(address)) === undefined ? '/api/queues' : `/api/queues/${vhostOf(address, vhost)}`
 }
 
 /** Queries the management API. A user's nodes may have any Erlang names, so the response is rewritten to use ordeal's node names. */

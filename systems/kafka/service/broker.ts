@@ -12,7 +12,7 @@ import { expire } from './expire.ts'
 import { backlog, leftovers } from './leftovers.ts'
 import { Traffic } from './traffic.ts'
 
-const CREATION = { partitions: 3, deadlineMs: REQUEST_MS }
+const PARTITIONS = 3
 const PREPARE_MS = 30_000
 const REFRESH_MS = 250
 
@@ -41,6 +41,12 @@ export async function connect(hosts: readonly string[], from: string, to: string
     backlog: () => backlog({ cluster, traffic, from, to }),
     leftovers: () => leftovers({ cluster, traffic, from, to }),
     leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
+    ...following(cluster, traffic),
+  }
+}
+
+export function following(cluster: Cluster, traffic: Traffic): Pick<ServiceBroker, 'follow' | 'habits' | 'close'> {
+  return {
     follow() {
       const instance = Symbol()
       return { reader: () => traffic.reader(instance), expire: () => expire(cluster, traffic, instance) }
@@ -51,14 +57,20 @@ export async function connect(hosts: readonly string[], from: string, to: string
 }
 
 /** Creates a topic unless it exists, and waits until its leaders serve it. */
-async function prepare(cluster: Cluster, topic: string): Promise<readonly Partition[]> {
+export async function prepare(
+  cluster: Cluster,
+  topic: string,
+  count: number = PARTITIONS,
+): Promise<readonly Partition[]> {
+  const creation = { partitions: count, deadlineMs: REQUEST_MS }
   // Kafka creates the coordinators' topics on the first request for them, which would otherwise delay the service.
   for (const kind of ['group', 'transaction'] as const)
     cluster.atCoordinator(kind, topic, async () => {}).catch(() => {})
   const unlessExisting = (error: unknown) => codesIn(error).includes(TOPIC_ALREADY_EXISTS) || Promise.reject(error)
+  const create = (at: Connection) => createTopic(at, topic, {}, creation).catch(unlessExisting)
   for (const deadline = performance.now() + PREPARE_MS; ; await sleep(REFRESH_MS)) {
     try {
-      await cluster.at(1, (at) => createTopic(at, topic, {}, CREATION).catch(unlessExisting))
+      await cluster.partitions(topic).catch(() => cluster.atAny(create))
       const partitions = await cluster.partitions(topic)
       await Promise.all(partitions.map((partition) => cluster.read(partition, Infinity)))
       return partitions

@@ -1,8 +1,8 @@
 /** Finds the records that a service has not finished with, from the offsets that its groups have committed. */
-import { offsetFetchV8 } from '@platformatic/kafka'
 import type { Leftover, Message } from '../../../harness/contracts/service-support.ts'
 import { namesDeadLetters } from '../../dead-letters.ts'
 import type { Cluster, Partition } from './cluster.ts'
+import { type Commits, commitsOf } from './groups.ts'
 import type { Traffic } from './traffic.ts'
 
 type Service = {
@@ -17,26 +17,28 @@ type Position = Partition & { readonly due: number | undefined }
 /** Kafka Connect, Kafka Streams and Spring Cloud Stream put these headers on dead letters. */
 const ERROR_HEADER = /^(__(connect|streams)\.errors\.|x-exception-)/
 
+export const backlog = async (service: Service): Promise<number> => backlogAt(service.cluster, await positions(service))
+export const leftovers = async (service: Service): Promise<readonly Leftover[]> =>
+  leftoversAt(service.cluster, await positions(service), service.from)
+
 /** Offsets alone do not give the count, because transaction markers and aborted records have offsets too. */
-export async function backlog(service: Service): Promise<number> {
-  const reads = (await positions(service)).flatMap((at) =>
-    at.due === undefined ? [] : service.cluster.read(at, at.due),
-  )
+export async function backlogAt(cluster: Cluster, all: readonly Position[]): Promise<number> {
+  const reads = all.flatMap((at) => (at.due === undefined ? [] : cluster.read(at, at.due)))
   return (await Promise.all(reads)).reduce((sum, { messages, unread }) => sum + messages.length + unread, 0)
 }
 
-export async function leftovers(service: Service): Promise<readonly Leftover[]> {
-  const topics = [...Map.groupBy(await positions(service), ({ topic }) => topic)]
+export async function leftoversAt(cluster: Cluster, all: readonly Position[], from: string): Promise<Leftover[]> {
+  const topics = [...Map.groupBy(all, ({ topic }) => topic)]
   const found = topics.map(async ([topic, partitions]): Promise<Leftover> => {
     const place = `the topic ${topic}`
     const read = async (start: (at: Position) => number) => {
-      const stretches = await Promise.all(partitions.map((at) => service.cluster.read(at, start(at))))
+      const stretches = await Promise.all(partitions.map((at) => cluster.read(at, start(at))))
       if (stretches.some(({ unread }) => unread > 0)) throw new Error(`${place} cannot be read to its end yet`)
       return stretches.flatMap(({ messages }) => messages)
     }
-    if (topic !== service.from) {
+    if (topic !== from) {
       const messages = await read(() => 0)
-      if (isDead(topic.replace(service.from, ''), messages)) return { place, kind: 'dead', messages }
+      if (isDead(topic.replace(from, ''), messages)) return { place, kind: 'dead', messages }
       if (partitions[0]?.due === undefined) return { place, kind: 'other', messages }
     }
     return { place, kind: 'due', messages: await read(({ due }) => due ?? 0) }
@@ -52,22 +54,15 @@ function isDead(topic: string, messages: readonly Message[]): boolean {
   )
 }
 
-/** The offsets of an open transaction do not count, since it may still be aborted. */
 async function positions({ cluster, traffic, from, to }: Service): Promise<readonly Position[]> {
-  const asked = [...traffic.groups].map(async ([groupId, { topics }]) => {
-    const all = [{ groupId, memberEpoch: -1, topics: null }]
-    const { groups } = await cluster.atCoordinator('group', groupId, (at) => offsetFetchV8.api.async(at, all, false))
-    return { subscribed: topics, committed: groups[0]?.topics ?? [] }
-  })
-  const groups = await Promise.all(asked)
-  return (await cluster.partitions()).flatMap((at) => {
-    const offsets = groups.flatMap(({ subscribed, committed }) => {
-      const ofTopic = committed.find(({ name }) => name === at.topic)?.partitions
-      const offset = ofTopic?.find(({ partitionIndex }) => partitionIndex === at.partitionIndex)?.committedOffset
-      return ofTopic !== undefined || subscribed.has(at.topic) ? [Math.max(0, Number(offset ?? 0))] : []
-    })
-    const due = offsets.length > 0 ? Math.min(...offsets) : at.topic === from ? 0 : undefined
-    const isOwn = due !== undefined || traffic.written.has(at.topic) || traffic.written.has(at.topicId)
-    return isOwn && at.topic !== to ? [{ ...at, due }] : []
+  const groups = await Promise.all([...traffic.groups].map(([id, { topics }]) => commitsOf(cluster, id, topics)))
+  const isOwn = (at: Position) => at.due !== undefined || [at.topic, at.topicId].some((id) => traffic.written.has(id))
+  return positionsIn(await cluster.partitions(), groups, from).filter((at) => isOwn(at) && at.topic !== to)
+}
+
+export function positionsIn(partitions: readonly Partition[], groups: readonly Commits[], from: string): Position[] {
+  return partitions.map((at) => {
+    const offsets = groups.filter(({ topics }) => topics.has(at.topic)).map((group) => group.offsetIn(at))
+    return { ...at, due: offsets.length > 0 ? Math.min(...offsets) : at.topic === from ? 0 : undefined }
   })
 }

@@ -37,7 +37,7 @@ const joinGroup: Parse = (body, isCompact, version) => {
   const joining: Fields = { group, protocol: 'classic', ...((member !== '' || version < 4) && { member }) }
   if (body.readString(isCompact) !== 'consumer') return joining
   body.skip(isCompact ? 1 : 4).readString(isCompact) // The first assignor's name precedes its subscription.
-  return { ...joining, subscribed: names(Reader.from(body.readBytes(isCompact)).skip(2), false) }
+  return { ...joining, subscribed: subscriptionIn(body.readBytes(isCompact)) }
 }
 
 const ofMember: Parse = (body, isCompact) => ({
@@ -53,6 +53,8 @@ const consumerHeartbeat: Parse = (body) => {
 }
 
 const names = (body: Reader, isCompact: boolean) => body.readArray(() => body.readString(isCompact), isCompact, false)
+
+export const subscriptionIn = (metadata: Buffer): string[] => names(Reader.from(metadata).skip(2), false)
 
 const APIS: { readonly [key: number]: readonly [kind: Request['kind'], firstCompactVersion: number, parse?: Parse] } = {
   0: ['outputs', 9, produce],

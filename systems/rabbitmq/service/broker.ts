@@ -7,7 +7,7 @@ import { NotConnected } from '../connection.ts'
 import { CLIENT_PORT, STORES_QUEUES_WITHIN_MS } from '../container.ts'
 import { backlog, leftovers, serviceQueues } from './leftovers.ts'
 import { publishOptions } from './messages.ts'
-import { leaderPosition, Nodes } from './nodes.ts'
+import { Nodes } from './nodes.ts'
 import type { Place } from './place.ts'
 import { QueueView } from './queue-view.ts'
 import { AmqpReader } from './reader.ts'
@@ -19,7 +19,7 @@ const DECLARE_MS = 120_000
 const NOT_FOUND_TRIES = 20
 
 export function serviceBroker(hosts: readonly string[], from: Place, to: Place | undefined): ServiceBroker {
-  const nodes = new Nodes(hosts)
+  const nodes = new Nodes(() => hosts.map((address, i) => ({ name: `n${i + 1}`, address })))
   const usage = new Usage(from, to, (declaration) => declare(nodes, declaration))
   const [exchange, key] = from.kind === 'queue' ? ['', from.name] : [from.name, from.key ?? '']
   // If inputs and results share an exchange, a copy of an input must not pass for its result.
@@ -35,7 +35,7 @@ export function serviceBroker(hosts: readonly string[], from: Place, to: Place |
     leftovers: () => leftovers(nodes, usage),
     async leaderOf() {
       const isInput = (name: string) => (from.kind === 'queue' ? name === from.name : usage.consumed.has(name))
-      return leaderPosition((await serviceQueues(nodes, usage)).find(({ name }) => isInput(name)))
+      return nodes.leaderPosition((await serviceQueues(nodes, usage)).find(({ name }) => isInput(name)))
     },
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
     awaitStored: () => sleep(Math.max(0, usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now())),

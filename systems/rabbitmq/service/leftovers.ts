@@ -12,7 +12,7 @@ const PAUSE_MS = 200
 
 /** Leaves out exclusive queues, which only their own connection can use, and which end with it. */
 export async function serviceQueues(nodes: Nodes, usage: Usage): Promise<readonly ServiceQueue[]> {
-  const listings = await Promise.all([nodes.ask(queues), nodes.ask(bindings)])
+  const listings = await Promise.all([nodes.ask((host, deadlineMs) => queues(host, deadlineMs)), nodes.ask(bindings)])
   return queuesOf(usage, ...listings).filter(({ exclusive }) => !exclusive)
 }
 
@@ -22,12 +22,17 @@ export async function backlog(nodes: Nodes, usage: Usage): Promise<number> {
     if (kind !== 'due') continue
     const { messageCount, consumerCount } = await nodes.use(({ channel }) => channel.checkQueue(name))
     total += messageCount
-    if (type !== 'quorum' || messageCount + consumerCount > 0) continue
-    // A quorum queue without a leader is reported as empty and unused too.
-    const reports = await nodes.ask((host, deadlineMs) => members(host, name, deadlineMs))
-    if (!reports.some((member) => member['Raft State'] === 'leader')) throw new Error(`the queue ${name} has no leader`)
+    if (type === 'quorum' && messageCount + consumerCount === 0) await leaderTerm(nodes, name)
   }
   return total
+}
+
+/** Rejects if a quorum queue has no leader. RabbitMQ reports such a queue as empty and unused. */
+export async function leaderTerm(nodes: Nodes, queue: string): Promise<number> {
+  const reports = await nodes.ask((host, deadlineMs, vhost) => members(host, queue, deadlineMs, vhost))
+  const [leader, rival] = reports.filter((member) => member['Raft State'] === 'leader')
+  if (leader === undefined || rival !== undefined) throw new Error(`the queue ${queue} has no leader, or has two`)
+  return Number(leader.Term)
 }
 
 /** Holds the messages of all queues at once, since a held message cannot expire and move. They return afterwards. */

@@ -1,8 +1,9 @@
 /** Sends ordeal's own requests to whichever node answers. */
 import type { ConfirmChannel } from 'amqplib'
+import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { within } from '../../../harness/contracts/within.ts'
 import { Connection, NotConnected, type Opened } from '../connection.ts'
-import { CLIENT_PORT } from '../container.ts'
+import { CLIENT_PORT, erlangName } from '../container.ts'
 import type { QueueReport } from '../management.ts'
 
 export const CONNECT_MS = 2_000
@@ -10,28 +11,41 @@ const REQUEST_MS = 5_000
 const TIMED_OUT = Symbol('timed out')
 
 export class Nodes {
-  readonly #hosts: readonly string[]
+  readonly #all: () => readonly NodeAddress[]
+  readonly #vhost: string | undefined
   readonly #idle: Connection[] = []
   #preferred = 0
   isClosed = false
 
-  constructor(hosts: readonly string[]) {
-    this.#hosts = hosts
+  constructor(all: () => readonly NodeAddress[], vhost?: string) {
+    this.#all = all
+    this.#vhost = vhost
   }
 
-  connection(position = this.#preferred): Connection {
-    return new Connection(`${this.#hosts[position]}:${CLIENT_PORT}`)
+  get host(): string {
+    return this.#all()[this.#preferred]?.address as string
+  }
+
+  leaderPosition(queue: QueueReport | undefined): number | undefined {
+    const position = this.#all().findIndex(({ name }) => erlangName(name) === queue?.node)
+    return position < 0 ? undefined : position
+  }
+
+  /** Returns a connection to the queue's leader. */
+  connection(queue: QueueReport): Connection {
+    const node = this.#all()[this.leaderPosition(queue) ?? this.#preferred]
+    return new Connection(`${node?.address}:${CLIENT_PORT}`, this.#vhost)
   }
 
   /** Tries each node once, beginning with the one that answered last. */
-  async ask<Answer>(query: (host: string, deadlineMs: number) => Promise<Answer>): Promise<Answer> {
+  async ask<Answer>(query: (host: string, deadlineMs: number, vhost?: string) => Promise<Answer>): Promise<Answer> {
     for (let tries = 1, position = this.#preferred; ; tries++) {
       try {
-        return await query(this.#hosts[position] as string, CONNECT_MS)
+        return await query(this.#all()[position]?.address as string, CONNECT_MS, this.#vhost)
       } catch (error) {
-        position = (position + 1) % this.#hosts.length
+        position = (position + 1) % this.#all().length
         this.#preferred = position
-        if (tries === this.#hosts.length) throw error
+        if (tries === this.#all().length) throw error
       }
     }
   }
@@ -40,7 +54,7 @@ export class Nodes {
   async use<Answer>(work: (opened: Opened<ConfirmChannel>) => Promise<Answer>, limitMs?: number): Promise<Answer> {
     const { connection, opened } = await this.ask(async (host, deadlineMs) => {
       if (this.isClosed) throw new NotConnected('the test has ended')
-      const connection = this.#idle.pop() ?? new Connection(`${host}:${CLIENT_PORT}`)
+      const connection = this.#idle.pop() ?? new Connection(`${host}:${CLIENT_PORT}`, this.#vhost)
       return { connection, opened: await connection.publishing(deadlineMs, true) }
     })
     try {
@@ -58,12 +72,6 @@ export class Nodes {
     this.isClosed = true
     await Promise.all(this.#idle.splice(0).map((connection) => connection.close()))
   }
-}
-
-/** The hosts are those of rabbit@n1, rabbit@n2 and so on. */
-export function leaderPosition(queue: QueueReport | undefined): number | undefined {
-  const [, number] = /@n(\d+)$/.exec(queue?.node ?? '') ?? []
-  return number === undefined ? undefined : Number(number) - 1
 }
 
 export async function inTime<Answer>(request: Promise<Answer>, limitMs: number = REQUEST_MS): Promise<Answer> {

@@ -4,19 +4,30 @@ import type { Message } from '../../../harness/contracts/service-support.ts'
 import type { Connection } from '../connection.ts'
 import { type QueueReport, queues } from '../management.ts'
 import { fromDelivery } from './messages.ts'
-import { CONNECT_MS, inTime, leaderPosition, type Nodes } from './nodes.ts'
+import { CONNECT_MS, inTime, type Nodes } from './nodes.ts'
 
 /** A quorum queue takes a prefetch of 0 to mean 2 000 (rabbit_fifo_client.erl), so this is the highest. */
 const PREFETCH = 65_535
 const DEFAULT_DELIVERY_LIMIT = 20
+/** The application's consumers are served first, and a single active consumer stays active. */
+const LAST_IN_LINE = { 'x-priority': -1_000_000 }
 const LIMITS = ['x-message-ttl', 'x-expires', 'x-max-length', 'x-max-length-bytes']
 
 type Contents = { readonly messages: readonly Message[]; readonly isAtEnd: boolean }
-type Consumer = { readonly channel: Channel; readonly node: string | undefined; received: number; hasCaughtUp: boolean }
+type Consumer = {
+  readonly channel: Channel
+  readonly node: string | undefined
+  received: number
+  hasCaughtUp: boolean
+  isSubscribed?: true
+}
 
 export class QueueView {
   /** A classic queue has delivered a message that is not persistent. */
   sawTransient = false
+  /** Messages at their delivery limit were last given back at this time, whereupon the queue drops them. */
+  droppedMs: number = Number.NEGATIVE_INFINITY
+  #holdsLastDelivery = false
   readonly #nodes: Nodes
   readonly #queue: string
   readonly #accepts: (delivery: Delivery) => boolean
@@ -39,14 +50,43 @@ export class QueueView {
 
   /** Rejects until the consumer has caught up. A queue that does not exist is empty. */
   read(): Promise<Contents> {
-    const contents = this.#reading.then(() => this.#read())
-    this.#reading = contents.catch(() => {})
-    return contents
+    return this.#inTurn(() => this.#read())
+  }
+
+  /** Takes what the queue's other consumers leave, and returns all that it holds. More may be on its way. */
+  hold(report: QueueReport): Promise<readonly Message[]> {
+    return this.#inTurn(async () => {
+      if (this.#consumer === undefined) await this.#reset()
+      const consumer = this.#consumer ?? (await this.#connect(report))
+      const { channel } = consumer
+      // A consumer's end would delete an auto-delete queue. Only a classic queue keeps its order after basic.get.
+      if (report.type === 'classic') {
+        const get = () => inTime(channel.get(this.#queue))
+        for (let got = await get(); got !== false; got = await get()) this.#messages.push(fromDelivery(got))
+      } else if (!consumer.isSubscribed) {
+        const isStream = report.type === 'stream'
+        if (isStream || (await inTime(channel.checkQueue(this.#queue))).messageCount > 0)
+          await this.#subscribe(consumer, report, isStream ? { 'x-stream-offset': 'first' } : LAST_IN_LINE)
+      }
+      return [...this.#messages]
+    })
+  }
+
+  get isConsuming(): boolean {
+    return (this.#consumer?.received ?? 0) > 0
   }
 
   async close(): Promise<void> {
+    if (this.#holdsLastDelivery) this.droppedMs = performance.now()
+    this.#holdsLastDelivery = false
     this.#consumer = undefined
     await this.#connection?.close()
+  }
+
+  #inTurn<Answer>(work: () => Promise<Answer>): Promise<Answer> {
+    const answer = this.#reading.then(work)
+    this.#reading = answer.catch(() => {})
+    return answer
   }
 
   async #read(): Promise<Contents> {
@@ -77,21 +117,31 @@ export class QueueView {
   }
 
   async #report(): Promise<QueueReport | undefined> {
-    return (await this.#nodes.ask(queues)).find(({ name }) => name === this.#queue)
+    return (await this.#nodes.ask((host, ms) => queues(host, ms))).find(({ name }) => name === this.#queue)
   }
 
-  async #startOver(): Promise<Consumer | undefined> {
+  async #reset(): Promise<void> {
     await this.close()
     this.#earlier = Map.groupBy([...this.#earlier.values(), this.#messages].flat(), fingerprint)
     this.#messages = []
+  }
+
+  async #startOver(): Promise<Consumer | undefined> {
+    await this.#reset()
     const report = await this.#report()
     if (report === undefined) return undefined
     if (report.type === 'stream') throw new Error(`${this.#queue} is a stream, and this test reads only queues`)
     if (this.#nodes.isClosed) throw new Error('the test has ended')
+    const consumer = await this.#connect(report)
+    await this.#subscribe(consumer, report)
+    return consumer
+  }
+
+  async #connect(report: QueueReport): Promise<Consumer> {
     // On any other node a follower would deliver, and could lag behind the leader's counts.
-    this.#connection = this.#nodes.connection(leaderPosition(report))
+    this.#connection = this.#nodes.connection(report)
     const { channel, lost } = await this.#connection.channel(CONNECT_MS)
-    const consumer = await inTime(this.#subscribe(channel, report, this.#messages))
+    const consumer = { channel, node: report.node, received: 0, hasCaughtUp: false }
     this.#consumer = consumer
     void lost.then(() => {
       if (this.#consumer === consumer) this.#consumer = undefined
@@ -99,27 +149,34 @@ export class QueueView {
     return consumer
   }
 
-  async #subscribe(channel: Channel, report: QueueReport, messages: Message[]): Promise<Consumer> {
-    await channel.prefetch(PREFETCH)
-    const consumer = { channel, node: report.node, received: 0, hasCaughtUp: false }
+  async #subscribe(consumer: Consumer, report: QueueReport, given: object = {}): Promise<void> {
+    const [{ channel }, messages] = [consumer, this.#messages]
+    consumer.isSubscribed = true
     this.#mayDrop ||= mayDrop(report, this.#rounds + 1)
-    await channel.consume(this.#queue, (delivery) => {
+    const take = (delivery: Delivery | null) => {
       // The broker cancels the consumer if the queue is deleted.
       if (delivery === null) return void channel.close().catch(() => {})
       if (consumer.received++ === 0) this.#rounds++
+      this.#holdsLastDelivery ||= (delivery.properties.headers?.['x-delivery-count'] ?? 0) >= deliveryLimitOf(report)
       if (!this.#accepts(delivery)) return
       this.#mayDrop ||= delivery.properties.expiration !== undefined
       this.sawTransient ||= report.type === 'classic' && delivery.properties.deliveryMode !== 2
       const message = fromDelivery(delivery)
       messages.push(this.#earlier.get(fingerprint(message))?.shift() ?? message)
-    })
-    return consumer
+    }
+    const replies = [channel.prefetch(PREFETCH), channel.consume(this.#queue, take, { arguments: given })]
+    await inTime(Promise.all(replies)).catch((error) => this.close().then(() => Promise.reject(error)))
   }
 }
 
-function mayDrop({ type, auto_delete, arguments: given = {} }: QueueReport, deliveries: number): boolean {
-  const limit = Number(given['x-delivery-limit'] ?? (type === 'quorum' ? DEFAULT_DELIVERY_LIMIT : -1))
-  return auto_delete || LIMITS.some((name) => name in given) || (limit >= 0 && deliveries >= limit)
+function mayDrop(report: QueueReport, deliveries: number): boolean {
+  const { auto_delete, arguments: given = {} } = report
+  return auto_delete || LIMITS.some((name) => name in given) || deliveries >= deliveryLimitOf(report)
+}
+
+function deliveryLimitOf({ type, arguments: given = {} }: QueueReport): number {
+  const limit = Number(given['x-delivery-limit'] ?? DEFAULT_DELIVERY_LIMIT)
+  return type === 'quorum' && limit >= 0 ? limit : Infinity
 }
 
 function fingerprint({ body, headers }: Message): string {

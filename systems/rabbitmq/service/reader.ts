@@ -71,7 +71,7 @@ export class AmqpReader implements RequestReader {
     switch (method) {
       case 'basic.publish':
         this.#publishingChannel = channel
-        if (mode === undefined && usage.resultQueue !== undefined) usage.habits.add('no-confirms')
+        if (mode === undefined && usage.hasOutputs) usage.habits.add('no-confirms')
         return request('outputs', usage.publish(text(), text()))
       case 'basic.ack':
         if (!mode?.startsWith('tx')) return { kind: 'commits', mayOvertakeOutputs: true }

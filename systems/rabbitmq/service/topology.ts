@@ -1,10 +1,11 @@
 /** Finds the queues in which a service's messages can wait, and says what will become of the messages in each. */
 import type { Leftover } from '../../../harness/contracts/service-support.ts'
-import { namesDeadLetters } from '../../dead-letters.ts'
-import type { BindingReport, QueueReport } from '../management.ts'
-import { OWN_QUEUES, type Usage } from './usage.ts'
+import { namedAfter, namesDeadLetters } from '../../dead-letters.ts'
+import type { BindingReport, ExchangeReport, QueueReport } from '../management.ts'
+import { OWN_QUEUES, Usage } from './usage.ts'
 
-export type ServiceQueue = QueueReport & { readonly kind: Leftover['kind'] }
+/** `targets` are the queues that may get its dead letters. */
+export type ServiceQueue = QueueReport & { readonly kind: Leftover['kind']; readonly targets: readonly string[] }
 
 export function queuesOf(
   usage: Usage,
@@ -45,7 +46,27 @@ export function queuesOf(
   const deadLetterTargets = new Set(own.flatMap(targets))
   return queues
     .filter(({ name }) => own.includes(name) && name !== usage.resultQueue && !name.startsWith(OWN_QUEUES))
-    .map((queue) => ({ ...queue, kind: kindOf(queue.name) }))
+    .map((queue) => ({ ...queue, kind: kindOf(queue.name), targets: targets(queue.name) }))
+}
+
+/** Returns a queue, and after it those with its retries and dead letters, for an application whose requests are not known. */
+export function queuesAround(
+  name: string,
+  queues: readonly QueueReport[],
+  bindings: readonly BindingReport[],
+  exchanges: readonly ExchangeReport[],
+): readonly ServiceQueue[] {
+  const usage = new Usage({ kind: 'queue', name }, undefined, async () => true)
+  for (const queue of queues) usage.used.queue.add(queue.name)
+  for (const exchange of exchanges) usage.exchangeTypes.set(exchange.name, exchange.type)
+  const all = queuesOf(usage, queues, bindings).filter(({ exclusive }) => !exclusive)
+  const own = all.find((queue) => queue.name === name)
+  if (own === undefined) return []
+  const near = [...own.targets, ...namedAfter(name, [...usage.used.queue])]
+  // A retry queue needs no TTL of its own if each message has one.
+  const isRetry = (queue: ServiceQueue) => queue.targets.includes(name) && /retry|delay|wait/i.test(queue.name)
+  const others = all.filter((each) => each !== own).map((each) => (isRetry(each) ? { ...each, kind: own.kind } : each))
+  return [own, ...others.filter((queue) => queue.kind === 'due' || near.includes(queue.name))]
 }
 
 function reachable(starts: readonly string[], next: (name: string) => readonly string[]): readonly string[] {

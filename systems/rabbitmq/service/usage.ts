@@ -17,10 +17,11 @@ export class Usage {
   readonly consumed = new Set<string>()
   readonly exchangeTypes = new Map(['direct', 'fanout', 'headers'].map((type) => [`amq.${type}`, type]))
   readonly resultQueue: string | undefined
+  readonly hasOutputs: boolean
   setsExpiration = false
   /** No queue was declared for the first time after this moment. */
   declaredMs = Number.NEGATIVE_INFINITY
-  readonly #from: Place
+  readonly #from: Place | undefined
   readonly #to: Place | undefined
   readonly #declare: (declaration: Declaration) => Promise<boolean>
   readonly #declared = { queue: new Map<string, Wait>(), exchange: new Map<string, Wait>() }
@@ -28,12 +29,14 @@ export class Usage {
   readonly #inputs = { queue: new Set<string>(), exchange: new Set<string>() }
   readonly #transient = new Set<string>()
 
-  /** `declare` never rejects, and resolves with false if it should be tried again at the next use. */
-  constructor(from: Place, to: Place | undefined, declare: (declaration: Declaration) => Promise<boolean>) {
+  /** `declare` never rejects, and resolves with false if it should be tried again at the next use. Without `from`, every queue is an input. */
+  constructor(from: Place | undefined, to: Place | undefined, declare: (declaration: Declaration) => Promise<boolean>) {
     this.#from = from
     this.#to = to
     this.#declare = declare
     this.resultQueue = to?.kind === 'exchange' ? OWN_QUEUES + randomUUID() : to?.name
+    this.hasOutputs = from === undefined || to !== undefined
+    if (from === undefined) return
     this.#inputs[from.kind].add(from.name)
     this.used[from.kind].add(from.name)
     if (from.kind === 'queue') this.consumed.add(from.name)
@@ -71,7 +74,7 @@ export class Usage {
 
   consume(queue: string, isAutoAck: boolean): Wait {
     this.consumed.add(queue)
-    if (this.#inputs.queue.has(queue)) {
+    if (this.#from === undefined || this.#inputs.queue.has(queue)) {
       if (isAutoAck) this.habits.add('auto-ack')
       // The broker names a queue that is declared without a name.
       if (this.#transient.has(queue.startsWith('amq.gen-') ? '' : queue)) this.habits.add('transient')

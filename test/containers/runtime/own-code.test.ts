@@ -15,6 +15,7 @@ import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { useOwnHostName } from '../own-host-name.ts'
+import { expectKafkaViews, expectRabbitViews } from './topic-views.ts'
 
 async function oneNode(system, options = {}) {
   const started = await cluster(system, { nodes: 1, out: temporaryFolder(), onMessage: () => {}, ...options })
@@ -149,6 +150,7 @@ describeWithEngine('cluster()', () => {
     await orders.send('dropped', () => {})
     await Promise.all([admin.disconnect(), producer.disconnect()])
     await expect(kafka.check({ within: 0 })).rejects.toThrow(/1 of 3 .* lost.*'dropped'/)
+    await expectKafkaViews(kafka)
   })
 
   it('spares a young queue, finds its leader, and reads it without emptying it', async () => {
@@ -163,5 +165,6 @@ describeWithEngine('cluster()', () => {
     await connection.close()
     expect((await rabbit.pause({ leaderOf: 'jobs' })).timeNs).toBeGreaterThan(4e9)
     await expect(rabbit.check({ within: '1s' })).rejects.toThrow(/1 of 2 .* lost.*'dropped'/)
+    await expectRabbitViews(rabbit)
   })
 })
