@@ -1,6 +1,6 @@
 /**
  * This is the entry point 'ordeal/vitest'. It declares runs and directed scenarios as tests, and adds a matcher for
- * histories. See docs/reference/using-vitest.md.
+ * histories. See docs/reference/library.md.
  *
  * package.json names vitest only under `peerDependenciesMeta`, which is enough for pnpm. With an entry in `peerDependencies`, npm would
  * look up all of vitest's own peers in every installation, and would refuse a project that has another version of vitest.

@@ -1,6 +1,6 @@
 /**
  * Defines the operations of transactions and consumer groups. An operation has no key. Its value lists micro-operations, such as
- * sends and polls on any logs, which take effect atomically. docs/reference/logs.md gives the rules for recording them.
+ * sends and polls on any logs, which take effect atomically. docs/reference/checking-a-history.md gives the rules for recording them.
  */
 import { type History, NO_NAME, valueAt } from '../../harness/core/history/history.ts'
 import { isNatural } from './log-history.ts'

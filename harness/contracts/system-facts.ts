@@ -58,7 +58,7 @@ export type SystemFacts = {
   readonly doesWhatIsAsked?: true
   /**
    * The client returns plain values, without revisions, as an ordinary client does. See
-   * docs/reference/plain-objects.md.
+   * docs/reference/client-programs.md.
    */
   readonly plainValues?: true
   /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/client-programs.md. */

@@ -1,4 +1,4 @@
-/** `--nemesis crash-points` finds the links between services, then stalls each and kills one end. See docs/reference/crash-points.md. */
+/** `--nemesis crash-points` finds the links between services, then stalls each and kills one end. See docs/reference/eventually.md. */
 import { UsageError } from './errors.ts'
 import type { FaultPlan, PointChoice } from './plan/step.ts'
 import { type CrashPoint, type Service, type ServiceLink, servicesNamed } from './results/crash-points.ts'

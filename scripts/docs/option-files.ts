@@ -24,8 +24,8 @@ export function optionsPage(): string {
   })
   return `# Options
 
-An option is a flag on the command line, and a key in [a suite's cell](../reference/suite-files.md), in [\`run()\`](../reference/library.md)
-and in [vitest](../reference/using-vitest.md), where \`scenario()\` takes the keys of \`run()\`. The defaults are those of \`ordeal run\`.
+An option is a flag on the command line, and a key in [a suite's cell](../reference/suites.md), in [\`run()\`](../reference/library.md)
+and in [vitest](../reference/library.md), where \`scenario()\` takes the keys of \`run()\`. The defaults are those of \`ordeal run\`.
 [Commands](commands.md) has the defaults of the other commands, and their further flags.
 
 If you repeat a flag that takes one value, the last value counts, and ordeal warns. An option that does not apply to your kind of cluster

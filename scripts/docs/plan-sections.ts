@@ -48,6 +48,6 @@ export function shippedPlansSection(): string {
       const { name, summary = '' } = loadPlanFile(join(SHIPPED, file))
       return [`[${code(name)}](../../nemesis/plans/${file})`, plain(summary)]
     })
-  const drawn = 'The plan [`aimed`](../reference/aimed-faults.md) is drawn from the seed.'
+  const drawn = 'The plan [`aimed`](../reference/random-faults.md#aim-faults-at-rare-events) is drawn from the seed.'
   return `\n## Shipped plans\n\nThese run by name, as in \`--nemesis failover\`. ${drawn}\n\n${markdownTable(['plan', 'what it does'], rows)}`
 }

@@ -1,6 +1,6 @@
 /**
  * Installs the package as a user does, from a tarball or a git URL, in an empty folder and on each supported Node. The
- * cases then follow docs/extend/adding-a-nemesis.md and docs/reference/using-vitest.md line by line. They need a container
+ * cases then follow docs/extend/adding-a-nemesis.md and docs/reference/library.md line by line. They need a container
  * engine and npm's registry, which also provides each Node.
  */
 
@@ -19,7 +19,7 @@ scenario('breaks', { settings, nemesis: 'partition:leader', nodes: 5, workload: 
 `
 
 /**
- * For each test file to write, a text that identifies the code block of docs/reference/using-vitest.md to copy into it.
+ * For each test file to write, a text that identifies the code block of docs/reference/library.md to copy into it.
  * Together these blocks declare four tests.
  */
 const EXAMPLES = { first: 'scenario(', directed: 'guarantee(', history: 'toBeLinearizable(' }
@@ -136,7 +136,7 @@ function recordOf(folder) {
 function useVitest(reader) {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', 'vitest', 'package.json'), 'utf8'))
   type(`npm install --save-dev vitest@${version}`, reader)
-  const blocks = blocksOf('reference/using-vitest.md').filter(({ language }) => language === 'ts')
+  const blocks = blocksOf('reference/library.md').filter(({ language }) => language === 'ts')
   for (const [name, call] of Object.entries(EXAMPLES))
     writeFileSync(join(reader.folder, `${name}.test.ts`), blocks.find(({ code }) => code.includes(call)).code)
   writeFileSync(join(reader.folder, 'broken.test.ts'), BROKEN)

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -55,6 +55,14 @@ describe('TypeScript in the docs', () => {
   )
 })
 
+describe('docs/reference/library.md', () => {
+  it('marks each export as everyday, for plugins or low-level', () => {
+    const { text } = PAGES.find(({ path }) => path === 'docs/reference/library.md') as Page
+    const rows = text.match(/^\| (everyday|for plugins|low-level) \|.*/gm).join()
+    expect(rows.match(/(?<=`)\w+(?=`)/g).sort()).toEqual(Object.keys(ordeal).sort())
+  })
+})
+
 describe('the README of porcupine-ts', () => {
   it('names every export of the package except types', () => {
     const text = PAGES.find(({ path }) => path === 'checkers/porcupine-ts/README.md')?.text
@@ -62,9 +70,12 @@ describe('the README of porcupine-ts', () => {
   })
 })
 
-describe('the history in docs/reference/checking-a-history.md', () => {
-  const page = PAGES.find(({ path }) => path === 'docs/reference/checking-a-history.md') as Page
-  const [history] = codeBlocks(page).filter(({ language }) => language === 'jsonl')
+const HISTORIES = PAGES.filter(({ path }) => path === 'docs/reference/checking-a-history.md')
+  .flatMap(codeBlocks)
+  .filter(({ language }) => language === 'jsonl')
+
+describe('the first history in docs/reference/checking-a-history.md', () => {
+  const [history] = HISTORIES
 
   it('is invalid with a model, and also with the one that ordeal chooses, as the page says', async () => {
     const file = join(temporaryFolder(), 'history.jsonl')
@@ -77,16 +88,18 @@ describe('the history in docs/reference/checking-a-history.md', () => {
   })
 })
 
-it.each(['checking-a-history', 'logs'])('accepts the history that shows how to record one: %s', async (name) => {
-  const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
+it.each([
+  ['a register', 1],
+  ['a log', 3],
+])('accepts the history that shows how to record %s', async (_, position) => {
   const file = join(temporaryFolder(), 'history.jsonl')
-  writeFileSync(file, codeBlocks(page).findLast(({ language }) => language === 'jsonl').code)
+  writeFileSync(file, HISTORIES[position].code)
   const { stdout, stderr } = await ordealHere(['check', file])
   expect(stdout, stderr).toMatch(/^. (VALID|UNKNOWN|LINEARIZABLE)/)
 })
 
 describe('the plans in the reference', () => {
-  it.each(['client-faults', 'clocks', 'mishaps', 'plans', 'power-loss', 'shrinking'])(
+  it.each(['checking-a-client', 'clocks', 'mishaps', 'plans', 'power-loss', 'shrinking'])(
     'are accepted by the reader of plans: %s',
     (name) => {
       const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
@@ -98,25 +111,22 @@ describe('the plans in the reference', () => {
 })
 
 describe('the suites in the reference', () => {
-  it.each(['many-machines', 'risks', 'suite-files', 'suite-results'])(
-    'are accepted by `ordeal suite --list`: %s',
-    async (name) => {
-      const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
-      const suites = codeBlocks(page).filter(({ language }) => language === 'yaml')
-      expect(suites.length).toBeGreaterThan(0)
-      for (const { code } of suites) {
-        const file = join(temporaryFolder(), 'suite.yaml')
-        writeFileSync(file, code)
-        const { exitCode, stderr } = await ordealHere(['suite', file, '--list'])
-        expect(exitCode, `${code}\n${stderr}`).toBe(0)
-      }
-    },
-  )
+  it.each(['many-machines', 'risks', 'suites'])('are accepted by `ordeal suite --list`: %s', async (name) => {
+    const page = PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page
+    const suites = codeBlocks(page).filter(({ language }) => language === 'yaml')
+    expect(suites.length).toBeGreaterThan(0)
+    for (const { code } of suites) {
+      const file = join(temporaryFolder(), 'suite.yaml')
+      writeFileSync(file, code)
+      const { exitCode, stderr } = await ordealHere(['suite', file, '--list'])
+      expect(exitCode, `${code}\n${stderr}`).toBe(0)
+    }
+  })
 })
 
-describe('the history in docs/reference/logs.md', () => {
+describe('the history of a log in docs/reference/checking-a-history.md', () => {
   it('is valid, and invalid if the last poll shows another value', async () => {
-    const [{ code }] = codeBlocks(PAGES.find(({ path }) => path === 'docs/reference/logs.md') as Page)
+    const { code } = HISTORIES[2]
     const file = join(temporaryFolder(), 'history.jsonl')
     writeFileSync(file, code)
     expect((await ordealHere(['check', file])).exitCode).toBe(0)
@@ -130,10 +140,6 @@ describe('the client programs in the reference', () => {
     codeBlocks(PAGES.find(({ path }) => path === `docs/reference/${name}.md`) as Page).find(
       ({ language }) => language === 'js',
     )?.code
-
-  it('include the shop’s own client', () => {
-    expect(clientIn('eventually')?.trim()).toBe(readFileSync('docs/examples/shop/client.mjs', 'utf8').trim())
-  })
 
   /** Sends the operations to a page's client, whose server answers with `serve`, and returns the client's answers. */
   async function answersOf(page, serve, operations) {
@@ -161,20 +167,6 @@ describe('the client programs in the reference', () => {
       { id: 1, type: 'ok', value: 7 },
       { id: 2, type: 'ok', value: 7 },
       { id: 3, type: 'info' },
-    ])
-  })
-
-  it('include one that counts, and does not call a refused add failed', async () => {
-    let sum = 0
-    const serve = ({ method }, response) => {
-      if (method === 'POST' && ++sum === 2) response.statusCode = 500
-      response.end(String(sum))
-    }
-    const operations = ['add', 'read', 'add'].map((f) => ({ f, value: f === 'add' ? 1 : null }))
-    expect(await answersOf('plain-objects', serve, operations)).toMatchObject([
-      { id: 0, type: 'ok', value: null },
-      { id: 1, type: 'ok', value: 1 },
-      { id: 2, type: 'info' },
     ])
   })
 })

@@ -19,7 +19,9 @@ const SOURCE = [
 describe('the table of environment variables', () => {
   it('has exactly those that the source uses', () => {
     const used = [...SOURCE.match(VARIABLE), ...SHARD_VARIABLES, ...COMMIT_VARIABLES, ...WORKSPACE_VARIABLES]
-    const listed = read('docs/reference/variables.md').match(/(?<=`)[A-Z][A-Z\d_]+(?=`)/g)
+    // The sections after the table name the variables of examples.
+    const [table] = read('docs/reference/variables.md').split('\n## ')
+    const listed = table.match(/(?<=`)[A-Z][A-Z\d_]+(?=`)/g)
     expect(new Set(listed)).toEqual(new Set(used.filter((name) => !INTERNAL.test(name))))
   })
 })

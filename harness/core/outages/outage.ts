@@ -1,4 +1,4 @@
-/** An outage is a time in which clients asked and none succeeded. docs/reference/outages.md has the rules. Times are in ns since the run's start. */
+/** An outage is a time in which clients asked and none succeeded. docs/reference/recovery.md has the rules. Times are in ns since the run's start. */
 
 import type { Json } from '../json.ts'
 import type { Retirement } from '../retirement.ts'

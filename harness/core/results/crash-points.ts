@@ -1,4 +1,4 @@
-/** What a run stores about the links between its services and about its crash points. See docs/reference/crash-points.md. */
+/** What a run stores about the links between its services and about its crash points. See docs/reference/eventually.md. */
 import { nodesOfScenario } from '../node-names.ts'
 import type { Scenario } from '../scenario.ts'
 

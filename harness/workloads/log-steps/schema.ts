@@ -17,7 +17,7 @@
  * | ['commit', offsets?]          | with the offsets, by default those behind the operation's polls  |
  * | ['abort'], ['abandon']        | the last step: the client aborts, or drops its producer          |
  *
- * A failed or unknown operation keeps the steps as invoked. docs/reference/logs.md has the checker's rules.
+ * A failed or unknown operation keeps the steps as invoked. docs/reference/checking-a-history.md has the checker's rules.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'

@@ -1,5 +1,5 @@
 /**
- * Follows the README and docs/reference/using-vitest.md with the packed tarballs, in an empty folder outside the project.
+ * Follows the README and docs/reference/library.md with the packed tarballs, in an empty folder outside the project.
  * Dependencies are linked instead of installed, so the test needs no registry.
  */
 import { execFileSync } from 'node:child_process'
@@ -33,8 +33,9 @@ const APP = mkdtempSync(join(tmpdir(), 'ordeal-packed-'))
 const MODULES = join(APP, 'node_modules')
 
 /** The guide's first two TypeScript blocks are the tests to run. */
-const PAGE = readFileSync(join(ROOT, 'docs/reference/using-vitest.md'), 'utf8')
-const [FIRST_TEST = '', ...LATER_TESTS] = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
+const PAGE = readFileSync(join(ROOT, 'docs/reference/library.md'), 'utf8')
+const EXAMPLES = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
+const [FIRST_TEST = '', ...LATER_TESTS] = EXAMPLES.filter((code) => code.includes('ordeal/vitest'))
 const HISTORY_TEST = LATER_TESTS.find((code) => code.includes('toBeLinearizable')) ?? ''
 
 function run(command: string, args: readonly string[], cwd: string, env = process.env): string {
