@@ -1,6 +1,7 @@
 /**
  * Implements Multi-Paxos with a distinguished proposer, which runs phase 1 once for all open log positions and then
  * only phase 2. Its accept messages are also its heartbeats. As in the paper, it leads until it sees a higher ballot.
+ * A random timeout picks the proposer.
  */
 import {
   type Algorithm,

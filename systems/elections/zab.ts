@@ -1,7 +1,8 @@
 /**
  * Implements ZAB. The nodes vote for a prospective leader, as in ZooKeeper's FastLeaderElection. That node then runs
  * the phases of the paper: discovery agrees on a new epoch, synchronization copies the newest history to a quorum, and
- * broadcast appends to the history. The node counts as leader only in the last phase.
+ * broadcast appends to the history. The node counts as leader only in the last phase. Unlike in the paper,
+ * messages carry the whole history.
  */
 import {
   type Algorithm,
