@@ -15,6 +15,7 @@ export function addUp(program: Command, ended: Ended): void {
     )
     .argument('[system]', 'etcd, kafka, ... or ./file.ts; a compose file needs none')
     .option('--uses <faults>', 'faults of disks and clocks to start the nodes for, such as power,wall-jump')
+    .option('--json', 'answer each line with one line of JSON, and keep the cluster after an error')
   for (const { name, key } of rowsIn('run'))
     if (CLUSTER_KEYS.some((each) => each === key)) command.addOption(flag(name).hideHelp(name === 'system'))
   addMachineOptions(command)

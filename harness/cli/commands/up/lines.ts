@@ -7,7 +7,6 @@ import { HEAL_ALL } from '../../../fixture/live-faults.ts'
 import type { Session } from '../../../fixture/session.ts'
 import { parseData } from '../../../plugins/data-file.ts'
 import { shippedPlans } from '../../../scenario/shipped-plans.ts'
-import { print } from '../../terminal/output.ts'
 
 export const HELP = `
   kill leader     any step of a plan, also: pause n2 for 3s, cut [n1, n2]
@@ -20,13 +19,18 @@ export const HELP = `
 const PLACE = { file: 'input' }
 const PLAN_PATH = /^(\.{0,2}\/.*|\S+)\.(ya?ml|json|m?[jt]s)(:\w+)?$/
 
-export async function executeLine(session: Session, line: string): Promise<void> {
+/** An answer has a text for people, and the fields that `--json` prints. */
+export type Answer = { readonly text: string; readonly fields?: object; readonly error?: unknown }
+
+/** A line may fail after some of its steps, so the answer has both the steps and the error. */
+export async function executeLine(session: Session, line: string): Promise<Answer> {
   const { servers, faults } = session
-  if (line === '' || line.startsWith('#')) return
-  if (line === 'help') return print(HELP)
-  if (line === 'status') return print(await statusOf(session))
+  if (line === '' || line.startsWith('#')) return { text: '' }
+  if (line === 'help') return { text: HELP, fields: { help: HELP } }
   const earlier = new Set(faults.runner.log.steps)
+  let error: unknown
   try {
+    if (line === 'status') return await statusOf(session)
     if (PLAN_PATH.test(line) || shippedPlans().has(line))
       await runFaults(session, await servers.prepareFaults({ nemesis: line }))
     else {
@@ -34,10 +38,13 @@ export async function executeLine(session: Session, line: string): Promise<void>
       const families = [...new Set([...FAMILY_VERBS, ...servers.run.families.map(({ type }) => type)])]
       for (const step of readSteps(json, { families }, () => PLACE)) await faults.step(step)
     }
-  } finally {
-    for (const { doneNs, text, nodes } of faults.runner.log.steps.filter((step) => !earlier.has(step)))
-      print(`  ${(doneNs / 1e9).toFixed(1)} s  ${text}: ${nodes.join(', ')}\n`)
+  } catch (thrown) {
+    error = thrown
   }
+  const done = faults.runner.log.steps.filter((step) => !earlier.has(step))
+  const steps = done.map(({ doneNs, text, nodes }) => ({ seconds: doneNs / 1e9, text, nodes }))
+  const rows = steps.map(({ seconds, text, nodes }) => `  ${seconds.toFixed(1)} s  ${text}: ${nodes.join(', ')}\n`)
+  return { text: rows.join(''), fields: { steps }, error }
 }
 
 /** Reads a step in YAML, or one whose keys and values simply alternate, as in `pause n2 for 3s`. */
@@ -69,17 +76,21 @@ function wordsOf(line: string): readonly string[] {
   return words
 }
 
-async function statusOf(session: Session): Promise<string> {
+async function statusOf(session: Session): Promise<Answer> {
   const { cluster } = session.servers
   const leader = await session.currentLeader()
-  const lines = cluster.nodes.map(async (node) => {
-    const state = await cluster.answers?.(node).then(
+  const asked = cluster.nodes.map(async (name) => {
+    const state = await cluster.answers?.(name).then(
       () => 'ready',
       () => 'not ready',
     )
-    const faults = session.faults.runner.faults.active.filter(({ hit }) => hit.includes(node))
-    const facts = [state ?? [], node === leader ? 'leader' : [], faults.map(({ label }) => `under ${label.family}`)]
-    return `  ${node}  ${facts.flat().join(', ')}\n`
+    const active = session.faults.runner.faults.active.filter(({ hit }) => hit.includes(name))
+    return { name, state, faults: active.map(({ label }) => label.family) }
   })
-  return (await Promise.all(lines)).join('')
+  const nodes = await Promise.all(asked)
+  const rows = nodes.map(({ name, state, faults }) => {
+    const facts = [state ?? [], name === leader ? 'leader' : [], faults.map((family) => `under ${family}`)]
+    return `  ${name}  ${facts.flat().join(', ')}\n`
+  })
+  return { text: rows.join(''), fields: { leader: leader ?? null, nodes } }
 }
