@@ -12,6 +12,7 @@ import {
   type Watch,
 } from '../harness/contracts/checker.ts'
 import { because, doubting, doubtsOf } from '../harness/core/doubts/doubt.ts'
+import { withCallers } from '../harness/core/history/callers.ts'
 import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
 import { type CheckResult, concluded, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
@@ -27,7 +28,7 @@ export function compose(
   run: RunFacts,
   budget: Budget = DEFAULT_BUDGET,
 ): readonly CheckResult[] {
-  return runCheckers(names.map(checkerNamed), history, run, budget)
+  return runCheckers(names.map(checkerNamed), run.isOwnCode ? withCallers(history) : history, run, budget)
 }
 
 /**
@@ -55,6 +56,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   requestedFaults: 1,
   impossibleFaults: 1,
   ownFamilies: 1,
+  isOwnCode: 1,
   expectsFinalPhase: 1,
   hasClosingPhase: 1,
   readsMayBeOld: 1,

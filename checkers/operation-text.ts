@@ -4,12 +4,13 @@ import { isClientOp } from '../harness/core/history/op.ts'
 
 /** Describes the operation invoked at this index, for example as `process 4 (calling n2 from 1.203 s to 1.215 s)`. */
 export function whoWhen({ columns }: History, invocation: number, namesNode = true): string {
-  const { process, node, nodes, time, pair, origin } = columns
+  const { process, node, nodes, time, pair, origin, caller } = columns
   if (origin !== undefined) return origin(invocation)
   const seconds = (index: number) => ((time[index] as number) / 1e9).toFixed(3)
   const place = !namesNode || node[invocation] === NO_NAME ? '' : `calling ${nodes[node[invocation] as number]} from `
   const completion = pair[invocation] as number
   const end = completion === NO_PAIR ? ', never answered' : ` to ${seconds(completion)} s`
+  if (caller !== undefined) return `${caller(invocation).subject} (${seconds(invocation)} s${end})`
   return `process ${process[invocation]} (${place}${seconds(invocation)} s${end})`
 }
 

@@ -6,7 +6,8 @@ import { clipped } from './visible.ts'
 
 /** Returns the nodes that clients may have called. Clients that follow the leader record no node, and may have called any. */
 export function nodesCalled({ scenario }: RunRecord, { columns }: History): readonly string[] {
-  if (columns.nodes.length > 0 || columns.process.every((process) => process === NEMESIS)) return columns.nodes
+  const namesServers = columns.nodes.length > 0 && columns.caller === undefined
+  if (namesServers || columns.process.every((process) => process === NEMESIS)) return columns.nodes
   return nodesWithClients(nodesOfScenario(scenario), scenario.roles)
 }
 

@@ -15,6 +15,8 @@ export type OperationView = {
   /** The history index of the invocation, which identifies the operation. */
   readonly index: number
   readonly process: number
+  /** The user's name for the caller, which replaces the process and the node. */
+  readonly caller?: string
   readonly f: string
   readonly key?: string
   readonly node?: string
@@ -65,11 +67,13 @@ export function operationView(history: History, index: number, length = 48): Ope
   const invocation = history.op(index) as ClientOp
   const pair = history.columns.pair[index] as number
   const completion = pair === NO_PAIR ? undefined : (history.op(pair) as ClientOp)
-  const node = invocation.node ?? completion?.node
+  const caller = history.columns.caller?.(index).lane
+  const node = caller === undefined ? (invocation.node ?? completion?.node) : undefined
   const f = clipped(visibleLine(invocation.f), NAME_LENGTH)
   return {
     index,
     process: invocation.process,
+    ...(caller === undefined ? {} : { caller: clipped(visibleLine(caller), 2 * NAME_LENGTH) }),
     f: invocation.f,
     ...(invocation.key === undefined ? {} : { key: invocation.key }),
     ...(node === undefined ? {} : { node }),
@@ -92,6 +96,11 @@ function resultOf(invocation: ClientOp, completion: ClientOp | undefined, length
   if (completion.type === 'info') return `unknown${why}`
   const shown = value(completion.value, length)
   return invocation.value !== null && shown === value(invocation.value, length) ? 'ok' : shown
+}
+
+/** Says who made the call, such as 'process 3 at n1' or 'sends to orders'. */
+export function callerText({ caller, process, node }: OperationView): string {
+  return caller ?? `process ${process}${node === undefined ? '' : ` at ${node}`}`
 }
 
 /** Formats an operation on one line, such as 'write 7 → [12, 7]'. */

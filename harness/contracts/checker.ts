@@ -40,6 +40,8 @@ export type RunFacts = {
   readonly impossibleFaults?: readonly string[] | undefined
   /** What each user-defined fault family did in the run, such as killing processes or setting clocks. */
   readonly ownFamilies?: OwnFamilies | undefined
+  /** A test of the user's own code has recorded the history. */
+  readonly isOwnCode?: true
   /** True if the run was meant to end with a phase of final reads, after all faults were healed. */
   readonly expectsFinalPhase: boolean
   /** The final reads came after the closing phase had waited for the system to serve. Files and the runs of earlier releases lack this. */

@@ -11,7 +11,7 @@ import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { clientRows } from '../client-rows.ts'
 import { chosenSettings } from '../declared.ts'
-import { diagnosisOf } from '../diagnosis/diagnosis.ts'
+import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { syncCaveats } from '../disk-sentences.ts'
 import { leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
@@ -56,6 +56,7 @@ import { backlogFigure } from './effects.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
 import { html, lines, NEWLINE, ownLines } from './markup.ts'
+import { messageFigures } from './message-figures.ts'
 import { outageFigure, outageSentences } from './outages.ts'
 import { partitionPictures } from './partition-picture.ts'
 import { risks } from './risks.ts'
@@ -98,14 +99,9 @@ export function banner(
     tag('setting', clipped(setting, 60)),
   ])
   const subtitle = [runFacts(record).join(' · '), settings]
-  const backlog = (record.app ? serviceFigure : backlogFigure)(record, history, faults, colour)
-  const served = !record.app && outageFigure(record, history, colour)
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
   const typed = (line: string): string => line.replace(/^ordeal(?= )/, () => command)
-  const example = diagnosis && !isOfOutage && !backlog && causePicture(record, history, diagnosis, colour)
-  const hasLossChart = serviceChartOf(record)?.lost !== undefined
-  const pictures = hasLossChart || isOfOutage ? [served, backlog, example] : [backlog, example, served]
-  const [picture, ...otherPictures] = pictures.filter(Boolean)
+  const [picture, ...otherPictures] = pictures(record, history, faults, colour, diagnosis).filter(Boolean)
   // With `--nemesis crash-points`, the diagram of the services already marks the cut link.
   const partitions = diagnosis && record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)
   const isAboutRisks = diagnosis === undefined || record.riskTrials !== undefined
@@ -141,6 +137,25 @@ export function banner(
       : [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record, typed(shrinkCommand(folder)))],
   )
   return lines(first, card('details', 'More about this run', second))
+}
+
+/** Returns the pictures of the run, the most useful one first. */
+function pictures(
+  record: RunRecord,
+  history: History,
+  faults: readonly FaultView[],
+  colour: BandColour,
+  diagnosis: Diagnosis | undefined,
+): readonly Content[] {
+  const backlog = (record.app ? serviceFigure : backlogFigure)(record, history, faults, colour)
+  const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
+  const example = diagnosis && !isOfOutage && !backlog && causePicture(record, history, diagnosis, colour)
+  const hasLossChart = serviceChartOf(record)?.lost !== undefined
+  const messages = isOwnCode(record.scenario)
+    ? messageFigures(record, history, faults, colour, diagnosis?.lead.anomaly.key)
+    : []
+  const served = messages.length > 0 ? messages : [!record.app && outageFigure(record, history, colour)]
+  return hasLossChart || isOfOutage ? [...served, backlog, example] : [backlog, example, ...served]
 }
 
 /** No command repeats such a run, because only the user's test has its code. */

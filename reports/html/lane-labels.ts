@@ -5,7 +5,7 @@
 
 import { seconds } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
-import { operationLabel } from '../operation-view.ts'
+import { callerText, operationLabel } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
 import type { Content } from './markup.ts'
@@ -67,8 +67,8 @@ function placed(label: string, x: number, leftEnd: number, rightEnd: number) {
 
 /** Returns the tooltip of an operation, with its process, node, key, times and error. */
 export function operationTitle(operation: OperationView): string {
-  const { process, node, key, startNs, endNs, error } = operation
-  const where = `process ${process}${node === undefined ? '' : ` at ${node}`}${key === undefined ? '' : `, key ${key}`}`
+  const { key, startNs, endNs, error } = operation
+  const where = `${callerText(operation)}${key === undefined ? '' : `, key ${key}`}`
   const time = `${seconds(startNs, 6)} to ${endNs === undefined ? 'the end of the history' : seconds(endNs, 6)}`
   return `${operationLabel(operation)}\n${where}\n${time}${error === undefined ? '' : `\n${clipped(error, 200)}`}`
 }

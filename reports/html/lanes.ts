@@ -24,6 +24,8 @@ const WITNESS_LANE = 46
 const CONTEXT_LANE = 24
 export const AXIS_HEIGHT = 26
 const MOST_STRIPS = 8
+/** About this many letters fit before a lane. The tooltips of its bars have the whole name. */
+const CALLER_LENGTH = 18
 
 export type BandColour = (type: string) => number
 
@@ -136,7 +138,7 @@ function laneMarkup({ lane, top, height }: Placed, window: WitnessWindow, misfit
   const strong = lane.witness.length > 0
   const barTop = strong ? top + 24 : top + 5
   const barHeight = strong ? 15 : 14
-  const name = `process ${lane.process}`
+  const name = lane.caller === undefined ? `process ${lane.process}` : clipped(lane.caller, CALLER_LENGTH)
   const node =
     lane.node === undefined
       ? ''

@@ -5,7 +5,9 @@
  * witnesses, bins and thinned points.
  */
 
+import { withCallers } from '../../harness/core/history/callers.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { faultViews } from '../fault-view.ts'
 import { dateText } from '../format.ts'
@@ -42,13 +44,14 @@ import { inViews, type View } from './views.ts'
  */
 export function htmlReport(
   record: RunRecord,
-  history: History,
+  recorded: History,
   logs: readonly LogWindow[] = [],
   folder?: string,
   hasPlanFile = false,
   runLog?: RunLog,
   command = 'ordeal',
 ): string {
+  const history = isOwnCode(record.scenario) ? withCallers(recorded) : recorded
   const faults = faultViews(record)
   const kinds = [...new Set(record.faults.map(({ type }) => type))]
   const colour = (type: string) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS

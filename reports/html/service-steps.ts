@@ -10,16 +10,14 @@ import type { RunLog } from '../log-window.ts'
 import { conditionRows } from '../service-conditions.ts'
 import { adviceOn, aloneOption, fixedSteps, stepOutcome } from '../service-steps.ts'
 import { clipped, visibleLine } from '../visible.ts'
-import { px, ticks } from './axis.ts'
+import { px } from './axis.ts'
 import { card, note, scrollable, tag } from './blocks.ts'
+import { countChart } from './count-chart.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
 import { stretchedFigure } from './outages.ts'
-import { boxEntry, legend, path, svgText } from './svg.ts'
+import { boxEntry, legend, svgText } from './svg.ts'
 import { type Column, table } from './table.ts'
-
-/** The chart is 100 units high. The numbers of the steps lie above TOP, and the marks of lost inputs below BASE. */
-const [WIDTH, TOP, BASE] = [1000, 14, 88]
 
 export function serviceFigure(
   record: RunRecord,
@@ -30,35 +28,22 @@ export function serviceFigure(
   const backlog = backlogOf(history, 1)
   const { accepted: most = 0, waiting = 0 } = backlog.at(-1) ?? {}
   if (most === 0) return undefined
-  const x = (timeNs: number) => Math.round((WIDTH * timeNs) / record.durationNs)
-  const y = (inputs: number) => px(BASE - ((BASE - TOP) * inputs) / most)
-  const columns = [...new Map(backlog.map((step) => [x(step.timeNs), step]))]
-  const area = (isHandled: boolean) =>
-    `M0 ${BASE}${columns.map(([at, step]) => `H${at}V${y(step.accepted - (isHandled ? step.waiting : 0))}`).join('')}H${WIDTH}V${BASE}Z`
+  const { durationNs } = record
   const lost = new Set<unknown>(record.app?.steps.flatMap((step) => step.lost))
-  const marks = new Set(
-    backlog.flatMap(({ input, timeNs }) => (lost.has(input) ? `M${x(timeNs)} ${BASE + 3}h5V100h-5Z` : [])),
-  )
-  const layers = [
-    faults.map(
-      ({ summary, startNs, endNs = 0 }) =>
-        startNs !== undefined &&
-        path(`band-${colour(summary.type)}`, `M${x(startNs)} 0H${x(endNs) + 1}V${BASE}H${x(startNs)}Z`),
-    ),
-    [path('backlog', area(false)), path('ok', area(true)), path('found', [...marks].join(''))],
-  ]
+  const marksNs = backlog.flatMap(({ input, timeNs }) => (lost.has(input) ? timeNs : []))
+  const curves = {
+    backlog: backlog.map((step) => [step.timeNs, step.accepted] as const),
+    ok: backlog.map((step) => [step.timeNs, step.accepted - step.waiting] as const),
+  }
   const label = `Inputs and results over time: ${count(most - waiting)} of ${count(most)} inputs had a result.`
   const plot = [
-    html`<svg viewBox="0 0 ${WIDTH} 100" preserveAspectRatio="none" role="img" aria-label="${label}">${layers}</svg>`,
-    ticks(0, most, Math.min(3, most)).at.map((inputs) =>
-      svgText('faint', { anchor: 'end', x: -6, y: `${Number(y(inputs)) + 3}%` }, count(inputs)),
-    ),
+    countChart({ label, durationNs, most, curves, marksNs }, faults, colour),
     fixedSteps(record).map(
       ({ beganNs, lost, mistake }, i) =>
         beganNs !== undefined &&
         svgText(
           mistake || lost.length > 0 ? 'damaging' : 'faint',
-          { x: `${px((100 * x(beganNs)) / WIDTH)}%`, y: 14 },
+          { x: `${px((100 * beganNs) / durationNs)}%`, y: 14 },
           i + 1,
         ),
     ),

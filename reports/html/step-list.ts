@@ -1,7 +1,7 @@
 /** Builds the list that replaces a timeline on narrow screens. It shows operations and faults in order of time. */
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
-import { type OperationView, operationLabel } from '../operation-view.ts'
+import { callerText, type OperationView, operationLabel } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { html, type Markup } from './markup.ts'
 
@@ -17,9 +17,5 @@ export function stepList(steps: readonly Step[], faults: readonly FaultView[]): 
 }
 
 export function operationStep(operation: OperationView): Step {
-  const { startNs, process, node } = operation
-  return {
-    timeNs: startNs,
-    description: `${operationLabel(operation)} (process ${process}${node === undefined ? '' : ` at ${node}`})`,
-  }
+  return { timeNs: operation.startNs, description: `${operationLabel(operation)} (${callerText(operation)})` }
 }

@@ -91,6 +91,8 @@ h1 + p { color: var(--soft); margin-top: 2px; }
 .figures.totals { gap: 6px 24px; margin-top: 14px; padding: 10px 0; border-bottom: 1px solid var(--line); }
 .totals ~ p.small { margin-top: 10px; } .totals .damaged { color: var(--invalid); } .totals .soft { font-size: 16px; font-weight: 400; }
 .served .key { margin: 2px 0 0 -50px; } svg .reads { fill-opacity: 0.45; }
+svg .line.sent { stroke: var(--info); stroke-dasharray: 5 4; } svg .line.acknowledged { stroke: var(--text); }
+.plot .line { vector-effect: non-scaling-stroke; }
 svg .line.load-end { stroke: var(--soft); stroke-dasharray: 4 3; vector-effect: non-scaling-stroke; }
 .replay { margin-top: 18px; }
 .replay > div { display: flex; justify-content: space-between; align-items: baseline; }

@@ -81,7 +81,7 @@ function operationTable({ operations, total, firstCount }: WitnessWindow, number
     { head: 'No.', cell: ({ position }) => html`<span class="badge">${position}</span>` },
     { head: 'Operation', class: 'mono', cell: ({ asked }) => asked },
     { head: 'Result', class: 'mono', cell: ({ result }) => result },
-    { head: 'Process', cell: ({ process }) => process },
+    { head: 'Process', cell: ({ caller, process }) => caller ?? process },
     ...(operations.some(({ node }) => node !== undefined) ? [NODE_COLUMN] : []),
     ...(new Set(operations.map(({ key: name }) => name)).size > 1 ? [KEY_COLUMN] : []),
     { head: 'Invoked', class: 'plain', cell: ({ startNs }) => time(startNs) },

@@ -16,7 +16,8 @@ const MOST_LANES = 16
 
 export type Lane = {
   readonly process: number
-  readonly node?: string
+  readonly caller?: string | undefined
+  readonly node?: string | undefined
   /**
    * The lane's witness operations in order of time. They never overlap, because a process runs one operation at a time.
    */
@@ -109,11 +110,14 @@ function contextOf(history: History, { key }: Anomaly, witness: readonly Operati
  * processes as fit.
  */
 function lanesOf(witness: readonly OperationView[], beside: readonly (() => OperationView)[]): readonly Lane[] {
-  type Filling = { node?: string; witness: { operation: OperationView; number: number }[]; context: OperationView[] }
-  const lanes = new Map<number, Filling>()
-  const laneOf = ({ process, node }: OperationView): Filling => {
-    const lane = lanes.get(process) ?? { witness: [], context: [], ...(node === undefined ? {} : { node }) }
-    lanes.set(process, lane)
+  type Filling = Lane & { witness: Lane['witness'][number][]; context: OperationView[] }
+  const lanes = new Map<string, Filling>()
+  // One process may serve several callers in turn.
+  const idOf = ({ process, caller = '' }: OperationView) => `${process} ${caller}`
+  const laneOf = (operation: OperationView): Filling => {
+    const { process, caller, node } = operation
+    const lane = lanes.get(idOf(operation)) ?? { process, caller, node, witness: [], context: [] }
+    lanes.set(idOf(operation), lane)
     return lane
   }
   witness.forEach((operation, i) => {
@@ -122,11 +126,11 @@ function lanesOf(witness: readonly OperationView[], beside: readonly (() => Oper
   const ofWitness = lanes.size
   for (const view of beside) {
     const operation = view()
-    if (lanes.has(operation.process) || lanes.size < Math.max(MOST_LANES, ofWitness)) {
+    if (lanes.has(idOf(operation)) || lanes.size < Math.max(MOST_LANES, ofWitness)) {
       laneOf(operation).context.push(operation)
     }
   }
-  const all = [...lanes].map(([process, lane]) => ({ process, ...lane }))
+  const all = [...lanes.values()]
   for (const { context } of all) context.sort((a, b) => a.startNs - b.startNs)
   return [...all.slice(0, ofWitness), ...all.slice(ofWitness).sort((a, b) => a.process - b.process)]
 }

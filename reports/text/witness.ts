@@ -2,7 +2,9 @@
  * Renders a witness for a terminal. It lists the operations by time of invocation, or what happened to the messages
  * that the witness is about, followed by the faults that acted meanwhile.
  */
+import { withCallers } from '../../harness/core/history/callers.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { actingBetween, begunFaults, faultViews } from '../fault-view.ts'
@@ -23,7 +25,8 @@ const KEY_LENGTH = 40
 const LABEL_LENGTH = 60
 
 export function witnessLines(record: RunRecord, history: History, anomaly: Anomaly): readonly string[] {
-  const { total, firstCount, operations } = operationsOf(history, anomaly.ops, MOST_OPERATIONS)
+  const named = isOwnCode(record.scenario) ? withCallers(history) : history
+  const { total, firstCount, operations } = operationsOf(named, anomaly.ops, MOST_OPERATIONS)
   if (total === 0) return ['  The operations of this witness are not in this history.']
   const life = lifeLines(record, history, anomaly)
   if (life !== undefined) return lifeWitness(record, life)
@@ -80,7 +83,7 @@ function operationRows(record: RunRecord, operations: readonly OperationView[]):
     operation.endNs === undefined
       ? `${seconds(operation.startNs, decimals)} –`
       : `${(operation.startNs / 1e9).toFixed(decimals)} – ${seconds(operation.endNs, decimals)}`,
-    `process ${operation.process}`,
+    operation.caller ?? `process ${operation.process}`,
     ...(hasNodes ? [clipped(visibleLine(operation.node ?? ''), NODE_LENGTH)] : []),
   ])
   const aligned = padded(cells, (column) => column === 0)

@@ -10,9 +10,10 @@ export function operationText({ describe }: Pick<Suspect, 'describe'>, deed: Dee
 }
 
 export function describerOf(history: History): Suspect['describe'] {
-  const { process, origin } = history.columns
+  const { process, origin, caller } = history.columns
   if (origin !== undefined) return ({ call }, deed) => origin(call) + deed
-  return (operation, deed) => `process ${process[operation.call]}${deed}${place(history, operation)}`
+  const who = (index: number) => caller?.(index).subject ?? `process ${process[index]}`
+  return (operation, deed) => `${who(operation.call)}${deed}${place(history, operation)}`
 }
 
 /** Describes the node and time of an operation, with a leading space, for example as ` on n2 (1.203 s to 1.215 s)`. */
@@ -23,7 +24,7 @@ function place({ columns }: History, operation: KeyOperation): string {
   const completion = columns.pair[operation.call] as number
   const end = operation.output === undefined || completion < 0 ? 'never answered' : `to ${seconds(completion)}`
   const when = end.startsWith('to') ? `${seconds(operation.call)} ${end}` : `${seconds(operation.call)}, ${end}`
-  return `${node === NO_NAME ? '' : ` on ${columns.nodes[node]}`} (${when})`
+  return `${node === NO_NAME || columns.caller ? '' : ` on ${columns.nodes[node]}`} (${when})`
 }
 
 function did({ operation, effect }: Deed): string {

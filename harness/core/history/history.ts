@@ -16,6 +16,9 @@ export const NO_PAIR = -1
 /** The value in the key or node column for an op that has no key or no node. */
 export const NO_NAME = -1
 
+/** Who made a call, as the label of a lane and as the subject of a sentence. */
+export type Caller = { readonly lane: string; readonly subject: string }
+
 /** All columns have one entry per op, at the op's index. */
 export type HistoryColumns = {
   readonly time: Float64Array
@@ -35,6 +38,8 @@ export type HistoryColumns = {
   readonly nodes: readonly string[]
   /** If the history was imported from a file without usable times, this describes an operation by its process and its lines there. */
   readonly origin?: (index: number) => string
+  /** If this is set, reports use it in place of an op's process and node (callers.ts). */
+  readonly caller?: (index: number) => Caller
   /**
    * This is set for a long history, which is judged in parts of about this many ops (parts.ts). Its values are read from the file on
    * demand, and its columns of integers may be narrower arrays than their types say.

@@ -6,6 +6,7 @@ import type { ReadBack } from '../../core/configuration.ts'
 import { USUAL_ELECTION } from '../../core/election.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
+import { isOwnCode } from '../../core/own-code.ts'
 import type { Declared } from '../../core/results/declared.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
@@ -55,6 +56,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(workload.model === undefined ? {} : { model: workload.model }),
     requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
     expectsFinalPhase: workload.hasNoReads !== true,
+    ...(isOwnCode(scenario) && { isOwnCode: true }),
     ...(readsMayBeOld && { readsMayBeOld }),
     ...(readsMayBeOld && missesNodes && { finalReadsMayBeOld: true }),
     ...(declared.hasOneLog && { hasOneLog: true }),

@@ -59,7 +59,7 @@ export function describe(
 ): readonly (readonly [kind: string, text: string])[] {
   const { asked, result, process, node, keys, startNs, endNs, isOpen, order, place } = operation
   const facts = [
-    ...(process === '' ? [] : [`process ${process}${node && ` at ${node}`}`]),
+    ...(process === '' ? [] : [operation.caller || `process ${process}${node && ` at ${node}`}`]),
     ...(keys.length === 0 ? [] : [`key${keys.length > 1 ? 's' : ''} ${keys.join(', ')}`]),
   ].join(', ')
   const who = facts && `${facts.charAt(0).toUpperCase()}${facts.slice(1)}. `

@@ -7,6 +7,8 @@ export type Operation = {
   readonly endNs: number
   readonly isOpen: boolean
   readonly process: number | string
+  /** This equals `process` if that is the user's name for a caller, and is otherwise empty. */
+  readonly caller: string
   readonly node: string
   readonly keys: readonly string[]
   readonly outcome: string
@@ -66,6 +68,7 @@ export async function unpackOperations(packed: ArrayBuffer, endNs: number): Prom
       endNs: tookUs === undefined ? endNs : startNs + tookUs * 1000,
       isOpen: tookUs === undefined,
       process: rows.process[i] as number | string,
+      caller: rows.hasCallers ? String(rows.process[i]) : '',
       node: rows.node[i] as string,
       keys: rows.keys[i] as readonly string[],
       outcome: rows.outcome[i] as string,
@@ -135,25 +138,30 @@ export function shownBy(all: readonly Operation[], { key, process, node, outcome
 /**
  * Gives each process a row of the timeline. Every unknown outcome starts a new process, so a run may have thousands. With more
  * than 16, a process reuses the row of one that has ended. An operation without a process is treated as its own process.
+ * A named caller gets as many rows as it has calls under way at once.
  */
 export function lanesOf(operations: readonly Operation[]): Shown['lanes'] {
-  const processes = [...Map.groupBy(operations, (each) => (each.process === '' ? each : each.process)).values()]
+  const processes = [
+    ...Map.groupBy(operations, (each) => (each.process === '' || each.caller ? each : each.process)).values(),
+  ]
   const lanes: Operation[][] = []
   for (const own of processes) {
-    const { startNs, node } = own[0] as Operation
+    const { startNs, node, caller } = own[0] as Operation
     const endOf = (lane: readonly Operation[]) => (lane.at(-1) as Operation).endNs
     // Reuse the lane that became free last, which most likely belongs to the same worker's previous process.
     const [free] =
-      processes.length <= 16
+      processes.length <= 16 && !caller
         ? []
-        : lanes.filter((lane) => lane[0]?.node === node && endOf(lane) <= startNs).sort((a, b) => endOf(b) - endOf(a))
+        : lanes
+            .filter((lane) => lane[0]?.node === node && lane[0].caller === caller && endOf(lane) <= startNs)
+            .sort((a, b) => endOf(b) - endOf(a))
     if (free) for (const operation of own) free.push(operation)
     else lanes.push(own)
   }
   // The lanes of a node lie together, so that its failure shows as one block.
   lanes.sort(
     ([a], [b]) =>
-      String(a?.node).localeCompare(String(b?.node), 'en', { numeric: true }) ||
+      String(a?.caller || a?.node).localeCompare(String(b?.caller || b?.node), 'en', { numeric: true }) ||
       Number(a?.process) - Number(b?.process),
   )
   for (const [i, lane] of lanes.entries()) for (const operation of lane) operation.lane = i

@@ -63,13 +63,14 @@ export function drawLaneNames(
     const middle = rowOf(i).top + rowOf(i).height / 2
     context.fillStyle = colour('--grid')
     if (pitch >= 6) context.fillRect(layout.left, Math.floor(middle), layout.right - layout.left, 1)
-    const { process, node } = lane[
+    const { process, node, caller } = lane[
       Math.max(0, tools.countBefore(lane, ({ startNs }) => startNs <= now) - 1)
     ] as Operation
     context.fillStyle = colour('--soft')
     const name = layout.left > 80 && /^\d{1,4}$/.test(String(process)) ? `process ${process}` : String(process)
-    // If the lanes are too thin to label each, only the first lane of each node gets a label.
-    const isFirst = node !== '' && node !== shown.lanes[i - 1]?.[0]?.node && middle >= free
+    // If the lanes are too thin to label each, only the first lane of each node or caller gets a label.
+    const above = shown.lanes[i - 1]?.[0]
+    const isFirst = (caller ? caller !== above?.caller : node !== '' && node !== above?.node) && middle >= free
     if (pitch < 13 && !isFirst) continue
     const label = node === '' ? name : pitch < 13 || process === '' ? node : `${node} · ${process}`
     context.fillText(tools.fitted(context, label, layout.left - 6), 0, middle + 4)

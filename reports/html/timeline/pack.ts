@@ -37,6 +37,8 @@ export type TimelineRows = {
   readonly tookUs: readonly (number | null)[]
   /** The process of each operation. A history file may use any name, or none, which is stored as ''. */
   readonly process: readonly (number | string)[]
+  /** If set, `process` has the user's names for the callers, each of which may have several calls under way. */
+  readonly hasCallers?: true
   readonly node: readonly string[]
   /** The keys that each operation touches. A transaction may have several. */
   readonly keys: readonly (readonly string[])[]
@@ -168,7 +170,8 @@ function columnsOf(record: RunRecord, history: History, invocations: readonly nu
   return {
     gapUs: invocations.map((index, i) => us(index) - us(invocations[i - 1])),
     tookUs: invocations.map((index) => (pair[index] === NO_PAIR ? null : us(pair[index]) - us(index))),
-    process: all.map(({ process }) => process),
+    process: all.map(({ caller, process }) => caller ?? process),
+    ...(history.columns.caller && { hasCallers: true as const }),
     node: all.map(({ node = '' }) => shortName(node)),
     keys: all.map(({ key, index }) =>
       (key === undefined ? keysIn(statementsIn(history.columns.value[index])) : [key]).map(shortName),

@@ -1,0 +1,34 @@
+/** Finds when each message of a test with `cluster()` was first sent, acknowledged and handled (harness/core/own-code.ts). */
+import type { History } from '../harness/core/history/history.ts'
+import { isClientOp } from '../harness/core/history/op.ts'
+import type { DeliveryRules } from '../harness/core/own-code.ts'
+
+/** The times in ns, in ascending order, by the message's id. A retry or a duplicate thus counts once. */
+export type FirstTimes = Map<unknown, number>
+
+export type MessageFlow = {
+  readonly topic: string
+  readonly hasConsumer: boolean
+  readonly sent: FirstTimes
+  readonly acknowledged: FirstTimes
+  /** Without a consumer, these are the messages that a final read found. */
+  readonly handled: FirstTimes
+}
+
+export function messageFlows(history: History): readonly MessageFlow[] {
+  const flows = new Map<string, MessageFlow>()
+  for (const { f, type, key: topic = '', value, time } of history.ops().filter(isClientOp)) {
+    if (f === 'declare') {
+      const hasConsumer = (value as DeliveryRules).consumer
+      flows.set(topic, { topic, hasConsumer, sent: new Map(), acknowledged: new Map(), handled: new Map() })
+    }
+    const flow = flows.get(topic)
+    if (flow === undefined) continue
+    const note = (times: FirstTimes, id: unknown) => times.set(id, times.get(id) ?? time)
+    const values = [value].flat()
+    if (f === 'produce') note(type === 'ok' ? flow.acknowledged : flow.sent, values[0])
+    if (type === 'ok' && f === (flow.hasConsumer ? 'receive' : 'read-all'))
+      for (const id of values) if (flow.sent.has(id)) note(flow.handled, id)
+  }
+  return [...flows.values()].filter(({ sent }) => sent.size > 0)
+}
