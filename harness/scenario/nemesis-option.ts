@@ -126,9 +126,13 @@ function requestOf(word: string, names: readonly string[], { system, settings }:
 export function plansOf({ tolerance, stallTime }: TypedOptions, plans: LoadedPlans): Pick<Scenario, 'plans'> {
   const requests = [...plans.values()].map(({ request }) => request)
   if (stallTime !== undefined && !requests.some(({ name }) => name === CRASH_POINTS || name === SERVICE_STEPS))
-    throw new UsageError('BAD_OPTION', '--stall-time is about crash points, and --nemesis names none', {
-      hint: `Leave it out, or use --nemesis ${CRASH_POINTS}.`,
-    })
+    throw new UsageError(
+      'BAD_OPTION',
+      '--stall-time is about crash points and the steps of --app, and --nemesis names neither',
+      {
+        hint: `Leave it out, or use --nemesis ${CRASH_POINTS}. With --app, use --nemesis ${SERVICE_STEPS}.`,
+      },
+    )
   if (requests.length > 0) return { plans: requests }
   if (tolerance === undefined) return {}
   throw new UsageError('BAD_OPTION', '--tolerance is about the steps of a plan, and --nemesis names no plan', {

@@ -126,7 +126,7 @@ async function awaitFirstResults(service: Service): Promise<Doubt | undefined> {
   )
 }
 
-async function tryWithoutFaults(service: Service): Promise<Calm> {
+export async function tryWithoutFaults(service: Service): Promise<Calm> {
   const { feed, ledger, scenario, signal } = service
   const [afterId, before] = [ledger.newestId, ledger.inputs.size]
   // The first inputs also waited for the service's start, so their delays count only until better ones are known.
@@ -139,6 +139,15 @@ async function tryWithoutFaults(service: Service): Promise<Calm> {
   await awaitQuiet(service, () => sent().every(({ results }) => results > 0))
   adaptQuietTime(service)
   const counts = sent().flatMap(({ isAccepted, results }) => (isAccepted || results > 0 ? results : []))
+  if (counts.length === 0) {
+    const sentence = `without any fault, the broker accepted none of ${sent().length} inputs (${feed.problem ?? 'it did not answer'})`
+    return {
+      inputs: 0,
+      handled: 0,
+      resultsEach: 0,
+      doubt: because('no-success', sentence, "Look for the cause in the brokers' logs"),
+    }
+  }
   const calm = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
   if (calm.resultsEach > 1 && service.forbidsDuplicates)
     throw new UsageError(

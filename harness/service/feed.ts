@@ -30,8 +30,8 @@ export class Feed {
   problem: string | undefined
   /** The first input of the partition that was kept empty. */
   firstOfSpare: number | undefined
-  /** The ids of the encoded inputs by their bytes, since no search can find an id in those. */
-  readonly encoded: Map<string, number> = new Map()
+  /** The ids of the encoded inputs by their bodies, since no search can find an id in those. A body that several inputs share has none. */
+  readonly encoded: Map<string, number | undefined> = new Map()
   /** The partitions that get inputs, by turns. */
   partitions: number[] = []
   readonly #parts: FeedParts
@@ -136,7 +136,8 @@ export class Feed {
     const id = this.#id
     if (encode !== undefined) {
       message = { ...message, body: await outputOf('--encode', encode, signal, message.body) }
-      this.encoded.set(message.body.toString('latin1'), id)
+      const body = message.body.toString('latin1')
+      this.encoded.set(body, this.encoded.has(body) ? undefined : id)
     }
     this.#prepared.set(id, { message, partition })
     return id

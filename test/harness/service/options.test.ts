@@ -21,6 +21,7 @@ it.each([
   [{ message: 'absent.json' }, 'there is no such file'],
   [{ set: ['acks=1'] }, 'would not reach your service'],
   [{ maxOutage: '5s' }, 'would not reach your service'],
+  [{ nemesis: 'kill', stallTime: '2s' }, 'crash points and the steps of --app'],
   [{ nemesis: 'service-steps,kill' }, 'runs alone'],
   [{ nemesis: 'service-steps:shutdwn' }, 'shutdwn'],
   [{ nemesis: 'partition:app' }, 'cannot hit an instance'],
