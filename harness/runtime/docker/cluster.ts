@@ -22,9 +22,8 @@ import { type ClusterDisks, disksFor, requireDataPaths } from './disk/cluster-di
 import { DiskPort } from './disk/disk-port.ts'
 import { connectEngine, type Engine } from './engine/engine.ts'
 import { whileAnswering } from './engine/engine-connections.ts'
-import { imageTag } from './images/image-tag.ts'
 import { requireImage } from './images/images.ts'
-import { LINKS_IMAGE } from './images/links-image.ts'
+import { linksTag } from './images/links-image.ts'
 import { packagesIn } from './images/packages.ts'
 import { allDone } from './in-turn.ts'
 import { clusterLabels, type Labels } from './labels.ts'
@@ -109,7 +108,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   refuseUnknown('startCluster()', options, OPTIONS)
   requireRunName(options.run)
   const engine = await connectEngine()
-  const helperImage = imageTag(LINKS_IMAGE)
+  const helperImage = linksTag()
   const image = await requireImages(engine, options, helperImage)
   const disks = await disksFor(system, options, engine.docker)
   const administrator = new Administrator()
@@ -210,7 +209,7 @@ async function startNodes(
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
   const setting = { docker, prefix, labels, network: prefix, nodes: layout.nodes, limits, disks, followClock }
-  const helper = imageTag(LINKS_IMAGE)
+  const helper = linksTag()
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
     isIsolated: isIsolated(system, layout.settings),
@@ -320,7 +319,7 @@ async function assembleCluster(
  */
 async function packageLists(nodes: readonly DockerNode[], imageOf: (node: DockerNode) => string): Promise<string> {
   const containers = new Map(nodes.map((node) => [imageOf(node), node.server]))
-  for (const { helper } of nodes.slice(0, 1)) containers.set(imageTag(LINKS_IMAGE), helper)
+  for (const { helper } of nodes.slice(0, 1)) containers.set(linksTag(), helper)
   const lists = [...containers].map(async ([image, container]) =>
     [`# ${image}`, ...(await packagesIn(container)), ''].join('\n'),
   )

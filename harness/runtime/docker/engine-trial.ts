@@ -2,8 +2,7 @@
 import type Docker from 'dockerode'
 import { unlessEnding } from '../host/cleanup.ts'
 import { ownIdentity } from '../host/process-identity.ts'
-import { imageTag } from './images/image-tag.ts'
-import { LINKS_IMAGE } from './images/links-image.ts'
+import { linksTag } from './images/links-image.ts'
 import { runLabels } from './labels.ts'
 import type { HelperKind } from './ports/stop-signals.ts'
 
@@ -17,7 +16,7 @@ export function trialOfEngine<Refusals extends object>(
   // The engine's modules load lazily, because the command line imports this file for simulated runs too.
   const tried = async (docker: Docker) => {
     const { imageExists } = await import('./images/images.ts')
-    const image = imageTag(LINKS_IMAGE)
+    const image = linksTag()
     const labels = runLabels(`${name}-${process.pid}`, ownIdentity(), new Date().toISOString())
     if (!(await imageExists(docker, image))) return undefined
     await unlessEnding() // Start no new trial after a signal has ended an earlier one.

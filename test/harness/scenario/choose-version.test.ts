@@ -28,8 +28,14 @@ describe('the version of RabbitMQ', () => {
     expect(await chosen({})).toEqual(['4.2.5'])
   })
 
+  it.each([{ set: ['ack=auto'] }, { set: ['queue-type=classic'] }, { client: './producer' }, { version: '4.2.5' }])(
+    'stays 4.2.5 if a violation is expected of %j',
+    async (options) => expect(await chosen({ expect: 'invalid', ...options })).toEqual(['4.2.5']),
+  )
+
   it.each([
     ['the image is missing', {}, '4.0.5', /runs rabbitmq 4\.0\.5, because 4\.2\.5 .*could not be pulled/],
+    ['only its bug explains the expected violation', { expect: 'invalid:lost' }, '4.2.5', /expects a violation/],
     ['a setting needs Mnesia', { set: ['partition-handling=autoheal'] }, '4.2.5', /Khepri/],
     ['4.2.5 is the goal of an upgrade', { upgradeTo: '4.2.5', nemesis: 'upgrade' }, '4.2.5', /second version/],
   ])('falls back with a warning if %s', async (_, options, published, why) => {

@@ -19,9 +19,8 @@ import { withOwnKeys } from '../../own-keys.ts'
 import { askOnce, awaitReady } from '../../readiness.ts'
 import { containerWatch } from '../container-watch.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
-import { imageTag } from '../images/image-tag.ts'
 import { requireImage } from '../images/images.ts'
-import { LINKS_IMAGE } from '../images/links-image.ts'
+import { linksTag } from '../images/links-image.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { nodeNamed } from '../node-named.ts'
 import { CONTAINER_PORTS } from '../port-names.ts'
@@ -102,7 +101,7 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
   refuseUnknown('attachCluster()', options, OPTIONS)
   requireRunName(options.run)
   const engine = await connectEngine()
-  const image = imageTag(LINKS_IMAGE)
+  const image = linksTag()
   await requireImage(engine.docker, image)
   const wanted = options.ports ?? CONTAINER_PORTS
   const { roles, owner, onWarning = (line: string) => process.emitWarning(line) } = options

@@ -17,8 +17,7 @@ import { Keeper, REQUESTS_END_MS } from '../attached/keeper.ts'
 import { createNetwork } from '../cluster-network.ts'
 import { type ClusterDisks, disksFor } from '../disk/cluster-disks.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
-import { imageTag } from '../images/image-tag.ts'
-import { LINKS_IMAGE } from '../images/links-image.ts'
+import { linksTag } from '../images/links-image.ts'
 import { CLUSTER_LABEL, clusterLabels, type Labels, TAGS_LABEL } from '../labels.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { createLease, type Lease } from '../reaping/lease.ts'
@@ -218,7 +217,7 @@ class Project {
   async #start(): Promise<{ readonly labels: Labels; readonly lost: AbortSignal }> {
     const [{ docker }, labels, name] = [this.#engine, this.#labels, this.name]
     const { file, onProgress, onWarning } = this.#options
-    const helperImage = imageTag(LINKS_IMAGE)
+    const helperImage = linksTag()
     const lease = await createLease(docker, helperImage, labels)
     this.#lease = lease
     const tags = [...new Set(builtImages(this.#config, name).values())].join()
@@ -278,7 +277,7 @@ class Project {
   /** Tests the port from the service's network namespace, because the host may need a tunnel that is not open yet. */
   async #takesConnections({ server }: Created, address: string, port: number): Promise<boolean> {
     const { exitCode } = await runOnce(this.#engine.docker, {
-      image: imageTag(LINKS_IMAGE),
+      image: linksTag(),
       labels: this.#labels,
       command: ['bash', '-c', CONNECT, address, String(port)],
       rights: CONTAINER_KINDS.attachedHelper,

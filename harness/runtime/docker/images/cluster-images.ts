@@ -10,8 +10,8 @@ import { EVENTBRIDGE_IMAGE } from './eventbridge-image.ts'
 import { getImage, type WantedImage } from './get-image.ts'
 import { imagePolicy } from './image-policy.ts'
 import type { ImageObserver } from './image-progress.ts'
-import { requireImage } from './images.ts'
-import { LINKS_IMAGE } from './links-image.ts'
+import { imageExists, requireImage } from './images.ts'
+import { LINKS_IMAGE, OLDER_LINKS, olderLinks } from './links-image.ts'
 import { buildOwnImage } from './own-image.ts'
 import { getSameImage, type PinnedImage } from './same-image.ts'
 import { serverVersion } from './server-version.ts'
@@ -34,8 +34,18 @@ export type ClusterImages = {
 
 /** Builds the image of the helper containers unless the engine has it. No vendor publishes that one. */
 export async function getLinksImage(observer: ImageObserver): Promise<void> {
-  const { docker } = await connectEngine()
-  await getImage(docker, { title: 'the helper containers', recipe: LINKS_IMAGE }, observer)
+  const { docker, host } = await connectEngine()
+  // A failed build may take minutes, so it is not tried again.
+  if (olderLinks.host === host) return
+  try {
+    await getImage(docker, { title: 'the helper containers', recipe: LINKS_IMAGE }, observer)
+    olderLinks.host = undefined
+  } catch (error) {
+    observer.signal?.throwIfAborted()
+    if (!(error instanceof EnvironmentError) || !(await imageExists(docker, OLDER_LINKS))) throw error
+    olderLinks.host = host
+    observer.onMessage?.(`note: using the older helper image ${OLDER_LINKS}: ${error.message.replace(/:?\n.*/s, '')}`)
+  }
 }
 
 export async function getStandInImage(observer: ImageObserver): Promise<void> {

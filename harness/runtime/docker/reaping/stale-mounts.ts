@@ -10,9 +10,8 @@ import { EnvironmentError } from '../../../core/errors.ts'
 import { ownIdentity } from '../../host/process-identity.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import { execIn } from '../exec.ts'
-import { imageTag } from '../images/image-tag.ts'
 import { imageExists } from '../images/images.ts'
-import { LINKS_IMAGE } from '../images/links-image.ts'
+import { linksTag } from '../images/links-image.ts'
 import { runLabels } from '../labels.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { runOnce } from '../run-once.ts'
@@ -44,7 +43,7 @@ export async function removeDiskVolume(docker: Docker, name: string, image: stri
     if (statusOf(error) === 404 || statusOf(error) === 409) throw error
     const BindOptions = { NonRecursive: true, Propagation: 'rslave' } as const
     const { exitCode, stderr } = await runOnce(docker, {
-      image: (await imageExists(docker, image)) ? image : imageTag(LINKS_IMAGE),
+      image: (await imageExists(docker, image)) ? image : linksTag(),
       labels: runLabels(`mounts-${process.pid}`, ownIdentity(), new Date().toISOString()),
       command: ['rmdir', `${VOLUME}/${MOUNT_FOLDER}`],
       rights: CONTAINER_KINDS.staleMount,
