@@ -28,7 +28,7 @@ export function compose(
   run: RunFacts,
   budget: Budget = DEFAULT_BUDGET,
 ): readonly CheckResult[] {
-  return runCheckers(names.map(checkerNamed), run.isOwnCode ? withCallers(history) : history, run, budget)
+  return runCheckers(names.map(checkerNamed), history, run, budget)
 }
 
 /**
@@ -101,7 +101,8 @@ export function runCheckers(
 ): readonly CheckResult[] {
   refuseUnknown('what checkers may know', run, FACTS)
   refuseUnknown("a checker's budget", budget, BUDGET)
-  return unknownIfOnlyStats(checkers.map((checker) => runGuarded(checker, history, run, budget)))
+  const named = run.isOwnCode ? withCallers(history) : history
+  return unknownIfOnlyStats(checkers.map((checker) => runGuarded(checker, named, run, budget)))
 }
 
 /** Adds one anomaly of each name that the reported ones hide. It loads the history only if a checker has to look. */
