@@ -37,7 +37,8 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       const expected = expectationOf(expect ?? 'valid')
       const typed = { ...asTyped(callOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const prepared = prepareAttempts(names, await withProject(named), SEED, observerOfTest(signal).onMessage)
+      const all = { ...(await withProject(named)), ...(expect && { expect }) }
+      const prepared = prepareAttempts(names, all, SEED, observerOfTest(signal).onMessage)
       for (const { system } of prepared) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []

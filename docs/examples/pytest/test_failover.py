@@ -12,6 +12,5 @@ def call(endpoint, method, **fields):
 def test_a_write_survives_its_leader(etcd):
     call(etcd.endpoints["n1"], "put", key=b"flag", value=b"on")
     [old] = etcd.do("kill leader")["steps"][0]["nodes"]
-    etcd.do("until new-leader")
-    survivor = next(endpoint for name, endpoint in etcd.endpoints.items() if name != old)
-    assert b64decode(call(survivor, "range", key=b"flag")["kvs"][0]["value"]) == b"on"
+    new = etcd.do(json.dumps({"choose": {"role": "leader", "not": old}, "as": "new"}))["steps"][0]["nodes"][0]
+    assert b64decode(call(etcd.endpoints[new], "range", key=b"flag")["kvs"][0]["value"]) == b"on"

@@ -89,7 +89,15 @@ export function prepareAttempts(
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })
   }
-  return forms
+  return options.expect?.startsWith('invalid') ? forms.map(onVersionWithBug) : forms
+}
+
+/** A test that expects the scenario of a known bug to fail was written for the former default version, if that has the bug. */
+function onVersionWithBug(form: PreparedAttempt): PreparedAttempt {
+  const bug = form.system.knownBugs?.find(({ scenario }) => scenario === form.spec.scenario)
+  if (bug === undefined || bug.isIn(form.spec.version ?? '') || form.spec.configuration) return form
+  const older = form.fallback?.prepare('the test expects a bug that it lacks, and names no --version')
+  return older && bug.isIn(older.spec.version ?? '') ? older : form
 }
 
 function testedBy(options: ScriptOptions): Omit<Tested, 'settings'> {

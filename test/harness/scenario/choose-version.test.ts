@@ -49,6 +49,16 @@ describe('the version of RabbitMQ', () => {
     },
   )
 
+  it.each([
+    ['4.0.5', { scenario: 'deposed-leader-rejoins', expect: 'invalid' }],
+    ['4.2.5', { scenario: 'deposed-leader-rejoins' }],
+    ['4.2.5', { scenario: 'confirmed-message-survives', expect: 'invalid' }],
+  ])('is %s in the cell %j', async (version, options) => {
+    const { registry } = await engineWith('4.2.5')
+    registry.set('rabbitmq:4.0.5', '4.0.5')
+    expect(await (await cellRunner({ system, ...options })).getImages({})).toMatchObject({ version })
+  })
+
   it('falls back for all directed scenarios after one failed pull', async () => {
     const { pulls } = await engineWith('4.0.5')
     const forms = await allOnAvailableVersion(prepareAttempts([], { system }, 1), {})
