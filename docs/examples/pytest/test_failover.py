@@ -11,6 +11,6 @@ def call(endpoint, method, **fields):
 
 def test_a_write_survives_its_leader(etcd):
     call(etcd.endpoints["n1"], "put", key=b"flag", value=b"on")
-    [old] = etcd.do("kill leader")["steps"][0]["nodes"]
-    new = etcd.do(json.dumps({"choose": {"role": "leader", "not": old}, "as": "new"}))["steps"][0]["nodes"][0]
+    [old] = etcd.do("kill leader")["nodes"]
+    [new] = etcd.do(f"choose {{ role: leader, not: {old} }}")["nodes"]
     assert b64decode(call(etcd.endpoints[new], "range", key=b"flag")["kvs"][0]["value"]) == b"on"

@@ -29,6 +29,7 @@ export async function executeLine(session: Session, line: string): Promise<Answe
   if (line === 'help') return { text: HELP, fields: { help: HELP } }
   const earlier = new Set(faults.runner.log.steps)
   let error: unknown
+  let chosen: readonly string[] = []
   try {
     if (line === 'status') return await statusOf(session)
     if (PLAN_PATH.test(line) || shippedPlans().has(line))
@@ -36,7 +37,7 @@ export async function executeLine(session: Session, line: string): Promise<Answe
     else {
       const json = await session.withLeaders(line === 'heal' ? HEAL_ALL : parseStep(line))
       const families = [...new Set([...FAMILY_VERBS, ...servers.run.families.map(({ type }) => type)])]
-      for (const step of readSteps(json, { families }, () => PLACE)) await faults.step(step)
+      for (const step of readSteps(json, { families }, () => PLACE)) chosen = (await faults.step(step)).nodes
     }
   } catch (thrown) {
     error = thrown
@@ -44,7 +45,7 @@ export async function executeLine(session: Session, line: string): Promise<Answe
   const done = faults.runner.log.steps.filter((step) => !earlier.has(step))
   const steps = done.map(({ doneNs, text, nodes }) => ({ seconds: doneNs / 1e9, text, nodes }))
   const rows = steps.map(({ seconds, text, nodes }) => `  ${seconds.toFixed(1)} s  ${text}: ${nodes.join(', ')}\n`)
-  return { text: rows.join(''), fields: { steps }, error }
+  return { text: rows.join(''), fields: { nodes: chosen, steps }, error }
 }
 
 /** Reads a step in YAML, or one whose keys and values simply alternate, as in `pause n2 for 3s`. */
