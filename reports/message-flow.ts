@@ -1,7 +1,6 @@
 /** Finds when each message of a test with `cluster()` was first sent, acknowledged and handled (harness/core/own-code.ts). */
 import type { History } from '../harness/core/history/history.ts'
 import { isClientOp } from '../harness/core/history/op.ts'
-import type { DeliveryRules } from '../harness/core/own-code.ts'
 
 /** The times in ns, in ascending order, by the message's id. A retry or a duplicate thus counts once. */
 export type FirstTimes = Map<unknown, number>
@@ -17,11 +16,17 @@ export type MessageFlow = {
 
 export function messageFlows(history: History): readonly MessageFlow[] {
   const flows = new Map<string, MessageFlow>()
-  for (const { f, type, key: topic = '', value, time } of history.ops().filter(isClientOp)) {
-    if (f === 'declare') {
-      const hasConsumer = (value as DeliveryRules).consumer
-      flows.set(topic, { topic, hasConsumer, sent: new Map(), acknowledged: new Map(), handled: new Map() })
-    }
+  const clientOps = () => history.ops().filter(isClientOp)
+  // The last rules of a recorder count for the whole test. A further recorder of a topic shares the first one's sends.
+  const declared = new Map(
+    clientOps().flatMap(({ f, key = '', value }) => (f === 'declare' ? [[key, value] as const] : [])),
+  )
+  for (const [topic, rules] of declared) {
+    const { consumer: hasConsumer, topic: first = topic } = rules as { consumer: boolean; topic?: string }
+    const { sent, acknowledged } = flows.get(first) ?? { sent: new Map(), acknowledged: new Map() }
+    flows.set(topic, { topic, hasConsumer, sent, acknowledged, handled: new Map() })
+  }
+  for (const { f, type, key: topic = '', value, time } of clientOps()) {
     const flow = flows.get(topic)
     if (flow === undefined) continue
     const note = (times: FirstTimes, id: unknown) => times.set(id, times.get(id) ?? time)

@@ -79,7 +79,8 @@ export function layoutOf(run: Run, width: number, lanes?: number): Layout {
     panels.push({ name, title, top: top + above, height })
     top += above + height + 8
   }
-  return { left: width < 620 ? 62 : 92, right: width - 12, width, panels, bottom: top - 4, height: top + 18 }
+  const left = run.hasCallers ? Math.min(160, Math.round(width / 4)) : width < 620 ? 62 : 92
+  return { left, right: width - 12, width, panels, bottom: top - 4, height: top + 18 }
 }
 
 /** Shortens a text with an ellipsis until it fits. */

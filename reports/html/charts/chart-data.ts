@@ -29,6 +29,8 @@ export type ChartData = {
   readonly hasTimes: boolean
   /** This is set for a standalone history file, as opposed to one of ordeal's runs. */
   readonly file?: { readonly hasProcesses: boolean }
+  /** The lanes have the user's names, which need more room than numbers. */
+  readonly hasCallers?: true
   readonly latencyDecades: number
   readonly levels: readonly Level[]
   readonly cloud: Cloud
@@ -79,6 +81,7 @@ export function chartData(
   return {
     endNs,
     hasTimes: hasTimes(history),
+    ...(history.columns.caller && { hasCallers: true }),
     latencyDecades: LATENCY_DECADES,
     levels: levelsOf(history, endNs),
     cloud: cloudOf(history, endNs),

@@ -61,6 +61,18 @@ describe('the chart of a test with messages', () => {
     expect(page).toContain('>1 acknowledged here, but not found by a final read')
   })
 
+  it('follows the last rules of a recorder, and gives a further recorder the same sends', () => {
+    const further = call('declare', 'audit', { consumer: true, topic: 'orders' })
+    const ending = [...declare('orders', false), ...call('read-all', 'orders', null, ['a'])]
+    const history = historyFrom(
+      [declare('orders'), further, send('orders', 'a', 'b'), receive('audit', 'b'), ending].flat(),
+    )
+    expect(messageFlows(history).map(({ sent, handled }) => [sent.size, ...handled.keys()])).toEqual([
+      [2, 'a'],
+      [2, 'b'],
+    ])
+  })
+
   it('begins with the topic whose consumer got nothing, and keeps its name text', () => {
     const healthy = [declare('orders'), send('orders', 'a'), receive('orders', 'a')].flat()
     const { page } = reportsOf(
