@@ -21,7 +21,7 @@ import { partition } from './families/partition.ts'
 import { pause } from './families/pause.ts'
 import { power } from './families/power.ts'
 import { rate } from './families/rate.ts'
-import { backlog, disconnect, failOutputs, holdCommits, holdOutputs } from './families/requests.ts'
+import { backlog, cutOff, disconnect, failOutputs, holdCommits, holdOutputs } from './families/requests.ts'
 import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
 import { transfer } from './families/transfer.ts'
@@ -77,6 +77,7 @@ export const MISHAPS: readonly PlanFamily[] = [
   exec,
   holdOutputs,
   holdCommits,
+  cutOff,
   disconnect,
   failOutputs,
   backlog,

@@ -19,6 +19,8 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   transient: ['uses queues or messages that are not durable', 'Make its queues and messages durable.'],
   'starts-at-latest': ['starts at the end of a partition that has no commit yet', 'Start at the oldest input.'],
   stuck: ['keeps running after a fault, but no longer does its work', 'Subscribe again after an error, or exit.'],
+  'unsafe-send': ['does not wait until its messages are stored', "Wait for the server's acknowledgement of each send."],
+  'repeated-send': ['sends a message twice', 'Allow duplicates here, and let the consumer skip the ids that it knows.'],
   'not-idempotent': [
     'writes a second result when an input comes again',
     "Store each result under its input's id, and skip known ids.",
@@ -58,11 +60,14 @@ export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text
 
 export function adviceOn(
   { mistake }: TriedStep,
-  { declared }: RunRecord,
+  record: RunRecord,
 ): { readonly cause: string; readonly fix: string } | undefined {
   if (mistake === undefined) return undefined
-  const [cause, fix = USUAL_FIX] = MISTAKES[mistake]
-  return { cause: `This points to a service that ${cause}.`, fix: declared?.serviceFixes?.[mistake] ?? fix }
+  return { cause: `This points to a service that ${MISTAKES[mistake][0]}.`, fix: fixOf(mistake, record) }
+}
+
+export function fixOf(mistake: ServiceMistake, { declared }: RunRecord): string {
+  return declared?.serviceFixes?.[mistake] ?? MISTAKES[mistake][1] ?? USUAL_FIX
 }
 
 export function aloneOption({ name }: TriedStep): string {

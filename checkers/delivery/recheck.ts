@@ -2,35 +2,66 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
-import type { DeliveryRules } from '../../harness/core/own-code.ts'
+import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, LATE } from '../../harness/core/own-code.ts'
 
 export function recheckDelivery(history: History): readonly RecheckFinding[] {
   const ops = Array.from({ length: history.length }, (_, index) => history.op(index))
   const final = ops.find((op) => isPhaseOp(op) && op.value.phase === 'final')?.index ?? Infinity
   const began = ({ index }: ClientOp) => history.columns.pair[index] as number
-  return [...Map.groupBy(ops.filter(isClientOp), ({ key = '' }) => key)].flatMap(([key, own]) => {
-    const all = (f: string, type = 'ok') => own.filter((op) => op.f === f && op.type === type)
-    const rules = all('declare')[0]?.value as DeliveryRules | undefined
+  const byKey = Map.groupBy(ops.filter(isClientOp), ({ key = '' }) => key)
+  return [...byKey.keys()].flatMap((key) => {
+    const all = (f: string, type = 'ok', of = key) =>
+      byKey.get(of)?.filter((op) => op.f === f && op.type === type) ?? []
+    const rules = all('declare').at(-1)?.value as DeliveryRules | undefined
     if (rules === undefined) return []
-    const read = all('read-all').find((op) => began(op) === all('read-all', 'invoke').at(-1)?.index)
-    const stored = (read?.value ?? []) as readonly string[]
+    const asked = ['read-all', ASK_BROKER].flatMap((f) => all(f, 'invoke').slice(-1))
+    const answerTo = (f: string) => all(f).find((op) => asked.some(({ index }) => index === began(op)))?.value
+    const stored = (answerTo('read-all') ?? []) as readonly string[]
+    const { places = [], unsettled } = (answerTo(ASK_BROKER) ?? {}) as Partial<BrokerAnswer>
+    const isProof =
+      asked.every(({ f, index }) => index > final && answerTo(f) !== undefined) &&
+      !unsettled &&
+      places.every(({ kind, nameless }) => kind === 'other' || nameless === 0)
+    const readAt = isProof && asked.length > 0 ? Math.min(...asked.map(({ index }) => index)) : -1
     const arrived = rules.consumer ? all('receive').map(idOf) : stored
-    const rank = new Map([...new Set(arrived)].map((id, position) => [id, position]))
-    const acknowledged = all('produce').sort((a, b) => began(a) - began(b))
-    const [sent, known] = [new Set(all('produce', 'invoke').map(idOf)), new Set([...arrived, ...stored])]
-    const readAt = read !== undefined && began(read) > final ? began(read) : -1
-    const isShuffled = (group: readonly ClientOp[]) =>
-      [...new Set(group.map(idOf))]
-        .flatMap((id) => rank.get(id) ?? [])
-        .some((position, i, positions) => position < (positions[i - 1] ?? -1))
-    const groups = Map.groupBy(acknowledged, ({ value }) => (Array.isArray(value) ? value[1] : null))
+    const results = rules.hasOwnRead && !new Set(stored).isDisjointFrom(new Set(arrived)) ? stored : []
+    const unstored = new Set(
+      results.length > 0
+        ? all('receive')
+            .filter(({ index }) => index < readAt)
+            .map(idOf)
+        : [],
+    )
+    const known = new Set([
+      ...arrived.filter((id) => !unstored.has(id)),
+      ...stored,
+      ...places.flatMap(({ inputs }) => inputs),
+    ])
+    const acknowledged = all('produce', 'ok', rules.topic)
+    const sends = all('produce', 'invoke', rules.topic).filter(
+      ({ value }) => !(Array.isArray(value) && value[2] === LATE),
+    )
+    const sent = new Set(sends.map(idOf))
+    const owed = new Set(acknowledged.map(idOf))
+    const rank = new Map([...new Set(arrived)].filter((id) => owed.has(id)).map((id, position) => [id, position]))
+    const groups = Map.groupBy(sends, ({ value }) => (Array.isArray(value) ? value[1] : null))
     const found = {
       'lost-message': acknowledged.some((op) => began(op) < final && op.index < readAt && !known.has(idOf(op))),
       'unexpected-message': arrived.some((id) => !sent.has(id)),
-      'duplicate-message': !rules.duplicates && rank.size < arrived.length,
-      'reordered-message': rules.ordered && [...groups.values()].some(isShuffled),
+      'duplicate-message': !rules.duplicates && [arrived, results].some((ids) => new Set(ids).size < ids.length),
+      'reordered-message': rules.ordered && [...groups.values()].some((group) => isShuffled(group.map(idOf), rank)),
     }
     return Object.entries(found).flatMap(([name, isFound]) => (isFound ? { name, key } : []))
+  })
+}
+
+/** Walks through the sends. No id may arrive before one that the test had sent for the last time before it began. */
+function isShuffled(sends: readonly string[], rank: ReadonlyMap<string, number>): boolean {
+  const positions = Map.groupBy(sends.keys(), (i) => sends[i])
+  let highest = -1
+  return sends.some((id, i) => {
+    if (positions.get(id)?.at(-1) === i) highest = Math.max(highest, rank.get(id) ?? -1)
+    return positions.get(id)?.[0] === i && (rank.get(id) ?? Infinity) < highest
   })
 }
 

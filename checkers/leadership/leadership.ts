@@ -73,7 +73,9 @@ function check(history: History, run: RunFacts): CheckResult {
     staleEffectsFenced: fenced.length,
   }
   const result = { checker: NAME, anomalies, ...(allowed.length > 0 && { allowed }), stats }
-  const doubt = late?.sentence ?? (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined)
+  const doubt = run.mayEndVacant
+    ? undefined
+    : (late?.sentence ?? (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined))
   const isOpen = doubt !== undefined && !(isBoundExact && late)
   if (anomalies.length > 0)
     return { ...result, verdict: 'invalid', ...(isOpen && doubting(because('no-working-leader', doubt))) }

@@ -1,5 +1,8 @@
 /** Collects the default settings, documented guarantees and user-defined faults of a run, as plain data to store with its result. */
+
+import { USUAL_ELECTION } from '../core/election.ts'
 import { TRANSACTION } from '../core/history/op.ts'
+import { isOwnCode } from '../core/own-code.ts'
 import type { Declared, DeclaredFamily } from '../core/results/declared.ts'
 import { type ConfiguredRun, promisesUnder, settingsInForce } from './settings-in-force.ts'
 import type { System } from './system.ts'
@@ -39,11 +42,13 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
         ?.slice(value.length + 2)
     return meaning === undefined ? [] : [[`${name}=${value}`, meaning]]
   })
+  const isOwn = isOwnCode({ workload: workload?.name ?? '' })
+  const fixes = (isOwn && system?.runtime === 'containers' ? system.services : services)?.fixes
   const calls = (f: string) => workload !== undefined && f in workload.schema
   // The settings of an old run lack those that later releases added.
   const all = { ...defaults, ...settings }
   const isolation = calls(TRANSACTION) && system?.isolation?.(all)
-  const election = calls('leads') && system?.election?.(all)
+  const election = calls('leads') && (isOwn ? USUAL_ELECTION : system?.election?.(all))
   const shortened = [
     ...(system?.configuration?.shortened?.(run.settings, run.attached !== undefined) ?? []),
     ...Object.entries(services?.shortened ?? {}).flatMap(([name, text]) =>
@@ -56,7 +61,7 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
     ...(promises && { promises }),
     ...(real && { inForce: real.inForce }),
     ...(shortened.length > 0 && { shortened }),
-    ...(services?.fixes && { serviceFixes: services.fixes }),
+    ...(fixes && { serviceFixes: fixes }),
     ...(system?.readsMayBeOld?.(all) === true && { readsMayBeOld: true }),
     ...(system?.hasOneLog && calls('write') && { hasOneLog: true }),
     ...(system?.bindingsMayLag?.({ ...run, settings: { ...run.settings, ...settings } }) === true && {

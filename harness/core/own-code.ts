@@ -7,19 +7,44 @@
  * | produce     | topic or queue | id, or [id, order group] | the same: it was acknowledged        |
  * | receive     | topic or queue | null                     | the id that the user's consumer got  |
  * | read-all    | topic or queue | null                     | all ids that a final read has found  |
+ * | ask-broker  | topic or queue | null                     | a `BrokerAnswer`                     |
+ * | leads       | lock           | null                     | the `Claim` of the holder in `node`  |
  * | read, write | register       | as in `plain-register`, but the values are text                 |
  */
 
-/** These workloads cannot be run, since only the user's test has their code. `own-code` has both kinds of operation, or none. */
-export const OWN_WORKLOADS = ['own-messages', 'own-registers', 'own-code'] as const
+import * as v from 'valibot'
+import { leftoversOf } from './service.ts'
 
+/** These workloads cannot be run, since only the user's test has their code. `own-code` has messages and registers, or nothing. */
 export function isOwnCode({ workload }: { readonly workload: string }): boolean {
-  return OWN_WORKLOADS.some((name) => name === workload)
+  return /^own-(lock|(messages|registers|code)(-and-lock)?)$/.test(workload)
 }
 
-export type DeliveryRules = {
-  /** If false, the test has no consumer, and the final read takes its place. */
-  readonly consumer: boolean
-  readonly duplicates: boolean
-  readonly ordered: boolean
-}
+/** A `produce` with this third item is no send of the test. Its library has retried after an error, and now acknowledges. */
+export const LATE = 'late'
+export const ASK_BROKER = 'ask-broker'
+
+export const rulesSchema = v.object({
+  /** If false, the final read takes the place of `receive`. A later `declare` may say so. */
+  consumer: v.boolean(),
+  duplicates: v.boolean(),
+  ordered: v.boolean(),
+  /** The final read is the user's, and not ordeal's read of the broker. */
+  hasOwnRead: v.exactOptional(v.boolean()),
+  /** A further recorder of a topic has its own key, and shares the sends of this one. */
+  topic: v.exactOptional(v.string()),
+})
+
+export type DeliveryRules = v.InferOutput<typeof rulesSchema>
+
+export const brokerAnswerSchema = v.object({
+  ...leftoversOf(v.string()).entries,
+  /** The consumer groups that count as the user's, and the ids that all of them have committed past, if that is known. */
+  groups: v.array(v.string()),
+  passed: v.nullable(v.array(v.string())),
+  /** How many messages the broker counted for the consumer before the read. It is null if the broker did not say. */
+  left: v.nullable(v.number()),
+  isAutoAcked: v.boolean(),
+})
+
+export type BrokerAnswer = v.InferOutput<typeof brokerAnswerSchema>

@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot'
 import { nodeCalled, nodeNames, nodesOfScenario } from './node-names.ts'
-import { APP, instancesOf } from './service.ts'
+import { APP, instancesOf, type WithInstances } from './service.ts'
 
 export const nodeRoleSchema = v.strictObject({
   role: v.string(),
@@ -39,12 +39,9 @@ export function nodesNamed(nodes: readonly string[], roles: Roles | undefined, n
 
 /** Returns the names of the cluster's roles and nodes, at which a fault can be aimed. */
 export function namesIn(
-  cluster: Parameters<typeof nodesOfScenario>[0] & {
-    readonly roles?: Roles | undefined
-    readonly app?: string | undefined
-  },
+  cluster: Parameters<typeof nodesOfScenario>[0] & WithInstances & { readonly roles?: Roles | undefined },
 ): readonly string[] {
-  const ofService = cluster.app === undefined ? [] : [APP, ...instancesOf(cluster)]
+  const ofService = instancesOf(cluster).length === 0 ? [] : [APP, ...instancesOf(cluster)]
   return [
     ...new Set([...roleNames(cluster.roles), ...nodesOfScenario(cluster), ...nodeNames(cluster.nodes), ...ofService]),
   ]

@@ -5,8 +5,11 @@ import * as v from 'valibot'
 export const APP = 'app'
 const INSTANCES: readonly string[] = ['app1', 'app2']
 
-export function instancesOf({ app }: { readonly app?: string | undefined }): readonly string[] {
-  return app === undefined ? [] : INSTANCES
+/** A run has `app`, and a test with `cluster()` names its `instances`. */
+export type WithInstances = { readonly app?: string | undefined; readonly instances?: readonly string[] | undefined }
+
+export function instancesOf({ app, instances = [] }: WithInstances): readonly string[] {
+  return app === undefined ? instances : INSTANCES
 }
 
 export function instancesNamed(instances: readonly string[], word: string | undefined): readonly string[] {
@@ -29,21 +32,24 @@ export type StepName = keyof typeof STEP_TITLES
 /** After the instances have ended, this operation returns what the brokers still have. The last read of the results follows it. */
 export const READ_LEFTOVERS = 'read-leftovers'
 
-export const leftoversSchema = v.object({
-  /** Why the service may still owe results, if it may. The places then prove nothing. */
-  unsettled: v.nullable(v.string()),
-  /** `inputs` are those that the place's messages name, and `nameless` counts the messages that name none. */
-  places: v.array(
-    v.object({
-      place: v.string(),
-      kind: v.picklist(['due', 'dead', 'other']),
-      inputs: v.array(v.number()),
-      nameless: v.number(),
-    }),
-  ),
-})
+export const leftoversOf = <Id>(id: v.GenericSchema<Id>) =>
+  v.object({
+    /** Why the service may still owe results, if it may. The places then prove nothing. */
+    unsettled: v.nullable(v.string()),
+    /** `inputs` are those that the place's messages name, and `nameless` counts the messages that name none. */
+    places: v.array(
+      v.object({
+        place: v.string(),
+        kind: v.picklist(['due', 'dead', 'other']),
+        inputs: v.array(id),
+        nameless: v.number(),
+      }),
+    ),
+  })
 
-export type Leftovers = v.InferOutput<typeof leftoversSchema>
+export const leftoversSchema = leftoversOf(v.number())
+
+export type Leftovers<Id = number> = v.InferOutput<ReturnType<typeof leftoversOf<Id>>>
 
 export function isLeftovers(value: unknown): value is Leftovers {
   return v.is(leftoversSchema, value)

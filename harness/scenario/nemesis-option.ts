@@ -22,7 +22,7 @@ import { AIMED } from '../core/plan/aimed.ts'
 import { RISKS, SAFE_RISKS } from '../core/results/risks.ts'
 import { namesIn, type Roles } from '../core/roles.ts'
 import type { NemesisRequest, Scenario } from '../core/scenario.ts'
-import { APP, SERVICE_STEPS } from '../core/service.ts'
+import { APP, instancesOf, SERVICE_STEPS } from '../core/service.ts'
 import { fileWithWord } from '../plugins/import-plugin.ts'
 import type { OwnNemeses } from '../plugins/load-nemeses.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
@@ -74,7 +74,7 @@ export function nemesesOf(
   own: OwnNemeses,
   plans: LoadedPlans = new Map(),
 ): Pick<Scenario, 'nemeses' | 'intensity'> {
-  const names = namesIn({ ...place, app: options.app })
+  const names = namesIn({ ...place, instances: instancesOf(options) })
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
   const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
     if (plans.has(word)) return []

@@ -15,6 +15,7 @@ import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { abilityOf } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { instancesOf } from '../core/service.ts'
 import { type EngineRefusals, tryClocks, tryEngine } from '../runtime/docker/engine-support.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
@@ -121,15 +122,17 @@ export function possiblePart(schedule: Schedule, families: readonly FaultFamily[
   return possible.map((planned, id) => ({ ...planned, id }))
 }
 
-export type Cluster = Pick<Scenario, 'settings' | 'attached' | 'app'> & { readonly refusals?: Refusals | undefined }
+export type Cluster = Pick<Scenario, 'settings' | 'attached' | 'app' | 'instances'> & {
+  readonly refusals?: Refusals | undefined
+}
 
 /** Returns the reasons why the fault family cannot be injected into this cluster, or an empty list if it can. */
 export function whyNotInjected(
   family: FaultFamily,
   system: System,
-  { settings, attached, app, refusals }: Cluster,
+  { settings, attached, refusals, ...service }: Cluster,
 ): readonly string[] {
-  if (app !== undefined && canHitInstances(family)) return []
+  if (instancesOf(service).length > 0 && canHitInstances(family)) return []
   if (family.needs.includes('requests')) return ['it hits your service, and no --app starts one']
   const refused = attached === undefined ? [] : refusedIfAttached(family, system, wasRunning(attached))
   return refused.length > 0 ? refused : lacking(family, system, settings, refusals)

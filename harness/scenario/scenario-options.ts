@@ -33,7 +33,7 @@ import type { Parts } from './parts.ts'
 import { partsWithService } from './service-options.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
-export type ScenarioOptions = ConfigOptions & SystemOptions
+export type ScenarioOptions = ConfigOptions & SystemOptions & Pick<Scenario, 'instances'>
 
 /**
  * The largest accepted concurrency. A higher one is almost certainly a typo, since each worker is a client that may
@@ -143,6 +143,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     nodes,
     ...(roles === undefined ? {} : { roles: [...roles] }),
     ...(running === undefined ? {} : { attached: running.attached }),
+    ...(options.instances?.length && { instances: options.instances }),
     ...limitsOf(options),
     workload: workload.name,
     ...faults,

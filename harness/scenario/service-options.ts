@@ -65,6 +65,11 @@ export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[])
   const { scenario, system, workload } = run
   const { app, from, to, results, decode, message, nemeses } = scenario
   const hasSteps = plans.some(({ serviceSteps }) => serviceSteps !== undefined)
+  const unfit = nemeses.find(
+    ({ family, role }) =>
+      instancesNamed(instancesOf(scenario), role).length > 0 && !canHitInstances(faultFamily(family, run.families)),
+  )
+  if (unfit !== undefined) throw refused(`${unfit.family} cannot hit an instance of your service`, FOR_INSTANCES)
   if (app === undefined) {
     const stray = ([...MAY_HAVE_SECRETS, 'from', 'to'] as const).find((name) => scenario[name] !== undefined)
     const what =
@@ -94,11 +99,6 @@ export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[])
       `${SERVICE_STEPS} runs alone, because other faults would hide which step did the damage`,
       `Join steps with +, as in ${SERVICE_STEPS}:disconnect+shutdown.`,
     )
-  const unfit = nemeses.find(
-    ({ family, role }) =>
-      instancesNamed(instancesOf(scenario), role).length > 0 && !canHitInstances(faultFamily(family, run.families)),
-  )
-  if (unfit !== undefined) throw refused(`${unfit.family} cannot hit an instance of your service`, FOR_INSTANCES)
   refuseOthers(run, plans)
 }
 

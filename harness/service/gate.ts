@@ -11,8 +11,17 @@ type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertak
 type Hold = { readonly kind: HeldRequests; held: number; readonly spared: Set<Connection> }
 
 export class Gate {
-  /** These counts only grow. `toDatabases` counts connections, and `commitsPassed` counts only while outputs are held. */
-  readonly counts = { outputs: 0, commits: 0, consume: 0, other: 0, toDatabases: 0, commitsPassed: 0, overtaking: 0 }
+  /** These counts only grow. `toServers` and `toDatabases` count connections, and `commitsPassed` counts only while outputs are held. */
+  readonly counts = {
+    outputs: 0,
+    commits: 0,
+    consume: 0,
+    other: 0,
+    toServers: 0,
+    toDatabases: 0,
+    commitsPassed: 0,
+    overtaking: 0,
+  }
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
   readonly #connections = new Set<Connection>()

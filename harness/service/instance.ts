@@ -1,7 +1,7 @@
 /** One instance of the user's service is a local process that reaches the brokers and its database only through its own entrances. */
 import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
-import type { FollowedInstance, ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
+import type { FollowedInstance, ServiceBroker } from '../contracts/service-support.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 import { Entrances } from '../runtime/entrances/entrances.ts'
@@ -11,10 +11,9 @@ import { LocalServer, type OnProcess } from '../runtime/local/local-server.ts'
 import { killMarked, MARK } from '../runtime/local/process-tree.ts'
 import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
-import { brokerPlaceholders, filledIn, relayedBy } from './commands.ts'
+import { filledIn, relayedBy } from './commands.ts'
 import { databaseReader } from './database.ts'
 import { Gate } from './gate.ts'
-import type { Ledger } from './ledger.ts'
 import { until } from './until.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
@@ -25,11 +24,13 @@ const CLOSE_MS = 5_000
 
 export type InstanceParts = {
   readonly command: string
-  readonly support: ServiceSupport
+  readonly env?: { readonly [name: string]: string }
+  /** Returns the placeholders that lead the instance with this index to its entrances. */
+  placeholders(entrances: readonly ServerAddress[], index: number): { [name: string]: string }
   readonly advertising: ContainerSystem['advertising']
   readonly watch: WatchCluster | undefined
-  readonly broker: ServiceBroker
-  readonly ledger: Ledger
+  readonly broker: Pick<ServiceBroker, 'addresses' | 'follow'>
+  readonly isInput: (id: number) => boolean
   /** A temporary folder, and the run's folder of logs. */
   readonly folder: string
   readonly logs: string
@@ -44,19 +45,27 @@ type Own = {
   readonly followed: FollowedInstance
   readonly entrances: readonly Entrances[]
   readonly folder: string
+  readonly port: number
 }
 
 /** Opens the entrances of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
-  const { command, support, advertising, watch, broker, made } = parts
-  const [gate, followed, databases] = [new Gate(), broker.follow(), relayedBy(command)]
+  const { command, env = {}, advertising, watch, broker, made } = parts
+  const [gate, followed, databases] = [
+    new Gate(),
+    broker.follow(),
+    relayedBy([command, ...Object.values(env)].join(' ')),
+  ]
   const toBrokers = await Entrances.open(broker.addresses, {
     advertising,
     watch,
-    requests: () => gate.pass(followed.reader()),
+    requests() {
+      gate.counts.toServers += 1
+      return gate.pass(followed.reader())
+    },
   })
   made.add(async () => toBrokers.close())
-  const ofDatabases = databaseReader((id) => parts.ledger.inputs.has(id))
+  const ofDatabases = databaseReader(parts.isInput)
   const toDatabases = await Entrances.open(databases, {
     requests() {
       gate.counts.toDatabases += 1
@@ -66,26 +75,26 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   made.add(async () => toDatabases.close())
   const { port, release } = await reservePorts()
   made.add(release)
-  const { addresses } = toBrokers
-  const values = brokerPlaceholders(support, [...addresses.slice(index), ...addresses.slice(0, index)])
+  const values = parts.placeholders(toBrokers.addresses, index)
   for (const [i, far] of databases.entries()) {
     const near = toDatabases.addresses[i] as ServerAddress
     values[`relay:${far.host}:${far.port}`] = `${near.host}:${near.port}`
     values[`relay-port:${far.host}:${far.port}`] = String(near.port)
   }
-  const script = filledIn(command, { ...values, instance: String(index + 1), port: String(port) })
+  const filled = (text: string) => filledIn(text, { ...values, instance: String(index + 1), port: String(port) })
   const folder = join(parts.folder, name)
-  const environment = { ...process.env, [MARK]: `${folder}/` }
+  const variables = Object.fromEntries(Object.entries(env).map(([variable, text]) => [variable, filled(text)]))
+  const environment = { ...process.env, ...variables, [MARK]: `${folder}/` }
   bypassProxy([LOOPBACK], environment)
   const server = new LocalServer(
     { name, address: LOOPBACK, port, folder },
-    { command: ['sh', '-c', script], environment, workingFolder: process.cwd() },
+    { command: ['sh', '-c', filled(command)], environment, workingFolder: process.cwd() },
     join(parts.logs, name, 'server.log'),
     parts.onProcess,
   )
   made.add(() => sealLog(server.log))
   made.add(() => server.remove().finally(() => killMarked(folder)))
-  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], folder }, parts.signal)
+  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], folder, port }, parts.signal)
 }
 
 export class Instance {
@@ -101,7 +110,9 @@ export class Instance {
   readonly #own: Own
   readonly #signal: AbortSignal
   #shouldRun = false
-  #consumedBefore = 0
+  /** The gate's counts when the process last started or ended. */
+  #before = { consume: 0, toServers: 0 }
+  readonly #cuts = new Set<number>()
   #cleanedUp: Promise<void> = Promise.resolve()
 
   constructor(own: Own, signal: AbortSignal) {
@@ -111,7 +122,7 @@ export class Instance {
     this.server = own.server
     this.gate = own.gate
     own.server.listeners.push((change) => {
-      this.#consumedBefore = own.gate.counts.consume
+      this.#before = { ...own.gate.counts }
       if (change === 'start') this.startedMs = performance.now()
       // This fails only when the test is over, or when no process can be started, which then shows as a lack of results.
       else this.#afterExit().catch(() => {})
@@ -120,7 +131,15 @@ export class Instance {
 
   /** True if the present process has asked for inputs. Until then, it is starting or standing by. */
   get consumes(): boolean {
-    return this.gate.counts.consume > this.#consumedBefore
+    return this.gate.counts.consume > this.#before.consume
+  }
+
+  get hasConnected(): boolean {
+    return this.gate.counts.toServers > this.#before.toServers
+  }
+
+  get port(): number {
+    return this.#own.port
   }
 
   get connections(): number {
@@ -156,6 +175,12 @@ export class Instance {
     if (onlyWriters)
       return this.gate.heldWriters.map((stream) => stream.destroy(new Error('ordeal resets the connection'))).length
     return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
+  }
+
+  /** Begins or ends one fault that lets nothing pass between this instance and the servers. */
+  cutOff(fault: number, isCut: boolean): void {
+    this.#cuts[isCut ? 'add' : 'delete'](fault)
+    for (const entrances of this.#own.entrances) entrances.stall(this.#cuts.size > 0)
   }
 
   async #afterExit(): Promise<void> {

@@ -1,11 +1,11 @@
 /** Injects the faults that hit a service's instances, and passes all others on to the brokers' cluster. */
 import { type AsyncPorts, type Measurement, noSuchPort, type StepOf } from '../contracts/ports.ts'
 import type { Instance } from './instance.ts'
-import { countOf, type Service } from './service.ts'
+import { countOf, type Target } from './service.ts'
 import { until } from './until.ts'
 import { SLOWEST_COMMIT_MS } from './waits.ts'
 
-export function portsWithInstances(ofBrokers: AsyncPorts, service: Service): AsyncPorts {
+export function portsWithInstances(ofBrokers: AsyncPorts, service: Target): AsyncPorts {
   const measured = new Map<number, Measurement>()
   const instancesIn = (part: object) =>
     service.instances.filter(({ name }) => 'nodes' in part && (part.nodes as string[]).includes(name))
@@ -21,7 +21,7 @@ export function portsWithInstances(ofBrokers: AsyncPorts, service: Service): Asy
       if (step.port === 'requests') measured.set(step.fault, await actOnRequests(service, step, hit))
       else if (step.port === 'shutdown') {
         await Promise.all(hit.map((each) => each.shutDown()))
-        if (hit.length === service.instances.length) await service.feed.openSpare()
+        if (hit.length === service.instances.length) await service.feed.openSpare?.()
       } else if (step.port === 'process' && step.do !== 'power') {
         const { do: what } = step
         await Promise.all(
@@ -40,7 +40,7 @@ export function portsWithInstances(ofBrokers: AsyncPorts, service: Service): Asy
 }
 
 async function actOnRequests(
-  service: Service,
+  service: Target,
   step: StepOf<'requests'>,
   hit: readonly Instance[],
 ): Promise<Measurement> {
@@ -53,7 +53,14 @@ async function actOnRequests(
       const connections = total((each) => each.disconnect(step.do === 'fail-outputs'))
       return { holds: connections > 0, detail: { connections } }
     }
+    case 'cut-off':
+      for (const each of hit) each.cutOff(step.fault, true)
+      return {
+        holds: hit.every(({ gate }) => gate.counts.toServers > 0),
+        detail: { connections: total((each) => each.connections) },
+      }
     case 'pass':
+      for (const each of hit) each.cutOff(step.fault, false)
       for (const { gate } of hit) gate.release(step.fault)
       return { holds: false, detail: null }
     case 'hold': {

@@ -1,4 +1,5 @@
 /** The parts of a service under test, and their start. */
+
 import { rm } from 'node:fs/promises'
 import type { ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
 import { effectRulesOf } from '../core/eventually.ts'
@@ -6,6 +7,7 @@ import type { Scenario } from '../core/scenario.ts'
 import { instancesOf } from '../core/service.ts'
 import { makeTemporaryFolder } from '../runtime/host/temporary-folders.ts'
 import { startKeeper } from '../runtime/local/local-cluster.ts'
+import { brokerPlaceholders } from './commands.ts'
 import { Feed } from './feed.ts'
 import { type Instance, type InstanceParts, prepareInstance } from './instance.ts'
 import { Ledger } from './ledger.ts'
@@ -32,7 +34,14 @@ export type Service = {
   start: { readonly consumers: number; readonly timeMs: number }
 }
 
-type ServicePlace = Omit<InstanceParts, 'command' | 'broker' | 'ledger' | 'folder' | 'onProcess'> & {
+/** The faults need only this much of a service, which a test with `cluster()` has too. */
+export type Target = Pick<Service, 'scenario' | 'instances' | 'signal' | 'quietMs' | 'commitEveryMs'> & {
+  readonly broker: Pick<ServiceBroker, 'awaitStored'>
+  readonly feed: Pick<Feed, 'sendBacklog'> & Partial<Pick<Feed, 'openSpare'>>
+}
+
+type ServicePlace = Omit<InstanceParts, 'command' | 'placeholders' | 'broker' | 'isInput' | 'folder' | 'onProcess'> & {
+  readonly support: ServiceSupport
   readonly hosts: readonly string[]
 }
 
@@ -45,7 +54,15 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
   const folder = await makeTemporaryFolder('nodes')
   made.add(() => rm(folder, { recursive: true, force: true }))
   const ledger = new Ledger()
-  const parts = { ...place, command, broker, ledger, folder, onProcess: await startKeeper(folder, made) }
+  const parts: InstanceParts = {
+    ...place,
+    command,
+    broker,
+    placeholders: (all, i) => brokerPlaceholders(support, [...all.slice(i), ...all.slice(0, i)]),
+    isInput: (id) => ledger.inputs.has(id),
+    folder,
+    onProcess: await startKeeper(folder, made),
+  }
   const instances: Instance[] = []
   for (const [i, name] of instancesOf(scenario).entries()) instances.push(await prepareInstance(name, i, parts))
   const { each, quietMs } = effectRulesOf(settings, true)
@@ -66,7 +83,7 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
   }
 }
 
-export function countOf({ instances }: Service, name: keyof Instance['gate']['counts']): number {
+export function countOf({ instances }: Target, name: keyof Instance['gate']['counts']): number {
   return instances.reduce((sum, { gate }) => sum + gate.counts[name], 0)
 }
 
@@ -74,6 +91,6 @@ export function consumersOf({ instances }: Service): number {
   return instances.filter(({ consumes }) => consumes).length
 }
 
-export function areResultsRelayed(service: Service): boolean {
+export function areResultsRelayed(service: Target): boolean {
   return countOf(service, service.scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
 }

@@ -6,10 +6,10 @@ import { because, type Doubt } from '../core/doubts/doubt.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import type { TriedStep } from '../core/results/service.ts'
 import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
-import { areResultsRelayed, countOf, type Service } from './service.ts'
+import { areResultsRelayed, countOf, type Service, type Target } from './service.ts'
 import { asTask, type StepStage } from './step-stage.ts'
 import { until } from './until.ts'
-import { awaitRecovery } from './waits.ts'
+import type { Recovery } from './waits.ts'
 
 const SHORT_HOLD_MS = 1_000
 /** A service that waits for one of its library's long timeouts is not stuck, but its authors should know. */
@@ -26,6 +26,10 @@ const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
 
 export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
 
+type Subject = Target & Pick<Service, 'support'>
+/** Waits until the service works again after the step with this index. */
+export type AwaitRecovery = (step: number, signal: AbortSignal) => Promise<Recovery>
+
 export class Steps implements ServiceSteps {
   readonly tried: Step[] = []
   readonly warnings: string[] = []
@@ -33,20 +37,20 @@ export class Steps implements ServiceSteps {
   failure: Doubt | undefined
   /** A text for the status line. */
   doing: string | undefined
-  readonly #service: Service
-  readonly #cluster: AsyncCluster
-  #passedId: number
+  readonly #service: Subject
+  readonly #cluster: Pick<AsyncCluster, 'leader'>
+  readonly #awaitRecovery: AwaitRecovery
 
-  constructor(service: Service, cluster: AsyncCluster) {
+  constructor(service: Subject, cluster: Pick<AsyncCluster, 'leader'>, awaitRecovery: AwaitRecovery) {
     this.#service = service
     this.#cluster = cluster
-    this.#passedId = service.ledger.newestId
+    this.#awaitRecovery = awaitRecovery
   }
 
   readonly taskOf: ServiceSteps['taskOf'] = (plan, ...rest) =>
-    asTask((stage) => this.#run(plan.serviceSteps ?? [], stage), plan, ...rest)
+    asTask((stage) => this.run(plan.serviceSteps ?? [], stage), plan, ...rest)
 
-  async #run(names: readonly StepName[], stage: StepStage): Promise<void> {
+  async run(names: readonly StepName[], stage: StepStage): Promise<void> {
     const service = { ...this.#service, signal: AbortSignal.any([this.#service.signal, stage.over]) }
     const steps = names.map(
       (name): Step => ({ name, outcome: 'not-tried', why: 'the run ended first', commitsPassed: 0, overtaking: 0 }),
@@ -92,7 +96,7 @@ export class Steps implements ServiceSteps {
     ]
   }
 
-  async #try(step: Step, service: Service, stage: StepStage): Promise<void> {
+  async #try(step: Step, service: Subject, stage: StepStage): Promise<void> {
     const before = passedIn(service)
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
     const why = await this.#injectFaults(step, service, stage)
@@ -112,7 +116,7 @@ export class Steps implements ServiceSteps {
   }
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #injectFaults(step: Step, service: Service, stage: StepStage): Promise<string | undefined> {
+  async #injectFaults(step: Step, service: Subject, stage: StepStage): Promise<string | undefined> {
     const { name } = step
     const { scenario, support, signal } = service
     const held = HELD[name]
@@ -131,7 +135,7 @@ export class Steps implements ServiceSteps {
   }
 
   /** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
-  async #disconnect(step: Step, service: Service, stage: StepStage): Promise<string | undefined> {
+  async #disconnect(step: Step, service: Subject, stage: StepStage): Promise<string | undefined> {
     if (service.support.acksNeedConnection && service.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
       await inject(stage, 'fail-outputs')
       await stage.act({ do: 'heal', what: 'all' })
@@ -143,7 +147,7 @@ export class Steps implements ServiceSteps {
     return (await inject(stage, 'disconnect')) ? undefined : 'the service had no connection'
   }
 
-  async #killBrokers({ support, scenario, signal }: Service, stage: StepStage): Promise<string | undefined> {
+  async #killBrokers({ support, scenario, signal }: Subject, stage: StepStage): Promise<string | undefined> {
     const leader = await this.#cluster.leader?.()
     if (!(await inject(stage, 'kill', support.victims))) return 'no measurement confirmed the kill'
     const endMs = performance.now() + (support.victims === 'leader' && scenario.nodes >= 3 ? FAILOVER_MS.most : 0)
@@ -152,11 +156,9 @@ export class Steps implements ServiceSteps {
     return undefined
   }
 
-  async #recover(step: Step, service: Service, nowNs: () => number): Promise<void> {
+  async #recover(step: Step, service: Subject, nowNs: () => number): Promise<void> {
     const beganNs = nowNs()
-    const { passedId = Infinity, wasStuck, doubt } = await awaitRecovery(service, this.#passedId)
-    service.ledger.blame(this.lastIndex, passedId)
-    this.#passedId = passedId
+    const { wasStuck, doubt } = await this.#awaitRecovery(this.lastIndex, service.signal)
     this.failure = doubt
     const seconds = Math.floor((nowNs() - beganNs) / 1e9)
     if (seconds >= SLOW_RECOVERY_S && doubt === undefined && !wasStuck)
@@ -174,13 +176,13 @@ function inject(stage: StepStage, family: string, nodes: string = APP): Promise<
 }
 
 /** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
-function bypassesRelay(service: Service): boolean {
+function bypassesRelay(service: Subject): boolean {
   return (
     !areResultsRelayed(service) &&
     service.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
   )
 }
 
-function passedIn(service: Service): Pick<Step, 'commitsPassed' | 'overtaking'> {
+function passedIn(service: Subject): Pick<Step, 'commitsPassed' | 'overtaking'> {
   return { commitsPassed: countOf(service, 'commitsPassed'), overtaking: countOf(service, 'overtaking') }
 }

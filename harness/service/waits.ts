@@ -79,7 +79,7 @@ function standstill(service: Service, more: string): Doubt {
 }
 
 /** Returns the end of the log of the instance that has exited most often. */
-export function lastLinesOf({ instances }: Service): Pick<Doubt, 'log'> {
+export function lastLinesOf({ instances }: Pick<Service, 'instances'>): Pick<Doubt, 'log'> {
   const [worst] = instances.toSorted((a, b) => b.exits - a.exits)
   const lines = worst?.server.lastLines() ?? []
   return worst === undefined || lines.length === 0 ? {} : { log: { node: worst.name, lines } }

@@ -1,4 +1,5 @@
 /** Starts the user's service on a cluster of brokers, and adapts the run to it. This is the way into this folder. */
+
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import { invariant } from '../core/errors.ts'
@@ -12,7 +13,8 @@ import { endService } from './ending.ts'
 import { type Ending, Load } from './load.ts'
 import { portsWithInstances } from './ports.ts'
 import { prepareService, type Service } from './service.ts'
-import { Steps } from './steps.ts'
+import { type AwaitRecovery, Steps } from './steps.ts'
+import { awaitRecovery } from './waits.ts'
 
 /** Stopping the returned cluster ends the service too. If this rejects, nothing of the service is left. */
 export async function withService(
@@ -50,11 +52,25 @@ export async function withService(
       open: () => load.client,
       stop: () => stop().finally(() => brokers.stop()),
     }
-    return { cluster, run: runWith(run, { service, calm, load, steps: new Steps(service, cluster) }, fail) }
+    return {
+      cluster,
+      run: runWith(run, { service, calm, load, steps: new Steps(service, cluster, blamingSteps(service)) }, fail),
+    }
   } catch (error) {
     await stop()
     await made.undoAll() // A signal may have run `stop` while the start was still creating things.
     throw error
+  }
+}
+
+/** Each step is blamed for the inputs that the service has passed without a result since the step before it. */
+function blamingSteps(service: Service): AwaitRecovery {
+  let passedId = service.ledger.newestId
+  return async (step, signal) => {
+    const recovery = await awaitRecovery({ ...service, signal }, passedId)
+    passedId = recovery.passedId ?? Infinity
+    service.ledger.blame(step, passedId)
+    return recovery
   }
 }
 

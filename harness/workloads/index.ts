@@ -10,7 +10,7 @@ import { lease } from './lease.ts'
 import { log } from './log.ts'
 import { exactlyOnce } from './log-steps/exactly-once.ts'
 import { logTransactions } from './log-steps/log-transactions.ts'
-import { ownCode, ownMessages, ownRegisters } from './own-code.ts'
+import { OWN_WORKLOADS } from './own-code.ts'
 import { ownService } from './own-service.ts'
 import { atLeastOnceQueue } from './plain/at-least-once-queue.ts'
 import { PLAIN_WORKLOADS } from './plain/objects.ts'
@@ -54,7 +54,7 @@ export function isShippedWorkload(name: string): boolean {
 }
 
 /** A stored test of the user's own code names one of these. They can be checked again, but do not run without that code. */
-const RECORDED = [ownMessages, ownRegisters, ownCode, ownService]
+const RECORDED = [...OWN_WORKLOADS, ownService]
 
 export function isKnownWorkload(name: string): boolean {
   return [...WORKLOADS, ...RECORDED].some((workload) => workload.name === name)

@@ -1,4 +1,4 @@
-/** The faults between the user's service and its brokers. They hit only the instances of `--app`. */
+/** The faults between the user's service and its brokers. They hit only the instances of `--app` and `app()`. */
 
 import type { HeldRequests } from '../../harness/core/faults/requests.ts'
 import type { PlanFamily } from './built-in-family.ts'
@@ -42,6 +42,16 @@ export const holdCommits: PlanFamily = holding(
   'commits',
   'holds back the commits or acknowledgements of your service (--app)',
 )
+
+export const cutOff: PlanFamily = {
+  ...onRequests(
+    'cut-off',
+    'lets nothing pass between your service (--app) and the servers, as `isolate` on an instance does',
+    'Nothing passed between {nodes} and the servers',
+  ),
+  apply: ({ id, hit }) => [{ port: 'requests', do: 'cut-off', fault: id, nodes: hit }],
+  heal: holdOutputs.heal,
+}
 
 export const disconnect: PlanFamily = instant(
   'disconnect',

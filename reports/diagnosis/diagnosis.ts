@@ -32,6 +32,7 @@ import { consumerSentences, crashSentences, insideSentences, monitorSentences } 
 import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
 import { generalStep, safeSettingsStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
+import { ownCodeCause } from './own-code-cause.ts'
 import { defectSentences } from './setting-sentences.ts'
 import { watchCause } from './watch-cause.ts'
 
@@ -94,7 +95,9 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   // A weak isolation level does not explain a lost commit.
   const needsFault = operations[0]?.f === TRANSACTION
   const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations, needsFault)
+  const ofCode = ownCodeCause(record, history, lead.anomaly)
   const evidence = [
+    ...(ofCode === undefined ? [] : [ofCode.why]),
     ...(cause?.sentences ?? []),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
     ...insideSentences(record, write, copies, lead.anomaly, rows),
@@ -113,7 +116,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
         ? sentenceOf(record, lead)
         : contradictionText(lead.anomaly.key, contradiction, isLost),
     ...(why && { why }),
-    next: safeSettingsStep(isApart ? [] : rows) ?? generalStep(record, lead.anomaly),
+    next: safeSettingsStep(isApart ? [] : rows) ?? ofCode?.next ?? generalStep(record, lead.anomaly),
     ...ofService,
     ...(guess === undefined ? {} : { guess }),
     lead,

@@ -43,7 +43,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
-      'harness/fixture/records.ts',
+      'harness/fixture/recorders/attempt.ts',
       'harness/service/calm-phase.ts',
       'harness/cli/job-main.ts',
       'harness/contracts/within.ts',

@@ -2,8 +2,8 @@
 import { canHitInstances, FOR_INSTANCES } from '../../contracts/takes-out.ts'
 import type { Action } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
-import { APP } from '../../core/service.ts'
-import type { Stage } from './actions.ts'
+import { APP, instancesNamed } from '../../core/service.ts'
+import type { Due, FaultAction, Stage } from './actions.ts'
 import { Mistake } from './mistake.ts'
 
 /** Throws Mistake if the action cannot be done to these nodes. */
@@ -19,4 +19,13 @@ export function checkInstances({ instances, family }: Stage, action: Action, nod
     throw new Mistake(`${text} hits only your service`, `Name ${[APP, ...instances].join(' or ')}.`)
   if (count > 0)
     throw new Mistake(`${text} names both servers and instances of your service`, 'Give each a step of its own.')
+}
+
+/** An instance has no links that a partition could cut, so `isolate` cuts its relayed connections. Returns undefined for any other step. */
+export function instanceFaultOf({ instances }: Stage, action: FaultAction, { scope }: Due): FaultAction | undefined {
+  if (action.do !== 'fault' || action.family !== 'partition' || action.parameters['direction'] !== 'both')
+    return undefined
+  const words = [action.nodes].flat(2).flatMap((word) => (typeof word === 'string' ? (scope.get(word) ?? word) : []))
+  const hitsInstance = words.some((word) => instancesNamed(instances, word).length > 0)
+  return hitsInstance ? { ...action, family: 'cut-off', parameters: {} } : undefined
 }

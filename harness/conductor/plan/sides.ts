@@ -1,4 +1,5 @@
 /** Injects a partition into N groups as N - 1 two-sided partitions, so that the run's saved fault plan can replay it. */
+
 import { sparedBy } from '../../contracts/takes-out.ts'
 import { listed } from '../../core/listed.ts'
 import { actionText } from '../../core/plan/text.ts'
@@ -6,11 +7,12 @@ import type { Task } from '../ask.ts'
 import { type Chosen, choose, type Due, type FaultAction, inject, isUnknowable, type Stage } from './actions.ts'
 import { clientFaultOf } from './client-side.ts'
 import type { ActiveFault } from './faults.ts'
+import { instanceFaultOf } from './instances.ts'
 import { Mistake } from './mistake.ts'
 
 /** Injects a plan step's faults and returns them. Only a partition into three or more sides yields more than one fault. */
 export function* injectAll(stage: Stage, action: FaultAction, due: Due): Task<readonly ActiveFault[]> {
-  const ofClients = clientFaultOf(stage, action, due)
+  const ofClients = clientFaultOf(stage, action, due) ?? instanceFaultOf(stage, action, due)
   if (ofClients !== undefined) return listOf(yield* inject(stage, ofClients, due, actionText(action)))
   if (action.do !== 'fault' || action.family !== 'partition' || !Array.isArray(action.nodes))
     return listOf(yield* inject(stage, action, due))

@@ -11,7 +11,13 @@ export const FINDINGS = {
     meaning:
       'In a test with `cluster()`, calls kept failing after the nodes answered again, and never succeeded afterwards.',
     remedy:
-      'Let your client reconnect after an error. If it is only slow, keep calling until it succeeds, or give during() a longer `recoveryTime`.',
+      'Let your client reconnect after an error. If it is only slow, keep calling until it succeeds, or give cluster() a longer `recoveryTime`.',
+    isFinding: true,
+  },
+  'stuck-consumer': {
+    meaning: 'In a test with `cluster()`, the broker had messages for a consumer that no longer handled any.',
+    remedy:
+      'Let your consumer reconnect and subscribe again after an error, or exit so that it is restarted. If it only waits for a timeout, give check() a longer `within`.',
     isFinding: true,
   },
   'replica-behind': {

@@ -3,11 +3,11 @@
 /** Outputs carry the service's results. Commits give its inputs up, as a commit of offsets or an acknowledgement does. */
 export type HeldRequests = 'outputs' | 'commits'
 
-/** It holds if this fault has held a request, reset a connection or sent its backlog. */
+/** It holds if this fault has held a request, cut or reset a connection, or sent its backlog. */
 export type RequestsCheck = { readonly port: 'requests'; readonly fault: number }
 
-/** `hold` returns once it has held a request, and lasts until `pass`. */
+/** `hold` returns once it has held a request, and lasts until `pass`, as `cut-off` does. */
 export type RequestsStep = RequestsCheck & { readonly nodes: readonly string[] } & (
     | { readonly do: 'hold'; readonly kind: HeldRequests }
-    | { readonly do: 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
+    | { readonly do: 'cut-off' | 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
   )

@@ -14,7 +14,7 @@ export type Habit =
   | 'leader-acks'
   /** Its queues or its results are not durable. */
   | 'transient'
-  /** It has handed inputs back to the broker, or has told the broker to drop them. */
+  /** It has rejected inputs, with or without a requeue. */
   | 'rejects'
 
 /** The mistake to which the damage of a step points. */
@@ -30,6 +30,9 @@ export type ServiceMistake =
   | 'stuck'
   /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
   | 'not-idempotent'
+  /** These two are mistakes of a producer in a test with `cluster()`. */
+  | 'unsafe-send'
+  | 'repeated-send'
 
 /** `twice` also has the duplicates that are allowed. Times are in ns since the run's start. */
 export type TriedStep = Damage & {

@@ -1,4 +1,5 @@
 import { type ElectionFacts, USUAL_ELECTION } from '../../core/election.ts'
+import { isOwnCode } from '../../core/own-code.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Subject } from '../subject.ts'
 
@@ -7,7 +8,7 @@ import type { Subject } from '../subject.ts'
  * leads.
  */
 export function electionOf({ scenario, workload, system }: Subject): ElectionFacts | undefined {
-  if (!('leads' in workload.schema)) return undefined
+  if (!('leads' in workload.schema) || isOwnCode(scenario)) return undefined
   return system?.election?.(scenario.settings) ?? scenario.election ?? USUAL_ELECTION
 }
 

@@ -25,8 +25,9 @@ export class Entrances {
   readonly addresses: readonly ServerAddress[]
   readonly #entrances: readonly Entrance[]
   readonly #closing: AbortController
-  /** The function that resets each connection, by the client's socket. */
-  readonly #open = new Map<Socket, () => void>()
+  /** The onward socket of each connection and the function that resets both, by the client's socket. */
+  readonly #open = new Map<Socket, { readonly server: Socket; abort(): void }>()
+  #stalled: PromiseWithResolvers<void> | undefined
 
   private constructor(entrances: readonly Entrance[], closing: AbortController) {
     this.#entrances = entrances
@@ -71,8 +72,17 @@ export class Entrances {
   /** Resets both sides of every connection, and returns how many there were. */
   reset(): number {
     const { size } = this.#open
-    for (const abort of this.#open.values()) abort()
+    for (const { abort } of this.#open.values()) abort()
     return size
+  }
+
+  /** While stalled, the entrances accept connections, but pass no data, and keep from a client that its server has closed. */
+  stall(isStalled: boolean): void {
+    if (isStalled === (this.#stalled !== undefined)) return
+    this.#stalled?.resolve()
+    this.#stalled = isStalled ? Promise.withResolvers() : undefined
+    for (const [client, { server }] of this.#open)
+      for (const socket of [client, server]) socket[isStalled ? 'cork' : 'uncork']()
   }
 
   close(): void {
@@ -88,7 +98,10 @@ export class Entrances {
       reset(server)
       reset(client)
     }
-    this.#open.set(client.unref().on('error', abort), abort)
+    this.#open.set(client.unref().on('error', abort), { server, abort })
+    if (this.#stalled) for (const socket of [client, server]) socket.cork()
+    // Ending a socket would send what the stall has kept back.
+    client.on('end', () => this.#stalled && abort())
     for (const socket of [client, server]) socket.on('close', () => client.destroyed && server.destroyed && abort())
 
     const sent = requests === undefined ? client : client.pipe(requests.on('error', abort))
@@ -102,10 +115,12 @@ export class Entrances {
     // A client whose connection ends usually reconnects at once, and must be refused if the server has just died.
     server.on('end', async () => {
       if (client.readable) await watch.check()
+      await this.#stalled?.promise
       client.end()
     })
     server.on('error', async () => {
       await watch.check()
+      await this.#stalled?.promise
       client.write('', abort)
     })
   }

@@ -26,6 +26,9 @@ export const kafkaServices: ServiceSupport = {
     'starts-at-latest': "Set the consumer's auto.offset.reset=earliest.",
     'not-idempotent':
       "Write results and offsets in one transaction (transactional.id, sendOffsetsToTransaction), or store each result under its input's id.",
+    'unsafe-send':
+      "Set the producer's acks=all (-1) in place of 1 or 0, and await each send. The topic needs min.insync.replicas of at least 2.",
+    'repeated-send': "Set the producer's enable.idempotence=true, and leave the retries to it.",
     stuck:
       'After an error, keep polling, replace the failed consumer or producer, or exit so that the service is restarted.',
   },

@@ -16,6 +16,8 @@ export const rabbitmqServices: ServiceSupport = {
     rejects:
       'Give the queue an x-dead-letter-exchange. Reject with requeue=true and only after a pause, since a quorum queue drops a message at its delivery limit.',
     transient: 'Declare queues with durable=true, and neither exclusive nor auto-delete. Publish with delivery_mode=2.',
+    'unsafe-send':
+      'Turn on publisher confirms, and await the confirm of each message. Publish persistent messages to a quorum queue.',
     stuck:
       'After a lost connection or a cancelled consumer, open a new channel and call basic.consume again, or exit so that the service is restarted.',
   },
