@@ -113,6 +113,8 @@ export type DeclaredVerbs = {
   holdOutputs(nodes: Nodes, options?: FaultOptions): Verb
   /** Holds back the commits or acknowledgements of your service (--app). */
   holdCommits(nodes: Nodes, options?: FaultOptions): Verb
+  /** Lets nothing pass between your service (--app) and the servers, as `isolate` on an instance does. */
+  cutOff(nodes: Nodes, options?: FaultOptions): Verb
   /** Resets the connections of your service (--app), and drops what was held. */
   disconnect(nodes: Nodes, options?: FaultOptions): Verb
   /** Resets the connections on which outputs are held, unless inputs come over them too. */
