@@ -4,6 +4,16 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
+import {
+  fatesOf,
+  IDS_SHOWN,
+  idsOf,
+  type Seen,
+  type Sending,
+  shareText,
+  type Topic,
+  topicsOf,
+} from '../../harness/core/deliveries.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
@@ -14,7 +24,6 @@ import { finalPhaseStart } from '../stats.ts'
 import { DELIVERY_ANOMALIES } from './declared.ts'
 import { doubtAbout } from './doubts.ts'
 import { recheckDelivery } from './recheck.ts'
-import { fatesOf, IDS_SHOWN, idsOf, type Seen, type Sending, shareText, type Topic, topicsOf } from './topics.ts'
 
 const NAME = 'delivery'
 

@@ -1,7 +1,8 @@
 /** Says why the messages of a recorder allow no verdict. */
+
+import { type Fates, idsOf, shareText, type Topic } from '../../harness/core/deliveries.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
-import { type Fates, idsOf, shareText, type Topic } from './topics.ts'
 
 /** A consumer is stuck if it has handled nothing for this long, and for most of the check's wait. */
 const STUCK_NS = 3e9

@@ -16,7 +16,7 @@ export type ApplicationSupport = {
   partitions?(topic: string, wanted?: number): Promise<number>
   /** Begins to follow the requests of the instances of `app()`. It declares and creates nothing for them. */
   followApp?(): Pick<ServiceBroker, 'follow' | 'habits' | 'close'>
-  /** A system without `view` may have this. It returns the bodies of all messages in the topic, and leaves them there. It rejects unless it has seen them all. */
+  /** A system without `view` may return the bodies of all messages, and leave them in the topic. It rejects unless it has seen them all. */
   readAll?(topic: string): Promise<readonly string[]>
   /** Makes a write that changes none of the user's data. Rejects if the node does not take it, and returns false if ordeal may not write. */
   tryWrite?(host: string, deadlineMs: number): Promise<boolean>

@@ -54,3 +54,25 @@ export type Leftovers<Id = number> = v.InferOutput<ReturnType<typeof leftoversOf
 export function isLeftovers(value: unknown): value is Leftovers {
   return v.is(leftoversSchema, value)
 }
+
+export type Facts<Id> = {
+  readonly unsettled: string | undefined
+  /** Returns a place that has this input, or that may have it in a message without a readable id. */
+  placeOf(input: Id): string | undefined
+  isDeadLetter(input: Id): boolean
+  /** A place from which the service would get messages at its next start. */
+  readonly duePlace: string | undefined
+}
+
+/** These facts tell lost messages from late ones, for `--app` and for `cluster()`. */
+export function factsOf<Id>({ unsettled, places }: Leftovers<Id>): Facts<Id> {
+  const named = new Map(places.flatMap(({ place, inputs }) => inputs.map((input) => [input, place] as const)))
+  const dead = new Set(places.flatMap(({ kind, inputs }) => (kind === 'dead' ? inputs : [])))
+  const unreadable = places.find(({ kind, nameless }) => kind !== 'other' && nameless > 0)
+  return {
+    unsettled: unsettled ?? undefined,
+    placeOf: (input) => named.get(input) ?? unreadable?.place,
+    isDeadLetter: (input) => dead.has(input),
+    duePlace: places.find(({ kind }) => kind === 'due')?.place,
+  }
+}

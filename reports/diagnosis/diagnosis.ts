@@ -97,8 +97,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations, needsFault)
   const ofCode = ownCodeCause(record, history, lead.anomaly)
   const evidence = [
-    ...(ofCode === undefined ? [] : [ofCode.why]),
-    ...(cause?.sentences ?? []),
+    ...(ofCode ? [ofCode.why] : (cause?.sentences ?? [])),
     ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
     ...insideSentences(record, write, copies, lead.anomaly, rows),
     ...consumerSentences(record, history, lead.anomaly, rows),

@@ -1,6 +1,7 @@
 /** Explains a violation in a test with `cluster()`, and says what to change in the user's code. */
-import { fatesOf, type Topic, topicsOf } from '../../checkers/delivery/topics.ts'
+
 import { finalPhaseStart } from '../../checkers/stats.ts'
+import { fatesOf, type Topic, topicsOf } from '../../harness/core/deliveries.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -42,6 +43,7 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
 function causeOfLoss({ faults, scenario }: RunRecord, history: History, topic: Topic): Suspicion {
   const { id = '' } = fatesOf(topic, finalPhaseStart(history) ?? Infinity).lost?.[0] ?? {}
   const { passed, groups = [], isAutoAcked } = topic.broker?.value ?? {}
+  const who = listed(groups.map((group) => `the group '${group}'`))
   const early = isAutoAcked ? 'auto-ack' : 'early-commit'
   if (topic.received.some((each) => each.id === id))
     return [
@@ -50,7 +52,7 @@ function causeOfLoss({ faults, scenario }: RunRecord, history: History, topic: T
     ]
   if (passed?.includes(id))
     return [
-      `The broker has '${id}', but ${listed(groups.map((group) => `the group '${group}'`))} committed past it. This points to ${EARLY}, or that began at the end of the topic.`,
+      `The broker has '${id}', but ${who} committed past it. This points to ${EARLY}, or that began at the end of the topic.`,
       early,
       'starts-at-latest',
     ]

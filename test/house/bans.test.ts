@@ -23,7 +23,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/cli/',
       'harness/execute/',
-      'harness/fixture/journal.ts',
+      'harness/fixture/recorders/journal.ts',
       'harness/suite/run-suite.ts',
       'harness/runtime/readiness.ts',
       'harness/runtime/docker/',

@@ -14,6 +14,8 @@ test('no acknowledged order is lost when the leader fails', { timeout: 600_000 }
   const old = await kafka.isolate({ leaderOf: 'orders' })
   for (const id of ['a', 'b', 'c']) await orders.send(id, send)
   await kafka.choose({ role: 'leader', not: old }) // This waits until another broker leads.
+  await kafka.heal()
+  while (!(await orders.send('last', send))) await kafka.wait('1s')
 
   await kafka.check({ within: '3s' }).finally(() => producer.disconnect())
 })

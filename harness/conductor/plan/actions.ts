@@ -97,6 +97,7 @@ export function* choose(
   choices: readonly NodeChoice[],
   { step, scope }: Due,
   spared: readonly string[] = [],
+  action: Action = step.action,
 ): Task<Chosen> {
   const { host, bell, isOver } = stage
   const { withinNs = WITHIN_NS } = step
@@ -109,7 +110,7 @@ export function* choose(
     firstNs ??= askedNs
     const leader = yield* askLeader(stage, choices, scope)
     const sides = chooseEach(choices, { ...contextOf(stage, scope, leader), spared })
-    if (sides !== undefined) checkInstances(stage, step.action, sides.flat())
+    if (sides !== undefined) checkInstances(stage, action, sides.flat())
     // The two sides of a cut must together contain at least two different nodes.
     if (sides !== undefined && (!hasSides || new Set(sides.flat()).size > 1 || isUnknowable(stage, choices, scope)))
       return { sides, leader, waitedNs: askedNs - firstNs }
@@ -152,7 +153,8 @@ export function* inject(
     )
   const spared = sparedBy(family, host.nodes, stage.roles)
   const { sides, leader, waitedNs } =
-    chosen ?? (yield* choose(stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due, spared))
+    chosen ??
+    (yield* choose(stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due, spared, action))
   const hit = [...host.nodes, ...stage.instances].filter((node) => sides.flat().includes(node))
   if (hit.some((node) => spared.includes(node)))
     throw new Mistake(`${type} cannot hit the stand-in for EventBridge`, WHY_SPARED)

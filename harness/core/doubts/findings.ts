@@ -17,7 +17,7 @@ export const FINDINGS = {
   'stuck-consumer': {
     meaning: 'In a test with `cluster()`, the broker had messages for a consumer that no longer handled any.',
     remedy:
-      'Let your consumer reconnect and subscribe again after an error, or exit so that it is restarted. If it only waits for a timeout, give check() a longer `within`.',
+      'Let your consumer reconnect and subscribe again after an error, or exit. If it only waits for a timeout, give check() a longer `within`.',
     isFinding: true,
   },
   'replica-behind': {

@@ -1,8 +1,8 @@
 /** Collects what a history has about each recorder, and decides what became of each of its messages. */
-import type { History } from '../../harness/core/history/history.ts'
-import type { ClientOp } from '../../harness/core/history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, LATE } from '../../harness/core/own-code.ts'
-import { factsOf } from '../eventually/leftovers.ts'
+import type { History } from './history/history.ts'
+import type { ClientOp } from './history/op.ts'
+import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, LATE } from './own-code.ts'
+import { factsOf } from './service.ts'
 
 /** A message as one operation has it. `invocation` is the index of that operation. */
 export type Seen = { readonly id: string; readonly invocation: number }
