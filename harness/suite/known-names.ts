@@ -2,6 +2,7 @@
 import { CHECKERS } from '../../checkers/index.ts'
 import { FINDING_CODES, REASONS } from '../core/doubts/doubt.ts'
 import { nearestName } from '../core/nearest.ts'
+import { ANOMALY_GROUPS } from '../core/results/anomaly-groups.ts'
 import { ANOMALY_NAMES } from '../core/results/anomaly-kinds.ts'
 import type { KnownAnomalies } from '../core/results/suite-result.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -18,6 +19,7 @@ export function warnOfUnknownNames(
   if (known === undefined) return
   const names = [
     ...ANOMALY_NAMES,
+    ...ANOMALY_GROUPS.keys(),
     ...CHECKERS.flatMap(({ anomalies = {} }) => Object.keys(anomalies)),
     ...ofRun.filter((name) => !(name in REASONS)),
     ...FINDING_CODES,

@@ -63,7 +63,7 @@ type OfRunAndCell = {
   readonly deadline?: string
   /** `--retire-after`: move on to fresh queues or logs this often (default: 2m, or longer at a low rate) */
   readonly retireAfter?: string
-  /** `--producer`: like --client on Kafka or RabbitMQ; repeat it to compare producers in one cluster */
+  /** `--producer`: one of several producers to compare on Kafka or RabbitMQ; for a single one, use --client */
   readonly producer?: readonly string[]
   /** `--keep-client`: never replace your client; a crash, or staying broken after the faults, fails the run */
   readonly keepClient?: boolean
@@ -134,7 +134,7 @@ type OfCell = {
   readonly name?: string
   /** seeds to run, such as [1, 2] or '1..200' (default: drawn) */
   readonly seeds?: string | readonly (number | string)[]
-  /** anomalies and findings to tolerate, each with a reason or a link; any other fails */
+  /** anomalies (such as any-loss) and findings to tolerate, each with a reason or a link; any other fails */
   readonly known?: { readonly [name: string]: string }
   /** each seed is a random case in the simulator, as with `ordeal explore` */
   readonly campaign?: boolean

@@ -11,6 +11,7 @@ import { anomalyRows } from '../../harness/cli/commands/anomaly-rows.ts'
 import { createProgram } from '../../harness/cli/program/program.ts'
 import { type Checker, DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
 import { unsupported, type Workload } from '../../harness/contracts/workload.ts'
+import { ANOMALY_GROUPS } from '../../harness/core/results/anomaly-groups.ts'
 import { ANOMALY_KINDS } from '../../harness/core/results/anomaly-kinds.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { PRODUCER_WORKLOADS } from '../../harness/workloads/producer.ts'
@@ -118,6 +119,12 @@ function checkersPage(): string {
     markdownTable(
       ['headline', 'anomalies'],
       ANOMALY_KINDS.map(({ headline, names }) => [plain(headline), codes(names)]),
+    ),
+    '\n### Any loss or any duplicate\n\n`expect` and `known` also take these names, as in `--expect invalid:any-loss`. ',
+    "A baseline compares exact names. A plugin's anomaly belongs to a group only if it has one of the listed names.\n\n",
+    markdownTable(
+      ['name', 'stands for'],
+      [...ANOMALY_GROUPS].map(([name, members]) => [code(name), codes(members)]),
     ),
     ...CHECKERS.map(anomaliesSection),
     "\n### Only the simulator's monitors\n\n",

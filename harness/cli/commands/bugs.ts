@@ -18,7 +18,7 @@ export type BugsOptions = {
   readonly search?: boolean
   readonly budget?: string
   readonly clientBudget?: string
-  readonly workers?: string
+  readonly jobs?: string
   readonly json?: boolean
 }
 
@@ -31,7 +31,7 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
   const asked = names.length === 0 ? BUGS : names.map(bugNamed)
   const budget = integer('budget', options.budget ?? BUDGET_DEFAULT, 1, BUDGET_MAX)
   const clientBudget = integer('client-budget', options.clientBudget ?? CLIENT_BUDGET_DEFAULT, 1, BUDGET_MAX)
-  const workers = integer('workers', options.workers ?? String(availableParallelism()), 1, 256)
+  const workers = integer('jobs', options.jobs ?? String(availableParallelism()), 1, 256)
   const rows: KillRow[] = []
   const printRows = () => print(options.json === true ? `${JSON.stringify(rows)}\n` : pasteable(killTableText(rows)))
   const afterSignal = () => {
@@ -39,8 +39,8 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
     return `${rows.length} of ${asked.length} bugs were tried`
   }
   const search = options.search === true ? { budget, clientBudget, workers } : undefined
-  if (search === undefined && (options.budget ?? options.clientBudget ?? options.workers) !== undefined)
-    printMessage('warning: --budget, --client-budget and --workers have no effect without --search')
+  if (search === undefined && (options.budget ?? options.clientBudget ?? options.jobs) !== undefined)
+    printMessage('warning: --budget, --client-budget and --jobs have no effect without --search')
   await interruptible(async (terminal) => {
     for await (const row of huntBugs(asked, search, terminal)) rows.push(row)
   }, afterSignal)

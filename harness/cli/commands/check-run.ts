@@ -10,7 +10,7 @@ import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import { shownHistory } from '../../core/history/before-closing.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
-import { assertOptionNames, type CheckOptions, refuseWorkers, withinBudget } from '../../execute/check/check-options.ts'
+import { assertOptionNames, type CheckOptions, refuseJobs, withinBudget } from '../../execute/check/check-options.ts'
 import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
 import { HistorySource } from '../../execute/check/history-source.ts'
 import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt.ts'
@@ -57,7 +57,7 @@ export async function checkStored(given: string, options: CheckOptions): Promise
 
 async function checkRun(run: OpenedRun, path: string, options: CheckOptions, budget: Budget): Promise<number> {
   const { model, format, initial, checker, json } = options
-  refuseWorkers(options)
+  refuseJobs(options)
   if (model !== undefined || format !== undefined || initial !== undefined) {
     throw new UsageError('MODEL_OF_RUN', 'the workload of a run determines its model', {
       hint: 'Leave out --model, --format and --initial, or copy history.jsonl out of the folder to judge it by itself.',

@@ -34,7 +34,7 @@ export type ExploreOptions = {
   readonly nodes?: string
   readonly seeds?: string
   readonly firstSeed?: string
-  readonly workers?: string
+  readonly jobs?: string
   readonly untilFailure?: boolean
   readonly keep?: boolean
   readonly expect?: string
@@ -108,8 +108,7 @@ async function campaignOf(typed: ExploreOptions): Promise<Campaign> {
     draw,
     firstSeed,
     seeds: integer('seeds', options.seeds ?? SEEDS_DEFAULT, 1, Math.min(SEEDS_MAX, SEED_MAX - firstSeed + 1)),
-    workers:
-      options.workers === undefined ? availableParallelism() : integer('workers', options.workers, 1, WORKERS_MAX),
+    workers: options.jobs === undefined ? availableParallelism() : integer('jobs', options.jobs, 1, WORKERS_MAX),
   }
 }
 

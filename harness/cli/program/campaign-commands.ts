@@ -22,7 +22,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .addOption(flag('nodes', 'number of nodes (default: random)'))
     .option('--seeds <count>', 'number of cases (default: 1000)')
     .option('--first-seed <integer>', 'seed of the first case (default: 0)')
-    .option('--workers <count>', 'threads; their number does not change the result (default: one per core)')
+    .option('--jobs <count>', 'threads; their number does not change the result (default: one per core)')
     .option('--until-failure', 'stop at the first seed that is not valid')
     .option('--keep', 'also keep the first ten valid runs')
     .addOption(flag('expect', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met'))
@@ -51,7 +51,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--search', 'search for the first failing seed instead of using the known one')
     .option('--budget <seeds>', 'seeds to search for each defect (default: 20000)')
     .option('--client-budget <seeds>', 'seeds to search for a history that shows a defect already found (default: 100)')
-    .option('--workers <count>', 'threads of the search (default: one per core)')
+    .option('--jobs <count>', 'threads of the search (default: one per core)')
     .option('--json', 'print the table as JSON')
     .action(async (names, options) => ended(await (await import('../commands/bugs.ts')).bugs(names, options)))
 }

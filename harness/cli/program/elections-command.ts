@@ -15,7 +15,7 @@ export function addElections(program: Command, ended: Ended): void {
     .option('--real', 'also run every real tool whose image ordeal can build')
     .addOption(flag('image', 'container image to test, if one system is named'))
     .option(
-      '--faults <list>',
+      '--nemesis <list>',
       'a row for each: a fault family hits the leader in one run, and mixed draws faults for many simulated runs',
       'mixed,kill,pause,partition',
     )

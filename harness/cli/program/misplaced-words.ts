@@ -36,6 +36,7 @@ const REMEDIES: readonly Remedy[] = [
     needs: '--nemesis',
     text: (value = 'kill') => `Write --nemesis ${quoted(value)}`,
   },
+  { flags: '--workers', needs: '--jobs', text: (value = '2') => `Write --jobs ${quoted(value)}` },
   { flags: '-w', needs: '--workload', text: (value = 'NAME') => `Write --workload ${quoted(value)}` },
   { flags: '-r', needs: '--rate', text: (value = '100') => `Write --rate ${quoted(value)}` },
   { flags: '--db', needs: '--system', text: (value = 'NAME') => `Write --system ${quoted(value)}` },

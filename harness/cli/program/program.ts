@@ -12,6 +12,7 @@ import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
 import type { Ended } from './ended.ts'
 import { EXAMPLES } from './examples.ts'
+import { addFormerOptions } from './former-options.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
 import { withAdvice } from './misplaced-words.ts'
@@ -64,6 +65,7 @@ export function createProgram(ended: Ended): Command {
   addImages(program, ended)
   addMachine(program, ended)
   for (const command of program.commands) if (EVERYDAY.includes(command.name())) command.helpGroup('Everyday commands:')
+  for (const command of program.commands) addFormerOptions(command)
   addGuidance(program, [])
   return program
 }

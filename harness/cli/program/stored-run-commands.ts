@@ -24,7 +24,7 @@ export function addCheck(program: Command, ended: Ended): void {
       '--format <name>',
       'auto, jsonl, jepsen-edn, jepsen-json, jepsen-log or porcupine-kv; with --isolation also dbcop, cobra, plume or awdit (default: auto)',
     )
-    .option('--workers <count>', 'threads that check the keys of a file, each with the whole budget')
+    .option('--jobs <count>', 'threads that check the keys of a file, each with the whole budget')
     .option('--initial <value>', 'initial state of the model, such as 0; see `ordeal list models NAME`')
     .option('--steps <count>', 'stop the search after this many steps (default: 50M)')
     .option('--memory <size>', 'stop the search when it uses this much memory (default: 1GB)')

@@ -3,11 +3,13 @@ import { doubtsOf } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import type { Expectation } from '../scenario.ts'
 import { namesOf, type Verdict } from '../verdict.ts'
+import { standsFor } from './anomaly-groups.ts'
 import { anomaliesOf, type FoundAnomaly } from './case-result.ts'
 import type { ScriptRecord } from './script-record.ts'
 
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
-  return verdict === expected.verdict && (expected.anomaly === undefined || kinds.includes(expected.anomaly))
+  const { anomaly } = expected
+  return verdict === expected.verdict && (anomaly === undefined || kinds.some((kind) => standsFor(anomaly, kind)))
 }
 
 /** Returns the names that `invalid:NAME` matches. */

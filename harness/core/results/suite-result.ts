@@ -2,6 +2,7 @@
 
 import type { ServiceChart } from '../outages/outage.ts'
 import type { Verdict } from '../verdict.ts'
+import { standsFor } from './anomaly-groups.ts'
 import type { Totals } from './totals.ts'
 
 export const SUITE_FORMAT = 1
@@ -26,9 +27,9 @@ const SYMPTOMS = new Map([
   ['read-behind-commit', 'stale-read'],
 ])
 
-/** Unlike `expect`, this matches only an anomaly's most specific name, so that a known stale read does not excuse a lost write. */
+/** Unlike `expect`, this ignores an anomaly's former name, so that a known stale read does not excuse a lost write. */
 export function isCovered(anomaly: string, names: readonly string[]): boolean {
-  return names.some((name) => name === anomaly || name === SYMPTOMS.get(anomaly))
+  return names.some((name) => standsFor(name, anomaly) || name === SYMPTOMS.get(anomaly))
 }
 
 /** What a run tried and found. A figure is absent if this kind of run does not measure it. */

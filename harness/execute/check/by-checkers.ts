@@ -15,7 +15,7 @@ import { HistoryParser } from '../../core/history/history-file.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { totalsOf } from '../../core/results/totals.ts'
 import { inFile, unpacked } from '../../run/store/reader.ts'
-import { type Check, refuseWorkers, withinTime } from './check-options.ts'
+import { type Check, refuseJobs, withinTime } from './check-options.ts'
 import { recordOfHistory } from './history-record.ts'
 import { type HistorySource, readerOf } from './history-source.ts'
 
@@ -26,7 +26,7 @@ const WITNESS_MAX = 12
 /** `isUnread` is set if no anomaly was found and the model could not read the values. Throws UsageError HISTORY_MALFORMED. */
 export function byCheckers({ source, options, budget }: Check): CheckedFile & { readonly isUnread: boolean } {
   const { history, tornLine, nameOf } = inFile(source.path, () => parsed(source))
-  refuseWorkers(options)
+  refuseJobs(options)
   const leftOut = tornLine === undefined ? [] : ['the last line, which was cut short']
   const record = recordOfHistory(
     source.path,

@@ -38,7 +38,7 @@ export function byIsolation(check: Check): CheckedFile {
   const other =
     options.validate === false
       ? 'no-validate'
-      : (['model', 'checker', 'plugin', 'workers'] as const).find((name) => options[name] !== undefined)
+      : (['model', 'checker', 'plugin', 'jobs'] as const).find((name) => options[name] !== undefined)
   const conflict = guarantee
     ? `--isolation and --${other} exclude each other`
     : `--${other} does not apply to a file of transactions`

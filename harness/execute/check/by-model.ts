@@ -32,7 +32,7 @@ export function isReadByModel({ source, options: { model } }: Check): boolean {
 }
 
 export async function byModel({ source, options, budget }: Check): Promise<CheckedFile> {
-  const { model, workers } = options
+  const { model, jobs } = options
   if (namesOtherChecker(options))
     throw new UsageError(
       'CHECKER_UNSUPPORTED',
@@ -47,7 +47,7 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
         hint: 'Write each op as ordeal does: docs/reference/checking-a-history.md.',
       },
     )
-  const threads = workers === undefined ? undefined : integer('workers', workers, 1, WORKERS_MAX)
+  const threads = jobs === undefined ? undefined : integer('jobs', jobs, 1, WORKERS_MAX)
   const read = source.operations()
   source.release()
   const limits = withinTime(budget, options)

@@ -83,9 +83,7 @@ export function byEtcdModel({ source, options, budget }: Check): CheckedFile {
 }
 
 function refuseOptions(judge: string, options: CheckOptions, more: readonly (keyof CheckOptions)[] = []): void {
-  const name = (['model', 'initial', 'workers', 'isolation', ...more] as const).find(
-    (each) => options[each] !== undefined,
-  )
+  const name = (['model', 'initial', 'jobs', 'isolation', ...more] as const).find((each) => options[each] !== undefined)
   if (name !== undefined)
     throw new UsageError('BAD_OPTION', `this history is judged by ${judge}, which takes no --${name}`, {
       hint: `Leave out --${name}.`,

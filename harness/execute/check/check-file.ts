@@ -83,7 +83,7 @@ async function asShown(check: Check): Promise<CheckedFile> {
   const { byEtcdModel, byKafkaPieces, byWorkload, FILE_WORKLOADS, isEtcdReport, takes } = await workloads()
   const named = checker.length === 1 ? FILE_WORKLOADS.find(({ name }) => name === checker[0]) : undefined
   if (named === undefined && namesOtherChecker(options)) return asObject(check)
-  const isModelWanted = checker.length > 0 || options.initial !== undefined || options.workers !== undefined
+  const isModelWanted = checker.length > 0 || options.initial !== undefined || options.jobs !== undefined
   const inPieces = source.fastReader === 'kafka' && (named?.name === 'log' || !isModelWanted) && byKafkaPieces(check)
   if (inPieces) return named === undefined ? chosen(inPieces) : inPieces
   const text = unlessOwn(check, () => source.text()) ?? ''
@@ -143,9 +143,9 @@ async function asObject(check: Check): Promise<CheckedFile> {
   return byModel(check)
 }
 
-function isForAllCheckers({ source, options: { model, initial, workers }, isByModelAlone }: Check): boolean {
+function isForAllCheckers({ source, options: { model, initial, jobs }, isByModelAlone }: Check): boolean {
   // Only the search by a model has threads, and a gzipped file may ask for them.
-  if (isByModelAlone || (source.isGzipped && workers !== undefined)) return false
+  if (isByModelAlone || (source.isGzipped && jobs !== undefined)) return false
   const isRegister = MODELS.some(({ name, effect }) => name === model && effect !== undefined)
   return source.isOwnFormat && initial === undefined && (model === undefined || isRegister || isOwnModel(model))
 }

@@ -28,7 +28,7 @@ export type CheckOptions = {
   /** If this is false, the linearization found for a file is not replayed against the model. */
   readonly validate?: boolean
   /** The number of threads that check the keys of a file. */
-  readonly workers?: string
+  readonly jobs?: string
   /** The initial state of the model for a file, as JSON or EDN. */
   readonly initial?: string
   /**
@@ -108,10 +108,10 @@ export function signalAfter(ms: number): { readonly aborted: boolean } {
   }
 }
 
-export function refuseWorkers({ workers }: CheckOptions): void {
-  if (workers === undefined) return
+export function refuseJobs({ jobs }: CheckOptions): void {
+  if (jobs === undefined) return
   throw new UsageError('WORKERS_OF_FILE', 'this history is judged by all checkers, on one thread', {
-    hint: 'Leave out --workers: it is for files of another format, or of an object that is no register.',
+    hint: 'Leave out --jobs: it is for files of another format, or of an object that is no register.',
   })
 }
 

@@ -26,8 +26,8 @@ export function findHistory(path: string, options: CheckOptions): HistoryPlace &
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory()
   if (isFolder === undefined) throw new UsageError('NOT_FOUND', `there is no file ${path}`, { facts: { path } })
   // A run refuses these options, so with them its gzipped history is checked as a file by itself.
-  const { model, format, initial, report: page, workers } = options
-  const isAlone = [model, format, initial, page, workers].some((option) => option !== undefined)
+  const { model, format, initial, report: page, jobs } = options
+  const isAlone = [model, format, initial, page, jobs].some((option) => option !== undefined)
   const names = isAlone ? [HISTORY_FILE] : [HISTORY_FILE, `${HISTORY_FILE}.gz`]
   if (isFolder ? isRun(path) : names.includes(basename(path)) && isRun(dirname(path)))
     return { path, mayBeStored: true }

@@ -37,7 +37,7 @@ export async function runMixed(plan: MixedSeeds, { signal, onProgress }: Observe
     const { system, defect, first, count } = tasks[done++] as SeedsTask
     if (defect === undefined) {
       const before = rows.get(system)
-      const command = `ordeal elections ${system} --faults ${MIXED} --seed ${plan.first} --seeds ${plan.seeds} --no-defects`
+      const command = `ordeal elections ${system} --nemesis ${MIXED} --seed ${plan.first} --seeds ${plan.seeds} --no-defects`
       rows.set(system, before === undefined ? { ...row, command } : sumOfRows(before, row))
     } else {
       const [found] = row.violations

@@ -17,7 +17,7 @@ import { MIXED } from './seeds.ts'
 export type ElectionOptions = {
   readonly real?: boolean
   readonly image?: string
-  readonly faults: string
+  readonly nemesis: string
   readonly seeds: string
   readonly seed: string
   readonly time: string
@@ -40,7 +40,7 @@ export async function planElections(named: readonly string[], options: ElectionO
   const { real = false, image, time } = options
   const seeds = integer('seeds', options.seeds, 1, SEEDS_MAX)
   const first = integer('seed', options.seed, 0, SEED_MAX + 1 - Math.max(seeds, DEFECT_SEEDS))
-  const faults = faultsOf(options.faults)
+  const faults = faultsOf(options.nemesis)
   const tools = real ? SYSTEMS.filter(({ election, runtime }) => election && runtime === 'containers') : []
   const simulated = ALGORITHMS.map(({ name }) => name)
   const systems = [
@@ -62,7 +62,7 @@ export async function planElections(named: readonly string[], options: ElectionO
     const families = faults.filter((fault) => fault !== MIXED)
     if (families.length === 0 && !simulated.includes(name))
       throw new UsageError('BAD_OPTION', `mixed faults are for the simulated algorithms, not for ${name}`, {
-        hint: 'Name fault families, as in --faults kill,pause,partition.',
+        hint: 'Name fault families, as in --nemesis kill,pause,partition.',
       })
     for (const family of families) {
       const scenario = scenarioFromOptions({ ...loaded, nemesis: `${family}:leader` }, first)
@@ -80,6 +80,6 @@ function faultsOf(list: string): readonly string[] {
   const valid = [MIXED, ...FAULT_FAMILIES.filter(({ targets }) => targets.includes('leader')).map(({ type }) => type)]
   const faults = [...new Set(list.split(',').map((name) => name.trim()))]
   const wrong = faults.find((fault) => !valid.includes(fault))
-  if (wrong !== undefined) throw unknownName('BAD_OPTION', 'value of --faults:', wrong, valid)
+  if (wrong !== undefined) throw unknownName('BAD_OPTION', 'value of --nemesis:', wrong, valid)
   return faults
 }

@@ -41,7 +41,8 @@ describe('a mistake gets its remedy', () => {
     ['guarantees --test-count 3', 'Write --repeat 3\n'],
     ['run --nodes-file nodes', '--nodes 5 sets their number'],
     ['run --bug leader-local-read', 'write --set bug=leader-local-read\n'],
-    ['explore --nemesis kill', 'Only these commands have it: run, bisect\n'],
+    ['guarantees --workers 3', 'Write --jobs 3'],
+    ['explore --nemesis kill', 'Only these commands have it: run, elections, bisect\n'],
     ['explore txn-kv', 'write --system txn-kv\n'],
     ['analyze', 'npx ordeal check runs/latest\n'],
     [

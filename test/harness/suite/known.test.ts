@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { LOSS_UNDECIDED } from '../../../checkers/proof-of-loss.ts'
 import { because, doubting } from '../../../harness/core/doubts/doubt.ts'
 import { expectationOf } from '../../../harness/core/option-values.ts'
+import { ANOMALY_GROUPS } from '../../../harness/core/results/anomaly-groups.ts'
 import { totalsOf } from '../../../harness/core/results/totals.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
 import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
@@ -24,6 +25,8 @@ const RESULTS = {
   gone: found({ name: 'lost-write', formerName: 'nonlinearizable' }),
   hidden: found({ name: 'lost-update', sentence: 'both won', ops: [3, 4], wasHidden: true }),
   lost: found({ name: 'lost-write', formerName: 'stale-read' }),
+  message: found({ name: 'lost-message' }),
+  twice: found({ name: 'duplicate-effect' }),
   outage: found({ name: 'long-outage' }),
   staleOrLost: { ...found({ name: 'stale-read' }), ...doubting(LOSS_UNDECIDED) },
   dead: undecided('recovery', DEAD),
@@ -112,6 +115,37 @@ it.each([
 ])('where lost writes are excused too, a run with the results "%s" has the status %s', (names, status) => {
   expect(combine([journal(names, listing('stale-read lost-write'))]).status).toBe(status)
   expect(combine([withOldFailuresPassed(journal(names), baselineOf('lost stale'))]).status).toBe(status)
+})
+
+describe('the name of a group of anomalies', () => {
+  it.each([
+    ['any-loss', 'lost', 'passed'],
+    ['any-loss', 'message', 'passed'],
+    ['any-loss', 'hidden', 'failed'],
+    ['any-loss', 'stale', 'failed'],
+    ['any-loss', 'twice', 'failed'],
+    ['any-duplicate', 'twice', 'passed'],
+    ['any-duplicate', 'lost', 'failed'],
+    ['lost', 'message', 'failed'],
+  ])('if %s is known or expected, the result "%s" has the status %s', (name, result, status) => {
+    const given = { verdict: 'invalid', figures: {}, records: [{ verdict: 'invalid', results: [RESULTS[result]] }] }
+    for (const asked of [{ known: listing(name) }, { expected: expectationOf(`invalid:${name}`) }])
+      expect(judgedRun(given, asked, () => ({ cause: '', witness: '' })).status).toBe(status)
+  })
+
+  it('is counted in the summary, while the result and a baseline keep the exact names', () => {
+    const result = combine([journal('lost message', listing('any-loss'))])
+    expect(suiteSummary(result)).toContain('any-loss in 1 of 1 run')
+    expect(result.cells[0].runs[0].found).toEqual(['lost-write', 'lost-message'])
+    expect(combine([withOldFailuresPassed(journal('message'), baselineOf('lost'))]).status).toBe('failed')
+  })
+
+  it('gets no warning, and stands only for anomalies that exist', () => {
+    const warnings = []
+    const known = listing([...ANOMALY_GROUPS].flat(2).join(' '))
+    warnOfUnknownNames(known, [], { onMessage: (text) => warnings.push(text) })
+    expect(warnings).toEqual([])
+  })
 })
 
 describe('a known stale read', () => {

@@ -1,0 +1,14 @@
+/** Keeps the former names of options working. The help shows only the present ones. */
+import { type Command, Option } from 'commander'
+
+const FORMER_OPTIONS = [
+  { commands: ['explore', 'bugs', 'check'], flags: '--workers <count>', present: 'jobs' },
+  { commands: ['elections'], flags: '--faults <list>', present: 'nemesis' },
+]
+
+export function addFormerOptions(command: Command): void {
+  for (const { flags, present } of FORMER_OPTIONS.filter(({ commands }) => commands.includes(command.name()))) {
+    const former = new Option(flags).hideHelp()
+    command.addOption(former).on(`option:${former.name()}`, (value: string) => command.setOptionValue(present, value))
+  }
+}
