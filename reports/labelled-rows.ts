@@ -10,6 +10,8 @@ export type Row = {
   readonly label: string
   readonly text: string
   readonly isOptional?: boolean
+  /** A valid result leaves this row to `--verbose` and the page. Never set it on a warning, or on a limit of what was tested. */
+  readonly isDetail?: boolean
 }
 
 /** Drops optional rows, the longest first, while the rows need more than `height` lines. */

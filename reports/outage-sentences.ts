@@ -159,7 +159,11 @@ export function outageRows(record: RunRecord, anomaly?: string): readonly Row[] 
       { label: 'outage', text: [outage ? outageText(record, outage) : text, ...shortenedNotes(record)].join('; ') },
     ]
   const notes = outageNotes(record).map((note) => ({ label: 'note', text: note }))
-  return [{ label: 'outage', text: isWarning ? `warning: ${text}` : text }, ...notes]
+  const isAskedFor = record.scenario.maxOutageMs !== undefined || record.scenario.probes === true
+  return [
+    { label: 'outage', text: isWarning ? `warning: ${text}` : text, isDetail: !isWarning && !isAskedFor },
+    ...notes,
+  ]
 }
 
 function isLong({ scenario: { maxOutageMs } }: RunRecord, { majorityNs = 0 }: Outage): boolean {

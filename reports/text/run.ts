@@ -113,11 +113,18 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     return `${[...head, ...verboseLines(record, history, diagnosis, paint), ...ending, ...hintLines(record, paint)].join('\n')}\n`
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
-  const all = [...shortRows(record, history, diagnosis), ...planFileRows(record, options)]
+  const all = [...shortRows(record, history, diagnosis), ...planFileRows(record, options)].filter(
+    ({ isDetail }) => !isDetail || showsDetails(record, options),
+  )
   const needed = all.filter(({ isOptional }) => !isOptional)
   const short = shortLines((record.crashPoints ?? record.app) === undefined ? all : needed, room, paint)
   const body = [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint, true), ...ending]
   return `${[...head, ...body].join('\n')}\n`
+}
+
+/** A result that is valid, and was not expected to be anything else, needs no study, so it is short. */
+function showsDetails({ verdict, expectationMet }: RunRecord, { verbose }: TextOptions): boolean {
+  return verbose === true || verdict !== 'valid' || expectationMet === false
 }
 
 function riskRows(record: RunRecord, remedy: string | undefined, paint: Paint): readonly string[] {
@@ -206,7 +213,7 @@ function planFileRows(record: RunRecord, { planPath }: TextOptions): readonly Ro
   const use = isWorthShrinking(record)
     ? '`ordeal shrink` finds those that matter'
     : 'pass it to --nemesis to replay them'
-  return [{ label: 'saved', text: `the faults in plan.yaml; ${use}`, isOptional: true }]
+  return [{ label: 'saved', text: `the faults in plan.yaml; ${use}`, isOptional: true, isDetail: true }]
 }
 
 function planFileLines(record: RunRecord, { planPath }: TextOptions, paint: Paint): readonly string[] {
@@ -222,7 +229,9 @@ function pathLines(record: RunRecord, options: TextOptions, paint: Paint): reado
     ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
     ...(bundlePath === undefined ? [] : [row('bundle', line(bundlePath, 400), paint)]),
     ...(options.verbose === true ? planFileLines(record, options, paint) : []),
-    row('run again', visibleLine(againCommand(record, folderOf(reportPath))), paint),
+    ...(showsDetails(record, options)
+      ? [row('run again', visibleLine(againCommand(record, folderOf(reportPath))), paint)]
+      : []),
   ]
 }
 

@@ -1,5 +1,5 @@
 /**
- * Builds the rows of the short verdict on a terminal. They have the same content as the first screen of the HTML page.
+ * Builds the rows of the short verdict on a terminal. The first screen of the HTML page has the same content.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -44,6 +44,7 @@ const MOST_OPERATIONS = 3
 /** Returns the rows that appear between the headline and the paths. */
 export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
   const liveness = livenessRow(record)
+  const cameBack = liveness?.came === 'by itself'
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
   const { twin: rechecks = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
@@ -66,7 +67,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     ...notCheckedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
     ...diskRows(record),
     ...excusedRows(record).map((row) => ({ ...row, isOptional: diagnosis !== undefined })),
-    { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
+    { label: 'liveness', text: liveness?.description ?? '', isOptional: cameBack, isDetail: cameBack },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
   ]
@@ -122,15 +123,17 @@ function figureRows(record: RunRecord): readonly Row[] {
     {
       label: 'operations',
       text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
+      isDetail: true,
     },
     ...leadership,
     ofFaults,
     { label: 'coverage', text: effortText(record) ?? '' },
-    { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
+    { label: 'errors', text: errorRow(record) ?? '', isOptional: true, isDetail: true },
     {
       label: 'leader',
       text: leadership.length > 0 ? '' : (leaderChangesText(record) ?? ''),
       isOptional: true,
+      isDetail: true,
     },
     { label: 'left out', text: leftOut.join('; ') },
   ]

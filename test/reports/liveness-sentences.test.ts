@@ -24,9 +24,9 @@ it.each<[string, Liveness, string]>([
   (came, liveness, description) => {
     const withLiveness = { ...record, liveness }
     expect(livenessRow(withLiveness)).toEqual({ came, description })
-    expect(textReport(withLiveness, history, { colour: false }).replaceAll(/\n {13}/g, ' ')).toContain(
-      `  liveness   ${description}\n`,
-    )
+    expect(
+      textReport(withLiveness, history, { colour: false, verbose: came === 'by itself' }).replaceAll(/\n {13}/g, ' '),
+    ).toContain(`  liveness   ${description}\n`)
     expect(junitReport(withLiveness)).toContain('<property name="liveness"')
     const page = htmlReport(withLiveness, history)
     expect(page).toContain(description.replace('<answer>', '&lt;answer&gt;'))

@@ -12,12 +12,12 @@ import { SCENARIO } from '../support/simulate.ts'
 const add = (value: number): SampleOperation => ({ f: 'add', value })
 const read = (...returns: number[]): SampleOperation => ({ f: 'read', returns })
 
-function report(name: string, sample: SampleHistory, checkers = workloadNamed(name).checkers): string {
+function report(name: string, sample: SampleHistory, checkers = workloadNamed(name).checkers, verbose = false): string {
   const scenario = { ...SCENARIO, workload: name, nemeses: [] }
   const history = historyOf(sample)
   const results = compose(checkers, history, runFacts(scenario, workloadNamed(name)))
   const record = judge(scenario, history, results, { versions: {}, startedAt: 'unknown', leftOut: [], replay: '' })
-  return textReport(record, history, { colour: false }).replaceAll(/\s+/g, ' ')
+  return textReport(record, history, { colour: false, verbose }).replaceAll(/\s+/g, ' ')
 }
 
 it.each([
@@ -48,7 +48,7 @@ it('a run to which no checker applies says why', () =>
 
 it('the errors of a command client come with its own words', () => {
   const failed = { ...add(2), type: 'fail', error: { code: 'CLIENT', message: 'topology is closed' } } as const
-  expect(report('plain-set', [add(1), failed, 'final', read(1)])).toContain(
+  expect(report('plain-set', [add(1), failed, 'final', read(1)], undefined, true)).toContain(
     '1 operation got CLIENT (failed, such as: topology is closed)',
   )
 })
