@@ -8,7 +8,18 @@ import { ROOT } from '../support/source-files.ts'
 describe('the commands of the README', () => {
   it('each have a rule by which a test or an acceptance case runs them', () => {
     const kinds = new Set(readmeSteps().map(({ needs }) => needs))
-    expect([...kinds]).toEqual(['clone', 'project', 'tarball', 'nothing', 'git', 'guarantees', 'kv', 'shop', 'time'])
+    expect([...kinds]).toEqual([
+      'clone',
+      'reader',
+      'project',
+      'tarball',
+      'nothing',
+      'git',
+      'guarantees',
+      'kv',
+      'shop',
+      'time',
+    ])
   })
 
   it.each(['Run `npx ordeal doctor`.', '    make all', '```sh\nnpm install ordeal\n```'])(
@@ -17,6 +28,12 @@ describe('the commands of the README', () => {
       expect(() => readmeSteps({ ...README, text: `${README.text}\n${more}\n` })).toThrow('has no rule')
     },
   )
+
+  it("begin with the same five ways in as the guide's first page", () => {
+    const waysIn = ({ text }) => text.replace(/\(\S*?([\w-]+\.md)\)/g, '$1').match(/^\| \[a .*/gm)
+    expect(waysIn(README)).toHaveLength(5)
+    expect(waysIn(pages().find(({ path }) => path === 'docs/guide/concepts.md'))).toEqual(waysIn(README))
+  })
 
   it('use the client that the guide prints', () => {
     const guide = pages().find(({ path }) => path === 'docs/guide/test-your-own-system.md')

@@ -8,13 +8,15 @@ export const README = pages().find(({ path }) => path === 'README.md')
  * The first rule that matches a command says what it needs:
  *
  * - `clone`: It is a script of ordeal's own project, which CI and the cases `first-start` run.
+ * - `reader`: It starts from the reader's own files. The tests of its page run it on an example.
  * - `project`, `tarball`, `git`: It makes the project, or installs ordeal in one of the two ways.
  * - `nothing`: It needs only the installed package.
  * - `time`: It needs no more than that, but takes too long for a test, so only the acceptance cases run it.
  * - `guarantees`, `kv`, `shop`: It belongs to that example on containers.
  */
 const RULES = [
-  { pattern: /^npm (start|test|run test:slow)$/, needs: 'clone' },
+  { pattern: /^npm (start|test|run test:slow|run docs:site)$/, needs: 'clone' },
+  { pattern: /^npx ordeal (init --test |.* (FILE|COMMAND)\b)/, needs: 'reader' },
   { pattern: /^npm init -y$/, needs: 'project' },
   { pattern: /^npm (pack --quiet \S+|install --save-dev --ignore-scripts \.\/ordeal-\S+\.tgz)$/, needs: 'tarball' },
   { pattern: /^npm install --save-dev --allow-git=root git\+https:\S+$/, needs: 'git' },
