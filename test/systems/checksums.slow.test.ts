@@ -164,8 +164,8 @@ describe('the integrity checks of package managers', () => {
     expect(using(off).stdout).toBe('systems/cockroachdb/container.ts\n')
   })
 
-  it('cover every npm package in the lock file', () => {
-    const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as {
+  it.each(['package-lock.json', 'scripts/site/package-lock.json'])('cover every npm package in %s', (file) => {
+    const { packages } = JSON.parse(readFileSync(join(ROOT, file), 'utf8')) as {
       readonly packages: { readonly [path: string]: { readonly link?: true; readonly integrity?: string } }
     }
     const installed = Object.entries(packages).filter(

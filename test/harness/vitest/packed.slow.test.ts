@@ -223,8 +223,10 @@ describe('the bundled build', { timeout: 3 * MINUTE_MS }, () => {
   it('declares the same types in a clone that has only the build tools', () => {
     const clone = mkdtempSync(join(tmpdir(), 'ordeal-clone-'))
     onTestFinished(() => rmSync(clone, { recursive: true }), MINUTE_MS)
+    // Another test may be building the site right now.
+    const filter = (path) => path !== join(ROOT, 'scripts/site')
     for (const path of globSync('{harness,systems,nemesis,checkers,reports,scripts,*.json,*.ts}', { cwd: ROOT }))
-      cpSync(join(ROOT, path), join(clone, path), { recursive: true })
+      cpSync(join(ROOT, path), join(clone, path), { recursive: true, filter })
     mkdirSync(join(clone, 'node_modules'))
     for (const name of ['.bin', ...Object.keys(TOOLCHAIN.dependencies)])
       symlinkSync(join(ROOT, 'node_modules', name), join(clone, 'node_modules', name))
