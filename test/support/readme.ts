@@ -38,7 +38,8 @@ export function readmeSteps(page = README) {
     .flatMap(({ code }) => code.trim().split(/(?<!\\)\n/))
     .map((text) => text.replace(/ +#.*/, ''))
   const inline = inlineCode(page).filter((text) => /^(npm|npx|node|git|docker|cp) |^ordeal \w+ /.test(text))
-  const place = (text) => page.text.indexOf(text.split('\n')[0])
+  // One command may be the beginning of another.
+  const place = (text) => page.text.search(`${RegExp.escape(text.split('\n')[0])}(?! -)`)
   return [...new Set([...typed, ...inline])]
     .sort((a, b) => place(a) - place(b))
     .map((text) => {
