@@ -27,6 +27,7 @@ export type Heading = {
 export const VIOLATIONS: Readonly<Record<Violation, string>> = {
   'lost-write': 'An acknowledged write was lost',
   'stale-read': 'A read was stale',
+  'majority-stalled': 'The cluster stalled',
   'no-write-served': 'The cluster never served again',
 }
 
@@ -101,6 +102,7 @@ export function resultOf({ results }: FormAttempts): FormResult {
     phrase: count === 1 && total === 1 ? words : `${words} in ${count} of ${total} attempts`,
   })
   if (areAll('stale-read')) return result('invalid', 'stale read', invalid)
+  if (areAll('majority-stalled')) return result('invalid', 'stalled', invalid, 'cluster stalled')
   if (areAll('no-write-served')) return result('invalid', 'stuck', invalid, 'cluster stuck')
   if (invalid > 0 && violated > 0) return result('invalid', 'violated', violated, 'guarantee violated')
   if (invalid > 0) return result('invalid', 'invalid', invalid)
@@ -132,6 +134,7 @@ export function findingOf({ shown }: FormAttempts): string | undefined {
     return violation && sentence ? `${VIOLATIONS[violation]}: ${sentence}` : sentence
   }
   return (
+    shown.record.stall?.sentence ??
     stopped ??
     facts.find(({ status }) => status !== 'proved')?.sentence ??
     results.find((each) => each.verdict === 'unknown')?.reason

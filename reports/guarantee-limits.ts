@@ -77,6 +77,7 @@ export function worthOfHeld(): string {
 
 /** Completes a sentence that begins with the name of an optional form that proved nothing. */
 export function whyUntested(form: FormAttempts): string {
+  if (form.shown?.record.stall) return `did not finish: ${form.shown.record.stall.sentence}`
   const tries = form.results.reduce((sum, each) => sum + each.tries, 0)
   const { reached } = countsOf(form.results)
   const proof = reached === 0 ? 'cannot prove that it was reached' : `was reached in ${reached} of them`

@@ -10,6 +10,7 @@ const HOLDS: Readonly<Record<string, string>> = {
   'durable-commits': 'the final reads show no sign that a committed transaction was lost',
   'durable-writes': 'a final read shows each acknowledged write or a newer one; earlier reads were not judged',
   'closing-reads': 'the healed cluster commits a write, and then shows a sample of the acknowledged writes',
+  progress: 'a connected majority commits a write in time',
   'set-full': 'every element that was added is in every later read, once',
   'total-queue': 'every confirmed message is delivered at least once, and only published messages are delivered',
   'queue-order': 'a consumer receives the messages of one publisher in order, except redelivered ones',

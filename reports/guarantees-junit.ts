@@ -1,5 +1,5 @@
 /** Renders directed scenarios as JUnit XML, with a test case for each configuration of a scenario. junit.ts explains the conventions. */
-import { isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
+import { isMissExcused, isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { diagnosisOfForms } from './diagnosis/raft-diagnosis.ts'
 import { type Compared, type FormAttempts, formOf, foundIn, totalsLines } from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
@@ -33,7 +33,7 @@ export function guaranteesJunit(
 export function tryJunit(record: ScriptRecord): string {
   const { plan } = record
   const only = caseOf(formOf(plan, [[{ record, folder: '.' }]]))
-  const isExcused = plan.isOptional && record.verdict === 'unknown'
+  const isExcused = isMissExcused(record) && record.verdict === 'unknown'
   const result = isExcused || isRetried(record, plan.attempt) ? 'skipped' : only.result
   return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
 }

@@ -33,6 +33,7 @@ export type ScriptSetting = VerbSetting & {
   readonly deadlineMs: number
   /** The request that a node must answer to count as ready. The default is a read of a register. */
   readonly ready?: ClientRequest
+  readonly patience?: (() => Pick<ScriptAnswer, 'readMs' | 'commitMs'>) | undefined
 }
 
 type Operation = Call & {
@@ -132,6 +133,8 @@ export class ScriptConductor {
         const leader = yield* settled(runtime.cluster.leader?.())
         return leader === undefined ? {} : { leader, isInferred: runtime.cluster.isLeaderInferred === true }
       }
+      case 'patience':
+        return this.#setting.patience?.() ?? {}
       case 'find':
         return yield* this.#find(command.values, command.nodes)
       case 'cut': {

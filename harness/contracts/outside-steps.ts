@@ -36,26 +36,35 @@ export function firstToServe(
   deadlineMs: number,
 ): Step<Served> {
   return checkedStep(firstToServe, { nodes, deadlineMs }, function* (): Step<Served> {
-    const beganNs = yield* now()
-    const lastAnswers = new Map<string, string>()
-    let [tries, waitedMs] = [0, 0]
-    while (waitedMs < deadlineMs) {
-      for (const node of nodes) {
-        const next = typeof request === 'function' ? request(++tries) : request
-        const operation = yield* begin(node, next, FIRST_TRY_MS + Math.round(waitedMs / 6), ANY_CLIENT)
-        const completion = yield* finish(operation)
-        if (completion.type === 'ok') return { node, operation, completion }
-        lastAnswers.set(node, `${node}: ${completion.error?.message || 'no answer'}`)
-      }
-      yield* sleep(PAUSE_MS + Math.round(waitedMs / 30))
-      waitedMs = ((yield* now()) - beganNs) / 1e6
-    }
-    const message = `${listed(nodes)} did not serve within ${Math.round(deadlineMs / 1000)} s (${[...lastAnswers.values()].join('; ')})`
-    throw new NotReached(
-      `${message}. If they are a connected majority, the store may be stuck: see nodes/*/server.log`,
-      { triesMax: 2 },
-    )
+    const result = yield* tryInTurn(nodes, request, deadlineMs)
+    if (typeof result !== 'string') return result
+    throw new NotReached(`${listed(nodes)} did not serve within ${Math.round(deadlineMs / 1000)} s (${result})`, {
+      triesMax: 2,
+    })
   })
+}
+
+/**
+ * Works like `firstToServe`, but returns the nodes' last answers as text after the deadline.
+ * @example
+ * const isServed = typeof (yield* tryInTurn(nodes, request, 5_000)) !== 'string'
+ */
+export function* tryInTurn(...[nodes, request, deadlineMs]: Parameters<typeof firstToServe>): Step<Served | string> {
+  const beganNs = yield* now()
+  const lastAnswers = new Map<string, string>()
+  let [tries, waitedMs] = [0, 0]
+  while (waitedMs < deadlineMs) {
+    for (const node of nodes) {
+      const next = typeof request === 'function' ? request(++tries) : request
+      const operation = yield* begin(node, next, FIRST_TRY_MS + Math.round(waitedMs / 6), ANY_CLIENT)
+      const completion = yield* finish(operation)
+      if (completion.type === 'ok') return { node, operation, completion }
+      lastAnswers.set(node, `${node}: ${completion.error?.message || 'no answer'}`)
+    }
+    yield* sleep(PAUSE_MS + Math.round(waitedMs / 30))
+    waitedMs = ((yield* now()) - beganNs) / 1e6
+  }
+  return [...lastAnswers.values()].join('; ')
 }
 
 /**
@@ -66,10 +75,17 @@ export function firstToServe(
 export function commit(nodes: readonly string[], deadlineMs: number): Step<Served> {
   return checkedStep(commit, { nodes, deadlineMs }, function* (): Step<Served> {
     const key = `commit-${Math.round((yield* now()) / 1000)}`
-    // Poll with reads first, because each write that times out needs a new client.
-    const { node } = yield* firstToServe(nodes, { f: 'read', key, value: null }, deadlineMs)
+    const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
+    const limitMs = Math.min(deadlineMs, commitMs)
+    // Poll with reads first, because each write that times out needs a new client. But a leader without a no-op needs a write.
+    const read = { f: 'read', key, value: null }
+    const reader = yield* (readMs < deadlineMs ? tryInTurn : firstToServe)(nodes, read, Math.min(readMs, limitMs))
     const write = (value: number) => ({ f: 'write', key: `${key}-${value}`, value })
-    return yield* firstToServe([...new Set([node, ...nodes])], write, deadlineMs)
+    return yield* firstToServe(
+      typeof reader === 'string' ? nodes : [...new Set([reader.node, ...nodes])],
+      write,
+      limitMs,
+    )
   })
 }
 

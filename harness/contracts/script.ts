@@ -91,6 +91,8 @@ export type ScriptCommand =
   | { readonly do: 'delay'; readonly links: Grudge; readonly ms: number }
   /** Asks once for the leader, and does not wait for one. */
   | { readonly do: 'leader' }
+  /** Asks how long a form from outside should wait for the store. */
+  | { readonly do: 'patience' }
   /** Searches the files of `nodes`, or else of all nodes, for these values. */
   | { readonly do: 'find'; readonly values: readonly FoundValue['value'][]; readonly nodes?: readonly string[] }
   /** Replaces the rules for messages between nodes, for all links at once. An empty list lets every message pass. */
@@ -115,6 +117,9 @@ export type ScriptAnswer = {
   /** In the answer to the command `leader`, the leader if one is known. With `isInferred`, it is only ordeal's guess. */
   readonly leader?: string
   readonly isInferred?: boolean
+  /** After `patience`, how long to poll with reads alone before writes are tried, and how long to wait for a commit at most. */
+  readonly readMs?: number
+  readonly commitMs?: number
   /** In the answer to the command `find`, where the nodes' files hold the values. If the search failed, `seen` says why. */
   readonly found?: readonly FoundValue[]
   /** In the answer to the command `step`, this has the nodes that the step hit or chose. */
@@ -147,6 +152,7 @@ export type ClusterAbilities = {
   /** The functions of the client. They are absent if the system does not declare them. */
   readonly functions?: readonly string[]
   readonly canDelay: boolean
+  readonly isSimulated?: boolean
   /** This is set if the user has declared that reads may be stale. */
   readonly hasWeakReads?: true
 }

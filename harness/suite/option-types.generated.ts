@@ -147,6 +147,8 @@ type OfCellAndGuarantee = {
   readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
   /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
   readonly powerLoss?: boolean
+  /** `--accept`: majority-stalled: only warn if a majority commits nothing under a fault */
+  readonly accept?: 'majority-stalled' | (string & {})
 }
 
 type OfGuarantee = {
@@ -166,6 +168,8 @@ type OfGuarantee = {
   readonly seed?: number
   /** `--expect`: pass only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY] */
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
+  /** `--recovery-time`: how long a connected majority may commit no write (default from outside: 125s) */
+  readonly recoveryTime?: string
   /** `--stop-on-violation`: run no further form after the first violation */
   readonly stopOnViolation?: boolean
   /** `--out`: where attempts are kept */

@@ -114,6 +114,7 @@ const KINDS = [
     headline: 'The cluster did not recover',
     names: ['no-leader', 'no-write-served', 'no-read-served', 'logs-stay-different'],
   },
+  { headline: 'The cluster stalled', names: ['majority-stalled'] },
   { headline: 'An outage lasted longer than its limit', names: ['long-outage'] },
 ] as const satisfies readonly AnomalyKind[]
 

@@ -50,6 +50,12 @@ export type AttemptSpec = {
   readonly monitors?: true
   /** If set, the user has declared that reads may be stale, so their freshness is not tested. */
   readonly weakReads?: true
+  /** How long a connected majority may commit no write, if the user has chosen that. */
+  readonly recoveryMs?: number
+  /** If set, the user accepts a stall, which is then only a warning. */
+  readonly accept?: typeof STALLED
+  /** The stalls that earlier attempts of the same command have found. This attempt does not wait them out again. */
+  readonly earlierStalls?: readonly StallName[]
   /** If set, the form is optional and the user did not name it. A miss is then listed as not tested, and fails nothing. */
   readonly isOptional?: true
   /** The attempt's number, from 1. A scenario that did not reach its situation is tried again on a fresh cluster. */
@@ -90,7 +96,19 @@ export type Retrying = {
 /** The name under which `results` has the closing reads of a form from outside. */
 export const CLOSING_READS = 'closing-reads'
 
-export type Violation = 'lost-write' | 'stale-read' | 'no-write-served'
+export const STALLED = 'majority-stalled'
+/** A majority may stall under the script's faults, or even after all of them have healed. */
+export const STALL_NAMES = [STALLED, 'no-write-served'] as const
+export type StallName = (typeof STALL_NAMES)[number]
+
+export type Stall = {
+  /** A stall is 'doubted' if the machine or the client may be to blame, and 'repeated' if it was not waited out. */
+  readonly status: 'found' | 'doubted' | 'repeated'
+  readonly sign?: 'no-leader' | 'lagging' | 'exit'
+  readonly sentence: string
+}
+
+export type Violation = 'lost-write' | 'stale-read' | StallName
 
 export type ScriptRecord = Retrying & {
   readonly format: typeof SCRIPT_RECORD_FORMAT
@@ -120,6 +138,8 @@ export type ScriptRecord = Retrying & {
   readonly totals?: Totals | undefined
   /** What an invalid attempt from outside has shown. The list is empty if it is something else, such as a write applied twice. */
   readonly violations?: readonly Violation[]
+  /** This is set if a connected majority committed no write. */
+  readonly stall?: Stall
   /** If the closing reads got different values under different leaders, this says what a restart of all nodes did to that. */
   readonly divergence?: 'cured-by-restart' | 'survives-restart'
   readonly facts: readonly Fact[]
@@ -158,6 +178,12 @@ export function isRetried(
   return outcome === 'not reached' && verdict !== 'invalid' && attempt < Math.min(triesMax, TRIES_MAX)
 }
 
+/** Returns true if an unknown verdict is only listed as not tested: the form is optional, or met a stall that the user knows of. */
+export function isMissExcused({ plan, stall }: Pick<ScriptRecord, 'plan' | 'stall'>): boolean {
+  if (stall === undefined) return plan.isOptional === true
+  return stall.status === 'repeated' || plan.accept === STALLED
+}
+
 /** Returns why the scenario failed to set up the situation that it tests, or undefined if it succeeded. */
 export function whyNotReached(record: Pick<ScriptRecord, 'stopped' | 'facts'>): string | undefined {
   const missed = record.facts.find(({ kind, status }) => kind === 'reached' && status !== 'proved')
@@ -165,7 +191,12 @@ export function whyNotReached(record: Pick<ScriptRecord, 'stopped' | 'facts'>): 
 }
 
 /** Returns the result word for a report's title. The verdict wins, since old records can say 'held' despite a checker's violation. */
-export function outcomeWord({ outcome, verdict }: Pick<ScriptRecord, 'outcome' | 'verdict'>): string {
+export function outcomeWord({
+  outcome,
+  verdict,
+  violations,
+}: Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations'>): string {
+  if (String(violations) === STALLED) return 'stalled'
   if (verdict === 'invalid') return outcome === 'violated' ? outcome : 'invalid'
   return verdict === 'unknown' && outcome === 'held' ? 'undecided' : outcome
 }

@@ -136,7 +136,7 @@ function* sayCommitted(store: Store, { leader, followers }: Roles, sentence: str
 
 /** Reads right after the election, and again after the new leader's first commit. That distinguishes a missing read barrier from a lost write. */
 function* askNextLeader(store: Store, among: Nodes, fact: FactName): Step<void> {
-  const first = yield* earliestRead(among)
+  const first = yield* earliestRead(store, among)
   yield* store.commit(among)
   const hasSurvived = (yield* store.get(fact, among)) === NEW
   store.mark(among, hasSurvived && among.length === store.majority ? 'holds' : undefined)
@@ -147,10 +147,18 @@ function* askNextLeader(store: Store, among: Nodes, fact: FactName): Step<void> 
 }
 
 /** Keeps sending concurrent reads to all these nodes, and returns the first read that succeeds. */
-function* earliestRead(among: Nodes): Step<number> {
+function* earliestRead(store: Store, among: Nodes): Step<number> {
   const open = new Map<number, string>()
   const beganNs = yield* steps.now()
-  for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs = ((yield* steps.now()) - beganNs) / 1e6) {
+  const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
+  const limitMs = Math.min(PATIENCE_MS, readMs + commitMs)
+  let writeAtMs = readMs
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs = ((yield* steps.now()) - beganNs) / 1e6) {
+    // A leader without a no-op serves no read until a client writes.
+    if (waitedMs > writeAtMs) {
+      for (const node of among) yield* steps.begin(node, store.filler(), readMs, ANY_CLIENT)
+      writeAtMs += readMs
+    }
     for (const node of among)
       if ([...open.values()].filter((each) => each === node).length < OPEN_READS_MAX)
         open.set(yield* steps.begin(node, read(), 700 + Math.round(waitedMs / 4), ANY_CLIENT), node)
@@ -161,5 +169,5 @@ function* earliestRead(among: Nodes): Step<number> {
       if (completion !== undefined) open.delete(operation)
     }
   }
-  throw new NotReached(`${listed(among)} answered no read within ${PATIENCE_MS / 1000} s`, { triesMax: 2 })
+  throw new NotReached(`${listed(among)} answered no read within ${Math.round(limitMs / 1000)} s`, { triesMax: 2 })
 }

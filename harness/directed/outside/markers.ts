@@ -10,6 +10,8 @@ export const NEW = 1_963_852_741
 /** This value replaces `NEW`. */
 export const LATER = 1_829_374_651
 export const DECOY = 1_753_186_429
+/** This value is committed before any fault. */
+export const JOINED = 1_384_927_156
 /** The values of an isolated leader's further writes count up from this one. */
 export const TAIL = 1_655_443_297
 

@@ -30,24 +30,38 @@ export function* holds(node: string, marker: number): Step<boolean> {
 }
 
 /** The read comes first, because each write that times out needs a new client. */
-function* serves(store: Store, node: string, deadlineMs: number): Step<boolean> {
-  return (yield* succeeds(node, read(), deadlineMs)) && (yield* succeeds(node, store.filler(), deadlineMs))
+function* serves(store: Store, node: string, deadlineMs: number, readsFirst: boolean): Step<boolean> {
+  return (
+    (!readsFirst || (yield* succeeds(node, read(), deadlineMs))) && (yield* succeeds(node, store.filler(), deadlineMs))
+  )
 }
 
 /** Estimates the shortest election timeout in ms. It pauses the leader, because TCP needs long to recover from a cut. */
 export function* electionTimeout(store: Store): Step<number> {
   const samples: number[] = []
+  const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
+  let readsFirst = true
   for (let i = 0; i < SAMPLES_MAX && samples.reduce((sum, ms) => sum + ms, 0) < SAMPLING_MS; i++) {
     const leader = yield* likelyLeader(store)
     const [rest, pausedNs] = [store.without(leader), yield* steps.pause(leader)]
     let [polls, waitedMs] = [0, 0]
-    while (!(yield* serves(store, rest[polls++ % rest.length] as string, POLL_MS + waitedMs / 6))) {
+    while (
+      !(yield* serves(
+        store,
+        rest[polls++ % rest.length] as string,
+        POLL_MS + waitedMs / 6,
+        readsFirst && waitedMs < readMs,
+      ))
+    ) {
       yield* steps.sleep(POLL_MS / 4)
       waitedMs = yield* msSince(pausedNs)
-      if (waitedMs > PATIENCE_MS) throw outOfReach(`no node took over from the paused leader ${leader}`)
+      if (waitedMs > Math.min(PATIENCE_MS, readMs + commitMs))
+        throw outOfReach(`no node took over from the paused leader ${leader}`)
     }
+    // A leader without a no-op may have been waiting for the first write, so the next election is timed with writes alone.
+    if (readsFirst && waitedMs >= readMs) readsFirst = false
     // If the others served at once, the paused node did not lead.
-    if (polls > rest.length) samples.push(yield* msSince(pausedNs))
+    else if (polls > rest.length) samples.push(yield* msSince(pausedNs))
     yield* steps.resume(leader)
     yield* steps.sleep(4 * POLL_MS)
   }

@@ -6,6 +6,7 @@ import { deposedLeaderReads, firstRead, forgottenTerm, holdersCrash } from './co
 import { outsideFacts } from './facts.ts'
 import { figure8 } from './figure-8.ts'
 import { lostAnswer } from './forwarded.ts'
+import { awaitMembers } from './joined.ts'
 import { lateReplies, longerOlderLog } from './replication.ts'
 import { afterSnapshot } from './snapshot.ts'
 import { leaderStepsDown } from './stepping-down.ts'
@@ -40,7 +41,11 @@ function scenario(
     workload: 'register',
     functions: ['read', 'write'],
     schema: COLLECTION_SCHEMA,
-    script: (context) => (forms[context.form] as Form).script(new Store(context)),
+    *script(context) {
+      const store = new Store(context)
+      if (!context.cluster?.isSimulated) yield* awaitMembers(store)
+      yield* (forms[context.form] as Form).script(store)
+    },
     facts: outsideFacts,
   }
 }

@@ -160,8 +160,14 @@ export function prepareAgain(stored: AttemptSpec, ownSystems: readonly System[])
   }
   const [prepared] = prepareAttempts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
   invariant(prepared !== undefined, 'a named form is prepared or refused')
-  const { limits, load, attempt } = stored
-  return { ...prepared, spec: { ...prepared.spec, ...(limits && { limits }), ...(load && { load }), attempt } }
+  const { limits, load, recoveryMs, accept, attempt } = stored
+  const kept = {
+    ...(limits && { limits }),
+    ...(load && { load }),
+    ...(recoveryMs && { recoveryMs }),
+    ...(accept && { accept }),
+  }
+  return { ...prepared, spec: { ...prepared.spec, ...kept, attempt } }
 }
 
 /** Returns true if the command line that repeats this scenario needs `--nodes`, because the cluster size was not the default. */
@@ -227,6 +233,7 @@ function prepareAttempt(
     functions: functionsOf(system, scenario),
   }
   const { settings, defaults, configuration } = options.stored ?? configure(system, options, place, needed)
+  const [recoveryMs, accept] = [readOption(options, 'recoveryTime'), readOption(options, 'accept')]
   const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     ...(plugin.length === 0 ? {} : { plugins: plugin }),
@@ -242,6 +249,8 @@ function prepareAttempt(
     ...(workload && { load: paced(workload, scenario, nodesWithClients(nodeNames(nodes), system.roles).length) }),
     ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     ...(options.weakReads && { weakReads: true }),
+    ...(recoveryMs && { recoveryMs }),
+    ...(accept && { accept }),
     attempt: 1,
   }
   if (spec.weakReads && !hasClosingReads({ scenario, system, spec }))

@@ -2,6 +2,13 @@
 import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { whyUntested } from '../../../reports/guarantee-limits.ts'
+import {
+  isMissExcused,
+  type ScriptRecord,
+  STALL_NAMES,
+  STALLED,
+  type StallName,
+} from '../../core/results/script-record.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
@@ -45,7 +52,11 @@ export async function* runForms(
     const isLastChance =
       !tested.has(plan.system) &&
       (form.attempts.shown?.record.isHopeless || ![...toCome].some(({ system }) => system === plan.system))
-    if (plan.isOptional && foundIn([form.attempts]).verdict === 'unknown' && !isLastChance) {
+    if (
+      isMissExcused({ ...form.attempts.shown?.record, plan }) &&
+      foundIn([form.attempts]).verdict === 'unknown' &&
+      !isLastChance
+    ) {
       const [name, reason] = [formName(plan), whyUntested(form.attempts)]
       options.onLeftOut?.({ system: plan.system, name, reason })
       options.onUntested?.(form.attempts)
@@ -95,6 +106,7 @@ async function* realForms(
   const { repeat, out, stopOnViolation, jobs = 1, attemptInJob = executeAttempt } = options
   const checked = new Set<string>()
   const running = new Map<Promise<Tries>, OpenForm>()
+  const ended: Tries[] = []
   let isStopped = false
   const needsMore = (open: OpenForm) => open.begun < repeat && !isStopped
   const openNext = async (): Promise<OpenForm | undefined> => {
@@ -120,7 +132,7 @@ async function* realForms(
       latest = open
       open.begun += 1
       const label = `${formName(open.form.spec)}${repeat === 1 ? '' : ` ${open.begun}/${repeat}`}`
-      const attempt = attemptInJob(open.form, label, out, observer)
+      const attempt = attemptInJob(withEarlierStalls(open.form, ended), label, out, observer)
       attempt.catch(() => {}) // The race below rethrows the error.
       running.set(attempt, open)
     }
@@ -129,10 +141,20 @@ async function* realForms(
     running.delete(attempt)
     const { form, attempts, begun } = open
     attempts.push(await attempt)
+    ended.push(await attempt)
     if (stopOnViolation && attempts.at(-1)?.at(-1)?.record.verdict === 'invalid') isStopped = true
     if (attempts.length === begun && !needsMore(open))
       yield { attempts: formOf(form.spec, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
   }
+}
+
+function withEarlierStalls(form: RealAttempt, ended: readonly Tries[]): RealAttempt {
+  const hasWaitedOut = (name: StallName, { stall, violations }: ScriptRecord) =>
+    name === STALLED ? stall?.status === 'found' && stall.sign !== 'exit' : violations?.includes(name)
+  const earlierStalls = STALL_NAMES.filter((name) =>
+    ended.flat().some(({ record }) => hasWaitedOut(name, record) && record.plan.system === form.spec.system),
+  )
+  return earlierStalls.length === 0 ? form : { ...form, spec: { ...form.spec, earlierStalls } }
 }
 
 /** Removes from `waiting` the form that has ended, and those that its result cancels. */

@@ -15,10 +15,11 @@ import { type AttemptSpec, isRetried, type ScriptRecord, whyNotReached } from '.
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
+import { hasClosingReads } from '../../run/directed/attempt-clients.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
 import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
 import { RunStore } from '../../run/store/store.ts'
-import { startSimCluster } from '../../runtime/sim/cluster.ts'
+import { startSimCluster, startWithLeader } from '../../runtime/sim/cluster.ts'
 import type { SimObserver } from '../../runtime/sim/observer.ts'
 import { displayPath } from '../display-path.ts'
 import { startMonitored } from '../monitored-cluster.ts'
@@ -29,7 +30,7 @@ import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attemp
 
 type JudgedTry = Pick<
   ScriptRecord,
-  'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings' | 'triesMax' | 'violations' | 'totals'
+  'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings' | 'triesMax' | 'violations' | 'totals' | 'stall'
 >
 
 /**
@@ -63,8 +64,8 @@ export function simulate(
     const { outcome, verdict, totals, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
-    // Simulated tries are cheap, so only an optional form, which may miss every time, can limit them.
-    if (isRetried(form?.isOptional ? judged : { outcome, verdict }, attempt)) continue
+    // Simulated tries are cheap, so only a stall, or an optional form that may miss every time, can limit them.
+    if (isRetried(form?.isOptional || judged.stall ? judged : { outcome, verdict }, attempt)) continue
     const isByMonitors =
       concludeFacts(judged.facts) !== 'violated' &&
       judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
@@ -113,12 +114,12 @@ export function simulateTry(
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
   const monitored =
-    spec.monitors && raft && startMonitored(raft, spec.settings, (observe) => startCluster(system, spec, observe))
+    spec.monitors && raft && startMonitored(raft, spec.settings, (observe) => startCluster(system, prepared, observe))
   const finished = runSimulatedAttempt({
     scenario,
     system,
     spec,
-    cluster: monitored?.cluster ?? startCluster(system, spec),
+    cluster: monitored?.cluster ?? startCluster(system, prepared),
     logged: (request) => raft?.logged(request),
     startedAt,
     versions,
@@ -138,7 +139,9 @@ function isCaughtByRetry(prepared: PreparedAttempt, finished: FinishedAttempt): 
   return isRetried(judgeAttempt(finished), spec.attempt) && simulate({ ...prepared, spec }).verdict === 'invalid'
 }
 
-function startCluster(system: SimSystem, { nodes, settings, seed = 0, attempt }: AttemptSpec, observe?: SimObserver) {
+function startCluster(system: SimSystem, prepared: PreparedAttempt, observe?: SimObserver) {
+  const { nodes, settings, seed = 0, attempt } = prepared.spec
   const drawn = attempt === 1 ? seed : Random.stream(seed, `attempt ${attempt}`).integer(0, SEED_MAX)
-  return startSimCluster(system, { nodes, settings, seed: drawn, ...(observe && { observe }) })
+  const start = hasClosingReads(prepared) ? startWithLeader : startSimCluster
+  return start(system, { nodes, settings, seed: drawn, ...(observe && { observe }) })
 }

@@ -18,7 +18,13 @@ export const ATTEMPT_DEADLINE_MS = 180_000
 const LOAD_DEADLINE_MS = 2_000
 
 /** The parameters of one run of a scripted scenario, with the definitions of that scenario and of the system under test. */
-export type Attempted = { readonly scenario: DirectedScenario; readonly system: System; readonly spec: AttemptSpec }
+export type Attempted = {
+  readonly scenario: DirectedScenario
+  readonly system: System
+  readonly spec: AttemptSpec
+  /** This is true if a simulated cluster began with a leader that was not ready. No earlier release could run such an attempt. */
+  readonly beganUnready?: boolean
+}
 
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }
 
@@ -68,9 +74,12 @@ export function hasClosingReads(attempted: Attempted): boolean {
 }
 
 /** Returns true if a release without closing reads could simulate this attempt, whose seed must then keep its history. */
-export function hasReleasedSeeds({ scenario, system, spec }: Attempted): boolean {
+export function hasReleasedSeeds({ scenario, system, spec, beganUnready }: Attempted): boolean {
   return (
-    system.runtime === 'sim' && !spec.weakReads && !scenario.forms.find(({ name }) => name === spec.form)?.isOptional
+    system.runtime === 'sim' &&
+    !beganUnready &&
+    !spec.weakReads &&
+    !scenario.forms.find(({ name }) => name === spec.form)?.isOptional
   )
 }
 

@@ -12,6 +12,7 @@ import {
   type Retrying,
   SCRIPT_RECORD_FORMAT,
   type ScriptTimings,
+  type Stall,
 } from '../../core/results/script-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
@@ -41,6 +42,7 @@ export type AttemptFacts = Retrying & {
   /** The likely mistakes in the script, such as a step without `yield*`, and the known bugs of the version. They do not change the verdict. */
   readonly warnings?: readonly string[]
   readonly closing?: Closing
+  readonly stall?: Stall
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
   /** The results of the monitors of a simulated Raft system. */

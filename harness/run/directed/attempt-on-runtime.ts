@@ -41,7 +41,7 @@ import type { Op } from '../../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../../core/history/op-schema.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
 import { overdueWarnings } from '../../core/results/overdue-steps.ts'
-import type { Retrying } from '../../core/results/script-record.ts'
+import type { Retrying, Stall } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
@@ -57,6 +57,7 @@ import {
 } from './attempt-clients.ts'
 import { type Closing, closingReads } from './closing-reads.ts'
 import { ServiceWatch } from './service-watch.ts'
+import { noteStall } from './stall.ts'
 
 /** A black-box scenario may need ten elections, and each may take 20 s. Every one of its waits has a limit of its own. */
 const OUTSIDE_DEADLINE_MS = 900_000
@@ -82,6 +83,8 @@ export type AttemptParts = Attempted & {
   readonly canDelay?: boolean | undefined
   /** Returns true if the members' logs contradict each other. Only the simulator can read the logs while the nodes run. */
   readonly areLogsContradictory?: () => boolean
+  /** Returns true if the simulator has seen a violation. A stall would only follow from it, so none is looked for. */
+  readonly isConvicted?: () => boolean
   /** This is called before the closing reads of a form from outside. */
   readonly onClosing?: () => void
 }
@@ -95,6 +98,7 @@ export type AttemptTrace = {
   readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
   readonly closing: Closing | undefined
+  readonly stall: Stall | undefined
 }
 
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
@@ -105,7 +109,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   // A family such as `lag` has a verb of its own, which a family of that name in this list would replace.
   const families = familiesOf(scenario, spec.form).filter((family) => !PLAN_FAMILIES.includes(family))
   const ops: Op[] = []
-  const watch = hasClosingReads(parts) ? new ServiceWatch(runtime) : undefined
+  const watch = hasClosingReads(parts) ? new ServiceWatch(runtime, parts) : undefined
   const conductor = new ScriptConductor({
     runtime,
     schema,
@@ -114,7 +118,8 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
       watch?.note(op)
       record(op)
     },
-    deadlineMs: isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS,
+    deadlineMs: (isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS) + 3 * (spec.recoveryMs ?? 0),
+    patience: watch?.patience,
     ...(object === undefined ? {} : { ready: object.ready }),
     load: loadOf(parts, seed),
     seed,
@@ -134,6 +139,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const look = hasReleasedSeeds(parts) ? undefined : watch && (() => watch.look(members(), conductor))
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
+  if (watch && !isScriptDone) yield* noteStall({ conductor, watch, members: members(), ops })
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
@@ -147,10 +153,21 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
+  return { notes, isScriptDone, conductor, closing, ...endingOf(stops, warnings, closing, watch) }
+}
+
+function endingOf(
+  stops: readonly NotReached[],
+  ofScript: readonly string[],
+  closing?: Closing,
+  watch?: ServiceWatch,
+): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall'> {
+  const [warnings, stall] = [[...ofScript, ...(watch?.warnings ?? [])], watch?.stall]
   if (stops.length === 0 && closing?.problem)
     warnings.push(`Not every member led during the closing reads: ${closing.problem}.`)
-  const reasons = stops.map(({ message }) => message)
-  return { notes, reasons, retrying: stops[0]?.retrying ?? {}, isScriptDone, warnings, conductor, closing }
+  // A try on a new cluster would erase the stall.
+  const retrying = { ...stops[0]?.retrying, ...(stall && { triesMax: 1 }) }
+  return { reasons: stops.map(({ message }) => message), retrying, warnings, stall }
 }
 
 /** A scenario about one system expects each node to be a server, but a compose project may have other services too. */
@@ -162,6 +179,7 @@ function abilitiesOf({ system, spec, runtime: { cluster }, canDelay = true }: At
   return {
     members: nodesWithClients(cluster.nodes, system.roles),
     ...(!acceptsAnyFunction(system) && { functions: system.functions }),
+    isSimulated: system.runtime === 'sim',
     canDelay: canDelay && cluster.ports.names.includes('quality'),
     ...(spec.weakReads && { hasWeakReads: true }),
   }
@@ -305,7 +323,8 @@ function* heal(
   yield* verbs.heal()
   yield* conductor.run(undo(commands.waitingFor('resume'), commands.waitingFor('start'), byMessages))
   if (probe === 'none') return
-  if (probe === 'clients') return yield* conductor.run(ready(nodesOfScript(parts, commands.members), READY_MS))
+  if (probe === 'clients')
+    return yield* conductor.run(ready(nodesOfScript(parts, commands.members), parts.spec.recoveryMs ?? READY_MS))
   const failure = yield* verbs.complete(whyNotReady())
   if (failure !== undefined) throw new NotReached(failure)
 }

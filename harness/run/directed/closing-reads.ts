@@ -2,16 +2,15 @@
  * Ends an attempt from outside. Each member is made the leader in turn, since a follower may forward its reads, and is asked for a
  * sample of the acknowledged writes. Every read follows a committed write, so a miss here is a loss and not a stale read.
  */
-import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import { commit, elect, firstToServe } from '../../contracts/outside-steps.ts'
-import { NotReached, type Script } from '../../contracts/script.ts'
+import type { Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import { cut, kill, now, SCRIPT_KEY, sleep, start } from '../../contracts/script-steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { missedBy, registerCalls } from './register-calls.ts'
-import type { ServiceWatch } from './service-watch.ts'
+import { noteStall, problemOf, stallOf, type Watched, WRITING_SHARE } from './stall.ts'
 
 const ELECTION_MS = 30_000
 /** A read that misses a write is repeated for this long, because a store may pass each read to another replica. */
@@ -27,15 +26,7 @@ export type Closing = Pick<ScriptRecord, 'divergence'> & {
   readonly isUnserved?: boolean
 }
 
-type Parts = {
-  readonly conductor: ScriptConductor
-  readonly watch: ServiceWatch
-  readonly members: readonly string[]
-  /** The history, which grows with each read. */
-  readonly ops: readonly Op[]
-}
-
-export function* closingReads(parts: Parts): Steps<Closing> {
+export function* closingReads(parts: Watched): Steps<Closing> {
   const reads: number[] = []
   const keys = sampleOf(parts.ops)
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
@@ -43,7 +34,10 @@ export function* closingReads(parts: Parts): Steps<Closing> {
   const outage = yield* awaitService(parts)
   if (outage !== undefined) return { reads, ...outage }
   const problem = yield* problemOf(parts, readUnderEachLeader(parts, keys, reads))
-  if (problem !== undefined) return { reads, problem, ...(yield* awaitService(parts)) }
+  if (problem !== undefined) {
+    yield* noteStall(parts)
+    return { reads, problem, ...(yield* awaitService(parts)) }
+  }
   if (!disagree(parts.ops, reads)) return { reads }
   // A restart rebuilds the state from the log, so it tells a wrong log from an entry that was applied too early.
   const again: number[] = []
@@ -56,7 +50,7 @@ function disagree(ops: readonly Op[], reads: readonly number[]): boolean {
   return answers.some((same) => same.some(({ value }) => value !== same[0]?.value))
 }
 
-function* readAfterRestart(parts: Parts, keys: readonly string[], reads: number[]): Script {
+function* readAfterRestart(parts: Watched, keys: readonly string[], reads: number[]): Script {
   yield* kill(...parts.members)
   yield* start(...parts.members)
   yield* readUnderEachLeader(parts, keys, reads)
@@ -76,7 +70,7 @@ function sampleOf(ops: readonly Op[]): readonly string[] {
   return [...new Set([SCRIPT_KEY, ...sampled])]
 }
 
-function* readUnderEachLeader({ members, ops }: Parts, keys: readonly string[], reads: number[]): Script {
+function* readUnderEachLeader({ members, ops }: Watched, keys: readonly string[], reads: number[]): Script {
   function* readSample(among: readonly string[]): Script {
     const readers = [...new Set([yield* visibleCommit(among, ELECTION_MS), ...among])]
     const settledNs = (yield* now()) + SETTLING_MS * 1e6
@@ -110,32 +104,16 @@ function isMiss(ops: readonly Op[], key: string, operation: number): boolean {
 }
 
 /** Ends all cuts and delays, and returns undefined as soon as a write succeeds. */
-function* awaitService(parts: Parts): Steps<Omit<Closing, 'reads'> | undefined> {
+function* awaitService(parts: Watched): Steps<Omit<Closing, 'reads'> | undefined> {
   const { watch, members } = parts
-  let isTimedOut = false
   function* healAndCommit(): Script {
     yield* cut({})
     yield { do: 'delay', links: {}, ms: 0 }
-    try {
-      yield* commit(members, watch.patienceMs)
-    } catch (error) {
-      // Only the step's own deadline is thrown here. The deadline of the whole attempt says nothing about the store.
-      isTimedOut = true
-      throw error
-    }
+    watch.beginOutage()
+    yield* commit(members, (1 - WRITING_SHARE) * watch.patienceMs('no-write-served'))
   }
-  watch.isInDoubt = false
-  const problem = yield* problemOf(parts, healAndCommit())
-  if (problem === undefined) return undefined
-  return { problem, isUnserved: 2 * watch.exited.length >= members.length || (isTimedOut && !watch.isInDoubt) }
-}
-
-function* problemOf({ conductor, watch, members }: Parts, script: Script): Steps<string | undefined> {
-  try {
-    yield* conductor.run(script, () => watch.look(members, conductor))
-    return undefined
-  } catch (error) {
-    if (error instanceof NotReached) return error.message
-    throw error
-  }
+  if ((yield* problemOf(parts, healAndCommit())) === undefined) return undefined
+  const stall = yield* stallOf(parts, members, 'no-write-served')
+  if (stall?.status !== 'found') watch.stall ??= stall
+  return stall && { problem: stall.sentence, isUnserved: stall.status === 'found' }
 }

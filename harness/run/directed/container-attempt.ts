@@ -55,10 +55,12 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   // An attempt in containers cannot be reproduced from a seed, so the seed only has to differ between attempts.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const running = runAttemptOnRuntime({ ...parts, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, isScriptDone, conductor, closing, ...script } = await runtime.run(running).finally(() => {
-    faults.stop()
-    return runtime.close()
-  })
+  const { notes, reasons, isScriptDone, conductor, closing, stall, ...script } = await runtime
+    .run(running)
+    .finally(() => {
+      faults.stop()
+      return runtime.close()
+    })
   // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
   // stopped.
   const limits = cluster.limitsReached?.() ?? []
@@ -80,6 +82,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(closing && { closing: limits.length + doubts.length === 0 ? closing : { ...closing, isUnserved: false } }),
+    ...(stall && { stall: limits.length + doubts.length === 0 ? stall : { ...stall, status: 'doubted' } }),
     ...script.retrying,
   }
   writeAttempt(store, facts, notes)

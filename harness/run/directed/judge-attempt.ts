@@ -24,7 +24,7 @@ import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { attemptTotals } from './attempt-totals.ts'
 import { withDefaultFacts } from './default-facts.ts'
-import { judgeClosing, violationsOf, withoutStaleness } from './judge-closing.ts'
+import { judgeClosing, judgeStall, violationsOf, withoutStaleness } from './judge-closing.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 import { type SequenceParts, sequenceOf, sequenceOfScenes } from './sequence.ts'
@@ -68,8 +68,10 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
     .map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
   const concluded = concludeFacts(facts)
   const ofFacts = isStopped && concluded !== 'violated' ? 'not reached' : concluded
+  const outcome = verdictOf(ofFacts, results) === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
+  // A stall breaks neither guarantee, so it leaves the outcome alone. If it outlasts the faults, the closing reads report it.
+  if (!details.closing?.isUnserved) results.push(...judgeStall(details.stall, spec, evidence.history))
   const verdict = verdictOf(ofFacts, results)
-  const outcome = verdict === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
   const violations = isFromOutside(judged) && verdict === 'invalid' && { violations: violationsOf({ facts, results }) }
@@ -126,7 +128,12 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const workload = spec.load && workloadNamed(spec.load.workload)
   const declared = declaredBy({ system: judged.system, workload }, { ...spec, readBack: details.readBack })
   const risks = risksIn(declared).map((risk) => `${riskSentence(risk)} A run with --nemesis risks tries it.`)
-  const warnings = [...(details.warnings ?? []), ...risks, ...(problem === undefined ? [] : [problem])]
+  const warnings = [
+    ...(details.warnings ?? []),
+    ...stallWarnings(judged),
+    ...risks,
+    ...(problem === undefined ? [] : [problem]),
+  ]
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan: spec,
@@ -145,6 +152,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(verdict === 'unknown' && { doubts: [...scriptDoubts(outcome, facts, stopped), ...doubtsOf({ results })] }),
     totals,
     ...(violations && { violations }),
+    ...(details.stall && { stall: details.stall }),
     ...(details.closing?.divergence && { divergence: details.closing.divergence }),
     facts,
     story: notes,
@@ -161,6 +169,11 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     timings,
     replay,
   }
+}
+
+function stallWarnings({ spec, details: { stall } }: FinishedAttempt): readonly string[] {
+  if (stall?.status === 'repeated') return [`${stall.sentence}.`]
+  return stall && spec.accept ? [`A stall was accepted: ${stall.sentence}.`] : []
 }
 
 function scriptDoubts(outcome: ScenarioOutcome, facts: readonly Fact[], stopped: string | undefined): readonly Doubt[] {

@@ -5,7 +5,14 @@ import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { listed } from '../../core/listed.ts'
-import { CLOSING_READS, type ScriptRecord, type Violation } from '../../core/results/script-record.ts'
+import {
+  type AttemptSpec,
+  CLOSING_READS,
+  type ScriptRecord,
+  STALLED,
+  type Stall,
+  type Violation,
+} from '../../core/results/script-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
 import type { Closing } from './closing-reads.ts'
 import { confirmedFamilies } from './default-facts.ts'
@@ -32,7 +39,7 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
     if (anomalies.every(({ name }) => name !== loss.name)) anomalies.push(loss)
   }
   if (isUnserved && beyondRaft(confirmedFamilies(history)) === undefined)
-    anomalies.push({ name: 'no-write-served', sentence: `every fault had healed, but ${problem}`, ops: [] })
+    anomalies.push({ name: 'no-write-served', sentence: `after every fault had healed, ${problem}`, ops: [] })
   const isUnread = anomalies.length === 0 && reads.length === 0
   const doubt = isUnread ? because('no-final-read', 'no read followed a committed write') : undefined
   // These reads cover only a sample of the writes.
@@ -47,6 +54,26 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
     },
     staleReads,
   }
+}
+
+/** A stall that the user accepts, or that was not waited out, gets no result but a warning. */
+export function judgeStall(
+  stall: Stall | undefined,
+  { accept }: AttemptSpec,
+  history: History,
+): readonly CheckResult[] {
+  if (stall === undefined || stall.status === 'repeated' || accept === STALLED) return []
+  const { status, sentence } = stall
+  const isProved = status === 'found' && beyondRaft(confirmedFamilies(history)) === undefined
+  const anomalies = isProved ? [{ name: STALLED, sentence, ops: [] }] : []
+  return [
+    {
+      checker: 'progress',
+      ...concluded(anomalies, isProved ? undefined : because('missing-evidence', sentence)),
+      anomalies,
+      stats: {},
+    },
+  ]
 }
 
 function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[]): Anomaly {
@@ -85,5 +112,7 @@ export function violationsOf({ facts, results }: Pick<ScriptRecord, 'facts' | 'r
   const hasWorse = isLost || names.includes('vanished-effect') || refuted.some(({ symptom }) => symptom !== 'stale')
   if (!hasWorse && (names.includes('stale-read') || refuted.length > 0)) found.push('stale-read')
   if (names.includes('no-write-served')) found.push('no-write-served')
+  // A stall must not become the headline of a violation that has no name here.
+  else if (names.includes(STALLED) && (found.length > 0 || (!hasWorse && names.length === 1))) found.push(STALLED)
   return found
 }

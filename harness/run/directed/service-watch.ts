@@ -1,59 +1,142 @@
-/** Tells a cluster that will never serve again from one that is only slow. */
+/** Tells a cluster that has stalled from one that is only slow. */
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import { CLIENT_DIED, CLIENT_STARTING } from '../../contracts/client.ts'
 import { NotReached } from '../../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../../contracts/script-runtime.ts'
-import { isClientOp, type Op } from '../../core/history/op.ts'
+import { type ClientOp, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { serviceOf } from '../../core/outages/requests.ts'
+import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
+import type { Attempted } from './attempt-clients.ts'
 
 const LOOK_EVERY_NS = 2e9
 /** A server has exited for good if it is dead at this many looks in a row. That leaves time for a restart policy. */
 const DEAD_LOOKS = 5
 /** A machine that needs longer than this to report the state of a process is too slow to blame the store. */
 const SLOW_LOOK_NS = 1e9
-/** This outlasts the longest pause between two retransmissions of TCP, in which a healed link stays silent. */
-const PATIENCE_MIN_MS = 125_000
+/** TCP doubles the pause between its retransmissions up to this. So a healed link may stay silent for as long as it was cut. */
+const BACK_OFF_MAX_MS = 120_000
+const PATIENCE_MIN_MS = BACK_OFF_MAX_MS + 5_000
+/** An outage of this length may be a stall. Once a stall is proved, no wait needs to be longer. */
+const SUSPICIOUS_MS = 15_000
+const READS_ALONE_MS = 5_000
+/** An election may end just before the first write by chance, but hardly this often. */
+const REVIVALS_MIN = 3
+const NO_NO_OP =
+  'Reads often failed until ordeal sent a write. Probably a new leader serves no read until a client writes, ' +
+  'because it appends no entry of its own (Raft paper, section 8), or the client takes a missing key for an error.'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
 const EVENTS_PER_SECOND_MAX = 5_000
+
+type Attempt = Attempted & { readonly onStep?: (text: string) => void; readonly isConvicted?: () => boolean }
 
 export class ServiceWatch {
   readonly #runtime: ScriptRuntime
   readonly #deadLooks = new Map<string, number>()
   #servedNs: number | undefined
+  #readNs = 0
   #lookedNs = 0
   #events = 0
   #longestOutageNs = 0
-  /** This is true if the machine or the client has failed since the last write, so that an outage may not be the store's. */
-  isInDoubt = false
+  /** The time of the last write or change of faults. */
+  #outageFromNs = 0
+  #firstCutNs = Infinity
+  #doubt: string | undefined
+  /** The failed requests since `#outageFromNs`. */
+  #failures: ClientOp[] = []
+  /** Counts the outages that ended at the first write, less the other long ones. */
+  #revivals = 0
+  readonly #attempt: Attempt
+  stall: Stall | undefined
 
-  constructor(runtime: ScriptRuntime) {
+  constructor(runtime: ScriptRuntime, attempt: Attempt) {
     this.#runtime = runtime
+    this.#attempt = attempt
   }
 
   get hasServed(): boolean {
     return this.#servedNs !== undefined
   }
 
-  /** A store that has been slow to come back gets more time. */
-  get patienceMs(): number {
-    return Math.max(PATIENCE_MIN_MS, Math.round((PATIENCE_IN_OUTAGES * this.#longestOutageNs) / 1e6))
+  get outageMs(): number {
+    return (this.#runtime.nowNs() - this.#outageFromNs) / 1e6
+  }
+
+  /** This is true if a script that gives up now may have met a stall. */
+  get isSuspicious(): boolean {
+    const { system, isConvicted } = this.#attempt
+    if (!this.hasServed || isConvicted?.()) return false
+    if (this.exited.length > 0) return !system.exitsWhenCutOff
+    return this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
   }
 
   get exited(): readonly string[] {
     return [...this.#deadLooks].flatMap(([node, looks]) => (looks >= DEAD_LOOKS ? [node] : []))
   }
 
+  get warnings(): readonly string[] {
+    return this.#revivals < REVIVALS_MIN ? [] : [NO_NO_OP]
+  }
+
+  isRepeated(name: StallName): boolean {
+    return this.#attempt.spec.earlierStalls?.includes(name) || (name === STALLED && this.stall !== undefined)
+  }
+
+  /** Unless the user has chosen the time, a store that has been slow to come back gets more. */
+  patienceMs(name: StallName): number {
+    const { recoveryMs } = this.#attempt.spec
+    const usualMs = Math.round((PATIENCE_IN_OUTAGES * this.#longestOutageNs) / 1e6)
+    const backOffMs = Math.min(BACK_OFF_MAX_MS, Math.max(0, this.#outageFromNs - this.#firstCutNs) / 1e6)
+    const fullMs = recoveryMs === undefined ? Math.max(PATIENCE_MIN_MS, usualMs) : recoveryMs + backOffMs
+    return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs
+  }
+
+  /** Answers a script's command `patience`. A simulated seed keeps its history, so it sends no early write. */
+  readonly patience = (): { readMs: number; commitMs: number } => {
+    const { system, beganUnready } = this.#attempt
+    return {
+      readMs: system.runtime === 'sim' && !beganUnready ? Infinity : READS_ALONE_MS,
+      commitMs: this.hasServed ? this.patienceMs(STALLED) : Infinity,
+    }
+  }
+
+  /** Returns why the present outage of these nodes may not be the store's fault. */
+  doubtAbout(nodes: readonly string[]): string | undefined {
+    if (this.#failures.some(({ error }) => error?.code === CLIENT_DIED)) return 'the client crashed'
+    // The first tries are too short for some clients to start, so only the last one counts.
+    const last = nodes.map((node) => this.#failures.findLast((op) => op.node === node))
+    return last.some((op) => op?.error?.code === CLIENT_STARTING) ? 'the client did not start in time' : this.#doubt
+  }
+
+  beginOutage(): void {
+    this.#outageFromNs = this.#runtime.nowNs()
+    this.#failures = []
+    this.#doubt = undefined
+  }
+
   note(op: Op): void {
-    if (!isClientOp(op)) return
-    if (op.error?.code === CLIENT_DIED || op.error?.code === CLIENT_STARTING) this.isInDoubt = true
-    if (op.type !== 'ok' || serviceOf(op) !== 'write') return
-    this.#longestOutageNs = Math.max(this.#longestOutageNs, op.time - (this.#servedNs ?? 0))
-    this.#servedNs = this.#lookedNs = op.time
+    // A short delay of packets leaves the nodes connected.
+    if (isFaultOp(op) && op.f !== 'packet') {
+      if (op.f === 'partition') this.#firstCutNs = Math.min(this.#firstCutNs, op.time)
+      this.beginOutage()
+    }
+    if (!isClientOp(op) || op.type === 'invoke') return
+    const isWrite = serviceOf(op) === 'write'
+    if (op.type !== 'ok') this.#failures.push(op)
+    else if (!isWrite) this.#readNs = op.time
+    else this.#noteWrite(op)
+  }
+
+  #noteWrite({ node, time }: ClientOp): void {
+    const refused = this.#failures.filter((op) => op.node === node)
+    if (refused.length > 0 && this.outageMs > READS_ALONE_MS / 2)
+      this.#revivals += this.#readNs <= this.#outageFromNs && refused.every(({ f }) => f === 'read') ? 1 : -1
+    if (this.stall === undefined) this.#longestOutageNs = Math.max(this.#longestOutageNs, time - (this.#servedNs ?? 0))
+    this.#servedNs = this.#lookedNs = time
     this.#events = this.#runtime.events ?? 0
     this.#deadLooks.clear()
-    this.isInDoubt = false
+    this.beginOutage()
   }
 
   /** Looks at the servers during an outage. Throws NotReached if those that have exited leave no majority, since waiting is then useless. */
@@ -68,8 +151,9 @@ export class ServiceWatch {
       this.#lookedNs = nowNs()
       const { holds } = yield* settled(cluster.ports.measure({ port: 'process', nodes: [node], state: 'dead' }))
       this.#deadLooks.set(node, holds && !killed.includes(node) ? (this.#deadLooks.get(node) ?? 0) + 1 : 0)
-      if (nowNs() > this.#lookedNs + SLOW_LOOK_NS) this.isInDoubt = true
+      if (nowNs() > this.#lookedNs + SLOW_LOOK_NS) this.#doubt = 'the machine was overloaded'
     }
+    if (this.outageMs > SUSPICIOUS_MS) this.#attempt.onStep?.('no write succeeds, so the cluster may have stalled')
     if (this.exited.length > 0 && 2 * (this.exited.length + killed.length) >= members.length)
       throw new NotReached(`${listed(this.exited)} exited without being killed: see nodes/*/server.log`, {
         triesMax: 2,

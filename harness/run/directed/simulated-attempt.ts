@@ -49,8 +49,9 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
   const [builder, shorter] = [new HistoryBuilder(), new HistoryBuilder()]
   let isClosing = false
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
+  const beganUnready = !cluster.ready()
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, retrying, isScriptDone, warnings, conductor, closing } = runtime.run(
+  const { notes, reasons, retrying, isScriptDone, warnings, conductor, closing, stall } = runtime.run(
     runAttemptOnRuntime({
       scenario,
       system,
@@ -66,6 +67,8 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
         isClosing = true
       },
       areLogsContradictory,
+      isConvicted: () => (cluster.failures?.() ?? []).length > 0 || areLogsContradictory(),
+      beganUnready,
     }),
   )
   runtime.close()
@@ -88,12 +91,13 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
       ...(failures.length === 0 ? {} : { failures }),
       ...(warnings.length === 0 ? {} : { warnings }),
       ...(closing && { closing }),
+      ...(stall && { stall }),
       ...retrying,
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
   }
-  return closing && hasReleasedSeeds(parts) ? shortened(whole, shorter.finish()) : whole
+  return closing && hasReleasedSeeds({ ...parts, beganUnready }) ? shortened(whole, shorter.finish()) : whole
 }
 
 /** A seed keeps the history that it had in earlier releases. So the closing reads are stored only if they change the result. */
@@ -101,6 +105,7 @@ function shortened(whole: FinishedAttempt, history: History): SimulatedAttempt {
   const { reads: _, ...closing } = whole.details.closing ?? {}
   const details = { ...whole.details, closing }
   const short = { ...whole, details, evidence: { ...whole.evidence, history }, longerHistory: whole.evidence.history }
+  if (details.stall !== undefined) return whole
   const judged = judgeAttempt(whole)
   if (judged.verdict !== 'invalid') return short
   const without = judgeAttempt(short)

@@ -36,10 +36,20 @@ const START_DEADLINE_US = 60_000_000
  * PluginError SIM_NOT_READY if that takes over a minute of simulated time.
  */
 export function startSimCluster(system: SimSystem, options: SimOptions): ObservableSimCluster {
-  const cluster = tryToStart(system, options)
+  return assertStarted(tryToStart(system, options))
+}
+
+function assertStarted(cluster: ObservableSimCluster): ObservableSimCluster {
   const never = cluster.failures().find(({ name }) => name === 'never-ready')
   if (never !== undefined) throw new PluginError('SIM_NOT_READY', never.sentence)
   return cluster
+}
+
+/** Works like `startSimCluster`, but accepts a cluster that is not ready if it has a leader, which may only be waiting for a write. */
+export function startWithLeader(system: SimSystem, options: SimOptions): ObservableSimCluster {
+  const cluster = tryToStart(system, options)
+  if (cluster.leader?.() === undefined) return assertStarted(cluster)
+  return { ...cluster, failures: () => cluster.failures().filter(({ name }) => name !== 'never-ready') }
 }
 
 /**

@@ -10,7 +10,7 @@ export const [SURVIVES, ROLLED_BACK, LATER] = [
   'uncommitted-write-committed-later',
 ]
 
-export function finished(name, { disguise = () => ({}), scenario = {}, seed = 1, ...options } = {}) {
+export function finished(name, { disguise = () => ({}), scenario = {}, spec: more, seed = 1, ...options } = {}) {
   const [prepared] = prepareAttempts([name], { system: 'raft-kv', ...options }, seed)
   const { system, spec } = prepared
   const real = startSimCluster(system, { nodes: spec.nodes, settings: spec.settings, seed })
@@ -23,6 +23,7 @@ export function finished(name, { disguise = () => ({}), scenario = {}, seed = 1,
   return runSimulatedAttempt({
     ...prepared,
     scenario: { ...prepared.scenario, ...scenario },
+    spec: { ...spec, ...more },
     cluster,
     logged,
     ...details,

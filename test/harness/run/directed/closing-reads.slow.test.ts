@@ -66,7 +66,7 @@ describe('a cluster that stops serving at its first restart', () => {
         },
         measure(check) {
           if (!isStuck() || check.state !== 'dead') return real.ports.measure(check)
-          if (isSlow && lagNs === 0) lagNs = 2e9
+          if (isSlow) lagNs += 2e9
           return { holds: hasExited, detail: null }
         },
       }
@@ -85,7 +85,7 @@ describe('a cluster that stops serving at its first restart', () => {
   })
 
   it.each([
-    ['it comes back after four minutes', { seconds: 240 }],
+    ['it comes back after two minutes', { seconds: 115 }],
     ['the machine is slow', { isSlow: true }],
     ['the client crashes', { code: 'CLIENT_DIED' }],
   ])('is unknown if %s', (_, how) => {
