@@ -12,7 +12,7 @@ export type Cause = {
 }
 
 /** A node may halt when it is told to drop a committed entry, so any loss can also end the service. */
-const LOSS = ['lost', 'no-write-served']
+const LOSS = ['lost', 'no-write-served', 'stalled-exit']
 const RESTARTS = [
   'write-survives-restart',
   'earlier-value-survives',
@@ -238,6 +238,18 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     rule: 'Reset the state machine to the contents of the snapshot (Figure 13, and section 7).',
     supports: ['removed'],
     contradicts: ['missing'],
+  },
+  'no-election': {
+    mistake:
+      'The node that could win does not campaign, or its requests for votes get no answer. Its election timer may have stopped.',
+    rule: 'Every follower and candidate campaigns after a timeout, also one that has led before (Figure 2, and section 5.2).',
+    supports: ['stalled-no-leader'],
+  },
+  'follower-left-behind': {
+    mistake:
+      'The leader cannot bring a follower up to date. It may send no snapshot, never lower nextIndex, or not reconnect.',
+    rule: 'Retry until the logs match (section 5.3), and send a snapshot if the entries are compacted (section 7).',
+    supports: ['stalled-lagging'],
   },
   'sent-twice': {
     mistake: 'A node or the client sends a change again while its outcome is unknown, and both copies are applied.',

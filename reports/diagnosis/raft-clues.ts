@@ -3,13 +3,17 @@
  * the closing reads found, or a key of OBSERVED. Monitors and parsed logs are left out, since a user's store has neither.
  */
 import type { Fact } from '../../harness/core/fact.ts'
-import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
+import { type ScriptRecord, STALLED } from '../../harness/core/results/script-record.ts'
 import { formName } from '../guarantee-cases.ts'
 
 const OBSERVED: Readonly<Record<string, string>> = {
   lost: 'the closing reads missed a write',
   'stale-read': 'a read was stale',
   'no-write-served': 'the healed cluster never served again',
+  'majority-stalled': 'a connected majority committed no write',
+  'stalled-no-leader': 'a connected majority stored no new write',
+  'stalled-lagging': 'a connected follower did not get the new writes',
+  'stalled-exit': 'a server that the majority needed exited',
   'cured-by-restart': 'the nodes had different states, and agreed after a restart',
   'survives-restart': 'the nodes had different states, even after a restart',
   'in-files': 'the lost write had reached the files of a majority',
@@ -69,8 +73,12 @@ export function generalName(clue: string): string {
   return clue.replace(/ in .*/, '')
 }
 
-function failuresOf({ plan, results, violations = [] }: ScriptRecord, refuted: readonly Fact[]): readonly string[] {
-  const others = violations.flatMap((each) =>
+function failuresOf(
+  { plan, results, stall, violations = [] }: ScriptRecord,
+  refuted: readonly Fact[],
+): readonly string[] {
+  const named = violations.map((each) => (each === STALLED && stall?.sign ? `stalled-${stall.sign}` : each))
+  const others = named.flatMap((each) =>
     each === 'lost-write' ? [] : each === 'stale-read' ? each : `${each} in ${plan.form}`,
   )
   const facts = refuted.map(({ name, symptom = '' }) => (symptom in OBSERVED ? symptom : name))

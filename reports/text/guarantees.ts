@@ -4,7 +4,7 @@
 
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
-import type { AttemptSpec } from '../../harness/core/results/script-record.ts'
+import { type AttemptSpec, STALLED } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
 import {
@@ -135,7 +135,10 @@ function warningLines(shown: KeptTry | undefined): readonly string[] {
 
 /** Reports runs in which a checker found a violation but the scenario's set-up failed. They do not count against the tested guarantee. */
 function unreachedViolations(results: readonly AttemptResult[]): readonly string[] {
-  const count = results.filter(({ outcome, verdict }) => outcome === 'not reached' && verdict === 'invalid').length
+  const count = results.filter(
+    ({ outcome, verdict, violations }) =>
+      outcome === 'not reached' && verdict === 'invalid' && String(violations) !== STALLED,
+  ).length
   if (count === 0) return []
   return [`  In ${counted(count, 'attempt')} that did not reach the situation, a checker found a violation.`]
 }

@@ -22,7 +22,7 @@ const SETTINGS: Readonly<Record<string, Bug['settings']>> = {
   'append-from-old-term': { 'check-quorum': 'off' },
   'stale-vote-counted': { 'pre-vote': 'off', 'check-quorum': 'off' },
 }
-const CLIENT_CHECKERS = ['linearizability', 'closing-reads']
+const CLIENT_CHECKERS = ['linearizability', 'closing-reads', 'progress']
 
 /** Every other defect concerns replication. */
 const TOPICS: Readonly<Record<string, readonly (Bug | string)[]>> = {

@@ -8,6 +8,7 @@ import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { attempt, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
@@ -61,14 +62,15 @@ function stalled({
 
 describe('a connected majority that commits no write', () => {
   it.each([
-    [undefined, /for 12\d s.* n1 and n3 elected nobody/],
-    [['n3'], /n1 never caught up/],
-    [[], /s\. The last answers/],
-    [PAIR, /s\. The last answers/],
-  ])('has stalled, and new writes in the files of %j give %s', (files, sentence) => {
+    [undefined, /for 12\d s.* n1 and n3 elected nobody/, ['no-election']],
+    [['n3'], /n1 never caught up/, ['follower-left-behind']],
+    [[], /s\. The last answers/, []],
+    [PAIR, /s\. The last answers/, []],
+  ])('has stalled, and new writes in the files of %j give %s', (files, sentence, causes) => {
     const record = stalled({ files })
     expect(record).toMatchObject({ verdict: 'invalid', outcome: 'not reached', violations: [STALLED] })
     expect(record.stall.sentence).toMatch(sentence)
+    expect(diagnosisOfForms([{ plan: record.plan, shown: { record } }], 'raft-kv').causes).toEqual(causes)
   })
 
   it.each([
