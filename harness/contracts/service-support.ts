@@ -7,6 +7,8 @@ import type { ServerAddress } from '../core/server-address.ts'
 export type ServiceSupport = {
   /** The settings that such a test needs, unless the user chooses others. */
   readonly settings: { readonly [name: string]: string }
+  /** The settings with such names must fit together, so if the user chooses one, ordeal sets none of them. */
+  readonly related?: RegExp
   /** For each of those settings that shortens a time, the words with which reports name it. */
   readonly shortened?: { readonly [name: string]: string }
   /** How to fix each mistake, with the settings of this broker's clients. Reports have general advice for the others. */

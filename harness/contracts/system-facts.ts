@@ -77,7 +77,7 @@ export type SystemFacts = {
     readonly workload?: string
     readonly nemesis?: string
     readonly nodes?: number
-    readonly settings?: (nodes: number) => Settings
+    readonly settings?: (nodes: number, chosen?: readonly string[]) => Settings
   }
   /** The length of each random fault, unless `--fault-time` gives one. By default a fault on the leader lasts until another node leads. */
   readonly faultMs?: number

@@ -115,7 +115,8 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
   const where = { version, isAttached: running !== undefined, functions: Object.keys(workload.schema) }
   const context = { ...where, nodes, workloadOptions: workload.options, project: running?.project }
   const { defaults, configuration, settings: given } = configure(system, options, context)
-  const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
+  const ofSystem = system.usual?.settings?.(nodes, Object.keys(given))
+  const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...ofSystem }
   const settings = resolveAll(
     system,
     table,

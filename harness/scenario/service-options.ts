@@ -31,10 +31,15 @@ export function partsWithService(
 ): Parts {
   if (given.app === undefined) return parts
   const { system } = parts
-  const { settings } = supportOf(system)
+  const { settings: needed, related } = supportOf(system)
   if (given.workload !== undefined && parts.workload !== ownService)
     throw refused(`a service cannot run the workload '${parts.workload.name}'`, 'Leave out --workload.')
-  const usual = { ...system.usual, settings: (nodes: number) => ({ ...system.usual?.settings?.(nodes), ...settings }) }
+  const settings = (nodes: number, chosen: readonly string[] = []) => {
+    const isTaken = chosen.some((name) => related?.test(name))
+    const kept = Object.entries(needed).filter(([name]) => !(isTaken && related?.test(name)))
+    return { ...system.usual?.settings?.(nodes), ...Object.fromEntries(kept) }
+  }
+  const usual = { ...system.usual, settings }
   return {
     ...parts,
     workload: ownService,

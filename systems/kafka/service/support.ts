@@ -11,6 +11,7 @@ export const kafkaServices: ServiceSupport = {
     'server.group.consumer.min.heartbeat.interval.ms': '500',
     'server.group.consumer.heartbeat.interval.ms': '500',
   },
+  related: /^server\.group\.consumer\.(min\.)?(session|heartbeat)\./,
   shortened: { 'server.group.consumer.heartbeat.interval.ms': 'group.consumer.heartbeat.interval.ms (5 s to 0.5 s)' },
   fixes: {
     'early-commit':

@@ -62,3 +62,12 @@ it.each([
 ])('finds the ids in the result %j, or else in its key', (body, ids) => {
   expect(idsIn({ body: Buffer.from(body), key: Buffer.from('555555555'), headers: {} }, () => true)).toEqual(ids)
 })
+
+it.each([
+  ['server.group.consumer.min.heartbeat.interval.ms', 1],
+  ['server.group.consumer.max.size', 4],
+])("drops its own timeouts of Kafka's groups only if they may conflict with %s", async (name, count) => {
+  const scenario = await scenarioOf({ set: [`${name}=1000`] })
+  expect(Object.keys(scenario.settings).filter((key) => key.startsWith('server.group.'))).toHaveLength(count)
+  expect((await scenarioOf(replayOptions(scenario))).settings).toEqual(scenario.settings)
+})

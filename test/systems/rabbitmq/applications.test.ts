@@ -12,3 +12,11 @@ it("finds the leader of a user's queue that was deleted and declared again", asy
   }
   expect([await elect('n1', 13), await elect('n2', 12), await elect('n3', 1)]).toEqual(['n1', 'n1', 'n3'])
 })
+
+it("notes an application's publish without confirms, and does not delay it", () => {
+  const app = applicationSupport(() => [{ name: 'n1', address: '127.0.0.1' }], {}, 0).followApp()
+  const reader = app.follow().reader()
+  reader.read(Buffer.from('AMQP\x00\x00\x09\x01'))
+  const publish = Buffer.from('0100010000000a003c0028000000017100ce', 'hex')
+  expect([reader.read(publish), app.habits()]).toEqual([{ kind: 'outputs' }, ['no-confirms']])
+})
