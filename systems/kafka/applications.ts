@@ -5,16 +5,13 @@ import type { LiveCluster, NodeAddress } from '../../harness/contracts/container
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { FindLeader } from '../leader/find-leader.ts'
 import { ACCESS } from './access.ts'
-import { polled } from './records.ts'
 import { following, prepare } from './service/broker.ts'
 import { Cluster } from './service/cluster.ts'
 import { Traffic } from './service/traffic.ts'
-import { fetchFrom } from './session.ts'
-import { type Claim, controllerClaim, finderOf, leader, READY_LOG, withConnection } from './status.ts'
+import { type Claim, controllerClaim, finderOf, leader, READY_LOG } from './status.ts'
 import { topicView } from './topic-view.ts'
 
 const LEADER_MS = 1_000
-const REQUEST_MS = 10_000
 
 export function applicationSupport(
   nodes: () => readonly NodeAddress[],
@@ -42,7 +39,6 @@ export function applicationSupport(
         return (await prepare(brokers, topic, wanted)).length
       }),
     followApp: () => following(new Cluster(hosts()), new Traffic()),
-    readAll: (topic) => readAll((nodes()[0] as NodeAddress).address, topic),
   }
 }
 
@@ -55,31 +51,4 @@ async function claimOf(at: Connection, topic: string | undefined, partition: num
   if (first === undefined) return controllerClaim(at)
   const found = first.partitions.find(({ partitionIndex }) => partitionIndex === partition)
   return found && { leader: found.leaderId, epoch: found.leaderEpoch }
-}
-
-async function readAll(address: string, topic: string): Promise<readonly string[]> {
-  const describe = (at: Connection) => metadataV12.api.async(at, [topic], false, false)
-  const { topics, brokers } = await withConnection(address, REQUEST_MS, describe)
-  const reads = (topics[0]?.partitions ?? []).map(async ({ partitionIndex, leaderId, isrNodes, replicaNodes }) => {
-    const broker = brokers.find(({ nodeId }) => nodeId === leaderId)
-    // Until all replicas are back, the high watermark may lag, and a deposed leader may still answer.
-    if (broker === undefined || isrNodes.length < replicaNodes.length)
-      throw new Error(`not all replicas of partition ${partitionIndex} are in sync`)
-    return withConnection(address, REQUEST_MS, (at) => readPartition(at, topic, partitionIndex), broker)
-  })
-  return (await Promise.all(reads)).flat()
-}
-
-async function readPartition(at: Connection, log: string, partition: number): Promise<readonly string[]> {
-  const bodies: string[] = []
-  for (let offset = 0, end = Infinity; offset < end; ) {
-    const answer = await fetchFrom(at, { log, partition, offset, readCommitted: true })
-    const { next, records } = polled(offset, answer)
-    end = Math.min(end, Number(answer.highWatermark))
-    if (next === offset && offset < end)
-      throw new Error(`partition ${partition} gives no record at offset ${offset}, where a transaction may be open`)
-    for (const [, body] of records) bodies.push(String(body))
-    offset = next
-  }
-  return bodies
 }

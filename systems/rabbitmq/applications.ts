@@ -3,10 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ApplicationSupport } from '../../harness/contracts/application-support.ts'
 import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { ACCESS, GUEST } from './access.ts'
-import { Connection } from './connection.ts'
-import { CLIENT_PORT } from './container.ts'
 import { Elections } from './elections.ts'
-import { type QueueReport, queues, queuesNamed, unacknowledged } from './management.ts'
+import { type QueueReport, queues, queuesNamed } from './management.ts'
 import { PROBE } from './probe-queue.ts'
 import type { QueueView } from './service/queue-view.ts'
 import { AmqpReader } from './service/reader.ts'
@@ -16,7 +14,6 @@ import { topicView } from './topic-view.ts'
 
 const FIRST_ELECTION = /queue '(.+)' in vhost '.+': \w+ -> leader in term: 1\b/
 const LIST_MS = 2_000
-const REQUEST_MS = 10_000
 
 export function applicationSupport(
   nodes: () => readonly NodeAddress[],
@@ -32,9 +29,8 @@ export function applicationSupport(
   })
   const elections = new Elections(watch)
   const views = new Map<string, QueueView>()
-  const first = () => (nodes()[0] as NodeAddress).address
   // In a compose project only the queues with a known prefix count, and the empty prefix admits all.
-  ACCESS.at(first())?.keys.add('')
+  ACCESS.at((nodes()[0] as NodeAddress).address)?.keys.add('')
 
   async function listQueues(only?: string): Promise<readonly QueueReport[]> {
     const list = ({ address }: NodeAddress) => (only ? queuesNamed(address, LIST_MS, only) : queues(address, LIST_MS))
@@ -63,7 +59,6 @@ export function applicationSupport(
     leader: leaderOf,
     view: (queue) => topicView(nodes, views, queue),
     followApp,
-    readAll: (queue) => readAll(first(), queue),
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
     async awaitStored() {
       await listQueues()
@@ -81,21 +76,4 @@ function followApp(): ReturnType<Required<ApplicationSupport>['followApp']> {
 
 function isUsers(queue: string): boolean {
   return !queue.startsWith('amq.') && !queue.startsWith(PROBE)
-}
-
-/** Nothing is acknowledged, so the messages return to the queue when the connection closes. */
-async function readAll(address: string, queue: string): Promise<readonly string[]> {
-  const held = await unacknowledged(address, queue, REQUEST_MS)
-  if (held > 0) throw new Error(`consumers still hold ${held} of its messages`)
-  const connection = new Connection(`${address}:${CLIENT_PORT}`)
-  try {
-    const { channel } = await connection.channel(REQUEST_MS)
-    const bodies: string[] = []
-    for (let message = await channel.get(queue); message !== false; message = await channel.get(queue))
-      bodies.push(message.content.toString())
-    await channel.close()
-    return bodies
-  } finally {
-    await connection.close()
-  }
 }
