@@ -68,6 +68,7 @@ export * as generators from './generator/index.ts'
 export { commandClient } from './plugins/command-system-client.ts'
 export { type Config, defineConfig } from './plugins/config.ts'
 export { defineSystem } from './plugins/define-system.ts'
+export { type HttpClientOptions, httpClient } from './plugins/http-client.ts'
 export type {
   ClientOpener,
   LocalSystemDefinition,

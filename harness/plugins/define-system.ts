@@ -170,7 +170,7 @@ function answerOf<Answer>(what: string, schema: v.GenericSchema, ask: () => Answ
 }
 
 function CLIENT_EXPECTED(): string {
-  return "commandClient(['python3', 'client.py']), or a function that opens an AsyncClient"
+  return "httpClient({ read, write }), commandClient(['python3', 'client.py']), or a function that opens an AsyncClient"
 }
 
 /** The folder of the plugin that is currently being loaded. Paths in its definitions are relative to this folder. */
@@ -198,7 +198,8 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     hint: 'See docs/reference/system-definitions.md.',
   })
   const home = folder ?? process.cwd()
-  const { name, client, followsLeader, functions, roles = {} } = definition
+  const { name, client, followsLeader, roles = {} } = definition
+  const functions = definition.functions ?? (client as Pick<SystemDefinition, 'functions'>).functions
   const place = definition.local === true ? asProcesses(definition, home) : inContainers(definition, home)
   const serverOf = ({ address, port = place.clientPort }: NodeAddress) => serverAt(address, port)
   const open: ContainerSystem['open'] = (node, settings, _cluster, nodes = [node]) => {

@@ -50,7 +50,7 @@ export type SystemDefinition = {
   readonly followsLeader?: boolean
   /**
    * The operations that the client implements, such as 'read' and 'write'. By default it is assumed to implement all
-   * that the workload requires.
+   * that the workload requires, and an `httpClient` those for which it has templates.
    */
   readonly functions?: readonly string[]
   /**

@@ -30,5 +30,7 @@ func main() {
 		}
 		return future.Response(), nil
 	}
-	log.Fatal(http.ListenAndServe(httpPort, forwarding(leaderOf(node), api(execute))))
+	http.Handle("/", forwarding(leaderOf(node), api(execute)))
+	http.Handle("GET /status", status(node))
+	log.Fatal(http.ListenAndServe(httpPort, nil))
 }

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"log"
+	"net/http"
 	"os"
 	"time"
 
@@ -42,5 +44,17 @@ func leaderOf(node *raft.Raft) func() string {
 	return func() string {
 		_, id := node.LeaderWithID()
 		return string(id)
+	}
+}
+
+// status reports this node's own term and role. The library cannot return both at once, so the term is read twice.
+func status(node *raft.Raft) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		term, role := node.CurrentTerm(), node.State()
+		if node.CurrentTerm() != term {
+			http.Error(w, "the term has just changed", http.StatusServiceUnavailable)
+			return
+		}
+		json.NewEncoder(w).Encode(map[string]any{"term": term, "role": role.String()})
 	}
 }

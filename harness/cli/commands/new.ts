@@ -15,11 +15,7 @@ export function makeNew(kind: string, name: string): number {
   if (!KINDS.includes(kind)) throw unknownName('UNKNOWN_KIND', 'kind of file', kind, KINDS)
   if (!/^[a-z][a-z0-9-]*$/.test(name))
     throw new UsageError('NEW_NAME', `'${name}' cannot be its name: small letters, digits and dashes, a letter first`)
-  const endings = [
-    kind === 'plan' ? '.yaml' : '.ts',
-    '.test.ts',
-    ...(kind === 'system' ? ['.server.mjs', '.client.mjs'] : []),
-  ]
+  const endings = [kind === 'plan' ? '.yaml' : '.ts', '.test.ts', ...(kind === 'system' ? ['.server.mjs'] : [])]
   const files = new Map(
     endings.map((ending) => [
       `${name}${ending}`,

@@ -11,29 +11,36 @@ import { describeWithEngine } from '../engine-gate.ts'
 
 const PAGE = readFileSync(join(ROOT, 'docs/guide/validate-your-raft-store.md'), 'utf8')
 const lineWith = (text) => PAGE.split('\n').find((line) => line.includes(text))
+const FORM = 'uncommitted-write-committed-later:leader-alone'
 
 /** Returns the record of the try that counts. */
-function runExample(exitCode, edit = (source) => source) {
+function runExample(command, exitCode, edit = (source) => source) {
   const project = temporaryFolder()
   const [folder, main] = [join(project, 'raft'), join(project, 'raft/main.go')]
   installFromHere(project)
   typeLine(lineWith('cp -R'), project)
   writeFileSync(main, edit(readFileSync(main, 'utf8')))
   typeLine(lineWith('go build'), folder)
-  const command = lineWith('ordeal guarantees uncommitted-write-committed-later')
   return JSON.parse(typeLine(`PATH='${withCompose().PATH}' ${command} --json # exit ${exitCode}`, folder))[0].at(-1)
 }
 
 describeWithEngine(
-  'the example store on hashicorp/raft, from its compose file',
+  'the example store on hashicorp/raft',
   () => {
-    it('commits the write of an isolated leader later', () => {
-      expect(runExample(0)).toMatchObject({ outcome: 'held', verdict: 'valid', evidence: 'markers' })
+    it('has the definition that the page shows', () => {
+      expect(PAGE).toContain(readFileSync(join(ROOT, 'docs/examples/raft/store.ts'), 'utf8'))
+    })
+
+    it('commits the write of an isolated leader later, when it runs from its compose file', () => {
+      const command = `${lineWith('guarantees --compose')} ${FORM}`
+      expect(runExample(command, 0)).toMatchObject({ outcome: 'held', verdict: 'valid', evidence: 'markers' })
     })
 
     it('is caught with the right cause if it reports a lost leadership as a failure', () => {
       const [, right, wrong] = /replace `(.+?)` with `(.+?)`/.exec(PAGE)
-      const { facts, diagnosis } = runExample(1, (source) => source.replace(right, wrong))
+      const { facts, diagnosis } = runExample(lineWith(`guarantees ${FORM}`), 1, (source) =>
+        source.replace(right, wrong),
+      )
       expect(facts.filter(({ status }) => status === 'refuted')).toMatchObject([{ name: 'failure-is-final' }])
       expect(diagnosis.causes).toEqual(['unknown-as-failure'])
     })

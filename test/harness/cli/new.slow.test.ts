@@ -39,7 +39,7 @@ describe('ordeal new', () => {
     for (const kind of KINDS) {
       const name = `my-${kind}`
       const made = await newIn(folder, kind, name)
-      const more = kind === 'system' ? `${name}.server.mjs\n${name}.client.mjs\n` : ''
+      const more = kind === 'system' ? `${name}.server.mjs\n` : ''
       expect([made.exitCode, made.stdout], made.stderr).toEqual([0, `${name}.ts\n${name}.test.ts\n${more}`])
       const [, next] = /Next, try it:\n {2}(ordeal .*)/.exec(made.stderr) ?? []
       expect(next).toContain(`./${name}.ts`)
