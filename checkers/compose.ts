@@ -79,6 +79,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   unfinished: 1,
   maxOutageMs: 1,
   conditions: 1,
+  terms: 1,
   inside: 1,
 }
 const TOTALS = {

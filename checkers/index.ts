@@ -21,6 +21,7 @@ import { settledLinearizability } from './raft/settled-linearizability.ts'
 import { stateHash } from './raft/state-hash.ts'
 import { setFull } from './set-full/set-full.ts'
 import { stats } from './stats.ts'
+import { termChecker } from './terms/terms.ts'
 import { queueOrder } from './total-queue/queue-order.ts'
 import { totalQueue } from './total-queue/total-queue.ts'
 import { watchChecker } from './watch/watch.ts'
@@ -51,6 +52,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   brokerLogs,
   availability,
   producer,
+  termChecker,
 ]
 
 /** All checkers: the built-in ones, and those that plugins add when they are loaded. */

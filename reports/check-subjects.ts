@@ -13,6 +13,7 @@ const SUBJECTS = new Map(
     pubsub: 'delivery to subscribers',
     eventually: 'the effects of accepted inputs',
     delivery: 'message delivery',
+    terms: 'the nodes’ terms',
     leadership: 'leader election',
     'lease-expiry': 'expiry of leases',
     log: 'the records that consumers read',

@@ -27,6 +27,8 @@ export type Heading = {
 export const VIOLATIONS: Readonly<Record<Violation, string>> = {
   'lost-write': 'An acknowledged write was lost',
   'stale-read': 'A read was stale',
+  'two-leaders': 'Two nodes led the same term',
+  'term-went-back': 'A node forgot its term',
   'majority-stalled': 'The cluster stalled',
   'no-write-served': 'The cluster never served again',
 }
@@ -130,7 +132,8 @@ export function findingOf({ shown }: FormAttempts): string | undefined {
   if (verdict === 'invalid') {
     const isByFact =
       concludeFacts(facts) === 'violated' && (violation !== 'lost-write' || refuted?.symptom === 'old-value')
-    const sentence = (isByFact ? refuted : results.flatMap(({ anomalies }) => anomalies)[0])?.sentence
+    const ofTerms = results.find(({ checker }) => checker === 'terms')?.anomalies.find(({ name }) => name === violation)
+    const sentence = (ofTerms ?? (isByFact ? refuted : results.flatMap(({ anomalies }) => anomalies)[0]))?.sentence
     return violation && sentence ? `${VIOLATIONS[violation]}: ${sentence}` : sentence
   }
   return (

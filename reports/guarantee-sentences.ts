@@ -12,6 +12,7 @@ const HOLDS: Readonly<Record<string, string>> = {
   'closing-reads': 'the healed cluster commits a write, and then shows a sample of the acknowledged writes',
   progress: 'a connected majority commits a write in time',
   'set-full': 'every element that was added is in every later read, once',
+  terms: 'no two nodes said that they led one term, and none served below a term that it had led',
   'total-queue': 'every confirmed message is delivered at least once, and only published messages are delivered',
   'queue-order': 'a consumer receives the messages of one publisher in order, except redelivered ones',
   pubsub: 'every confirmed event reaches every subscriber that was bound before it, and no other event does',

@@ -147,6 +147,7 @@ export class ScriptConductor {
         return yield* waitFor(command.condition, endNs, runtime, ready)
       }
       case 'status':
+        if (runtime.cluster.terms) return { statuses: [], terms: runtime.cluster.terms() }
         return { statuses: (yield* settled(runtime.cluster.status?.())) ?? [] }
       case 'copy-logs':
         return runtime.copyLogs === undefined ? {} : { logs: yield* settled(runtime.copyLogs(command)) }

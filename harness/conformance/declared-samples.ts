@@ -14,7 +14,7 @@ export type DeclaredSample = {
   readonly history: History
   readonly facts: RunFacts
   /**
-   * This is true if the example's verdict depends on the nodes' Raft logs or state hashes. Only its verdict is then
+   * This is true if the example's verdict depends on the nodes' Raft logs, terms or state hashes. Only its verdict is then
    * tested, because the other conformance tests alter the history, which would no longer match that evidence.
    */
   readonly isWhiteBox: boolean
@@ -25,7 +25,7 @@ export function declaredSamples({ anomalies = {} }: Checker): readonly DeclaredS
     samples.map((sample) => ({ anomaly, ...sample })),
   )
   const schema = schemaOf(all.flatMap(({ invalid, valid }) => [...invalid, ...valid]))
-  return all.flatMap(({ anomaly, facts, inside, ...histories }) =>
+  return all.flatMap(({ anomaly, facts, inside, terms, ...histories }) =>
     (['invalid', 'valid'] as const).map((verdict) => ({
       name: `the ${verdict} sample of ${anomaly}`,
       anomaly,
@@ -37,8 +37,9 @@ export function declaredSamples({ anomalies = {} }: Checker): readonly DeclaredS
         expectsFinalPhase: histories[verdict].includes('final'),
         ...facts,
         ...(inside && { inside: inside[verdict] }),
+        ...(terms && { terms: terms[verdict] }),
       },
-      isWhiteBox: inside !== undefined,
+      isWhiteBox: (inside ?? terms) !== undefined,
     })),
   )
 }

@@ -15,6 +15,7 @@ import type { Json } from '../core/json.ts'
 import type { Conditions } from '../core/outages/outage.ts'
 import type { RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
+import type { Terms } from '../core/raft/terms.ts'
 import type { Sighting } from '../core/results/record.ts'
 import type { Anomaly, CheckResult, Damage } from '../core/verdict.ts'
 import type { Windows } from '../core/windows.ts'
@@ -92,6 +93,8 @@ export type RunFacts = {
   readonly maxOutageMs?: number
   /** The periods in which a connected majority was alive, and those in which ordeal's own process was stalled. */
   readonly conditions?: Conditions | undefined
+  /** The terms and roles that the nodes reported, if the client can ask for them. */
+  readonly terms?: Terms | undefined
   /** White-box evidence from the nodes, such as their Raft logs. It is absent if none was collected. */
   readonly inside?: InsideEvidence
 }
@@ -201,6 +204,8 @@ export type AnomalySample = {
    * checker needs it.
    */
   readonly inside?: { readonly invalid: InsideEvidence; readonly valid: InsideEvidence }
+  /** What the nodes reported during each example history. Only a checker of terms needs it. */
+  readonly terms?: { readonly invalid: Terms; readonly valid: Terms }
 }
 
 /**

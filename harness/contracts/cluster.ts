@@ -9,6 +9,7 @@ import type { DiskUse, PowerLossOfNode } from '../core/faults/disk-faults.ts'
 import type { FoundValue } from '../core/found-value.ts'
 import type { NodeStatus, RaftEvidence, StateHash } from '../core/raft/evidence.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
+import type { TermSpan } from '../core/raft/terms.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
 import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { Traffic } from '../core/traffic.ts'
@@ -69,6 +70,8 @@ export interface AsyncCluster {
    * has it.
    */
   status?(): Promise<readonly NodeStatus[]>
+  /** Returns the terms and roles that the nodes have reported so far, if the system has `reportsStatus`. */
+  terms?(): readonly TermSpan[]
   /** Gives access to the messages between the nodes. It is absent unless a proxy runs between them. */
   readonly messages?: MessageWindow
   /** Reports log lines, starts, exits and messages to the triggers of a plan. */

@@ -15,6 +15,7 @@ import type { StepCommand, StepOutcome } from '../core/plan/step.ts'
 import type { MemberLog, NodeStatus, RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
+import type { TermSpan } from '../core/raft/terms.ts'
 import type { Retrying } from '../core/results/script-record.ts'
 import type { Scene, ScriptNotes } from '../core/script-notes.ts'
 import type { GuaranteeCase, SequenceStep } from '../core/sequence.ts'
@@ -135,6 +136,8 @@ export type ScriptAnswer = {
   readonly seen?: string
   /** After `status`, this has the status of each node that answered. */
   readonly statuses?: readonly NodeStatus[]
+  /** After `status` on a system with `reportsStatus`, this has the terms and roles that its nodes have reported so far. */
+  readonly terms?: readonly TermSpan[]
   /** In the answer to the command `copy-logs`, the log of each node. It is absent if the runtime cannot copy logs. */
   readonly logs?: readonly MemberLog[]
   /**
@@ -153,6 +156,7 @@ export type ClusterAbilities = {
   readonly functions?: readonly string[]
   readonly canDelay: boolean
   readonly isSimulated?: boolean
+  readonly reportsStatus?: true
   /** This is set if the user has declared that reads may be stale. */
   readonly hasWeakReads?: true
 }

@@ -182,3 +182,9 @@ export const EXPECTATION: Kind<{ verdict: (typeof VERDICTS)[number]; anomaly?: s
   read: expectationOf,
   write: expectedText,
 }
+
+export const IMAGE_PINS = list(
+  'name@digest',
+  /^\w[\w.:/-]*@sha256:[\da-f]{64}$/,
+  'NAME@sha256:DIGEST, as in the replay command of a run',
+)

@@ -64,6 +64,7 @@ const attachedCluster = v.strictObject({
    */
   port: v.optional(positiveInteger),
   client: v.optional(v.string()),
+  reportsStatus: v.optional(v.literal(true)),
   /** The services that a client may call, if `--port` names any. The field `port` above is the port of the first service. */
   services: v.optional(v.array(servicePort)),
   /** The service that stands in for EventBridge, if the compose file has one, and the region in which clients call it. */

@@ -22,7 +22,7 @@ export type ScenarioName = 'all' | 'leader-crash-after-commit' | 'power-loss-aft
   | (string & {})
 export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'set-full' | 'total-queue' | 'queue-order' | 'pubsub'
   | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'durable-commits' | 'stats'
-  | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | (string & {})
+  | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | 'terms' | (string & {})
 export type ModelName = 'register' | 'cas-register' | 'versioned-register' | 'multi-register' | 'list-append' | 'mutex' | 'owner-mutex'
   | 'reentrant-mutex' | 'fenced-mutex' | 'kv' | 'counter' | 'set' | 'fifo-queue' | 'unordered-queue' | 'stack' | 'priority-queue' | 'append-log'
   | (string & {})

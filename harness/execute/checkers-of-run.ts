@@ -13,7 +13,7 @@ export const BROKER_CHECKER = 'broker-logs'
 /** Returns the workload's checkers, plus one for any outage limit, and white-box checkers if there is evidence from inside nodes. */
 export function checkersOf(workload: Workload, facts: RunFacts): readonly string[] {
   const { inside, maxOutageMs } = facts
-  const own = chosenCheckers(workload, facts)
+  const own = [...chosenCheckers(workload, facts), ...(facts.terms ? ['terms'] : [])]
   const checkers = [...new Set([...own, ...(maxOutageMs === undefined ? [] : ['availability'])])]
   if (inside === undefined || (inside.logs?.size === 0 && inside.problem === undefined)) return checkers
   return [...checkers, ...(inside.logs === undefined ? WHITE_BOX_CHECKERS : [BROKER_CHECKER])]

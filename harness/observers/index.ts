@@ -12,9 +12,13 @@ import type { ObservedRun, RunObserver } from './run-observer.ts'
 /** A run's observers, and a wrapper of its cluster. The run must inject faults through the wrapper, or the observers miss them. */
 type Observers = { readonly driven: AsyncCluster; readonly observers: readonly RunObserver[] }
 
-export function observeCluster(cluster: AsyncCluster, run: ObservedRun, ofClients?: RunObserver): Observers {
+export function observeCluster(
+  cluster: AsyncCluster,
+  run: ObservedRun,
+  ...others: (RunObserver | undefined)[]
+): Observers {
   const faults = observeFaults(cluster, run)
-  const observers = [faults, observeStandIn(cluster, run), observeTraffic(cluster, run), ofClients]
+  const observers = [faults, observeStandIn(cluster, run), observeTraffic(cluster, run), ...others]
   return { driven: faults.cluster, observers: observers.filter((observer) => observer !== undefined) }
 }
 
@@ -22,6 +26,7 @@ export function observeCluster(cluster: AsyncCluster, run: ObservedRun, ofClient
 export function observedFacts(record: RunCircumstances | undefined): Partial<RunFacts> {
   return {
     unfinished: record?.eventBridge?.unfinished,
+    terms: record?.terms,
     conditions: record?.conditions,
     hasClosingPhase: record?.closing && true,
     impossibleFaults: record?.impossibleFaults,

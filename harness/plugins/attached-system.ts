@@ -16,7 +16,7 @@ const UNUSED_PORT = 1
  * operations that the workload requires. Returns undefined without a command, because a plugin then supplies the client.
  */
 export function attachedSystem(
-  { servers, port, client, services = [], standIn, kill }: AttachedCluster,
+  { servers, port, client, services = [], standIn, kill, reportsStatus }: AttachedCluster,
   workload: string,
 ): System | undefined {
   if (client === undefined) return undefined
@@ -44,6 +44,7 @@ export function attachedSystem(
   return {
     ...systemAt({}),
     hasClientProgram: true,
+    ...(reportsStatus && { reportsStatus }),
     ...(called.length > 0 && {
       open: (node, ...rest) => systemAt(node).open(node, ...rest),
       ready: (node, deadlineMs) => systemAt(node).ready(node, deadlineMs),

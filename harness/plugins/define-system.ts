@@ -74,6 +74,7 @@ const fields = v.strictObject({
     v.any(),
     v.check((client) => typeof client === 'function', CLIENT_EXPECTED()),
   ),
+  reportsStatus: v.optional(v.boolean()),
   followsLeader: v.optional(v.boolean()),
   functions: v.optional(v.pipe(v.array(nonEmpty), v.minLength(1, 'name at least one function'))),
   setup: v.optional(func),
@@ -132,7 +133,16 @@ function definitionSchema(isLocal: boolean): v.GenericSchema {
       ({ leader, leaderSeenBy }) => leader === undefined || leaderSeenBy === undefined,
       'leader: leave it out, since leaderSeenBy takes its place',
     ),
+    v.check(
+      (given) => !(given.followsLeader && reportsStatus(given)),
+      'followsLeader: such a client cannot report a status, since each node must answer for itself',
+    ),
   )
+}
+
+/** A ready-made client declares this itself. */
+function reportsStatus(definition: { readonly reportsStatus?: boolean | undefined; readonly client: object }): boolean {
+  return definition.reportsStatus ?? 'reportsStatus' in Object(definition.client)
 }
 
 /** The schemas below validate what the functions of a definition return. */
@@ -215,6 +225,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     ...(functions === undefined && { doesWhatIsAsked: true }),
     plainValues: true,
     ...('isProgram' in client && { hasClientProgram: true }),
+    ...(reportsStatus(definition) && { reportsStatus: true }),
     ...(followsLeader === true && { followsLeader }),
     ...(definition.exitsWhenCutOff === true && { exitsWhenCutOff: true }),
     options: definition.options ?? {},

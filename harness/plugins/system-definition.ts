@@ -48,6 +48,8 @@ export type SystemDefinition = {
    * that have clients, and the history does not say which node answered.
    */
   readonly followsLeader?: boolean
+  /** Set this if the client answers the request `status` with its node's `{ term, role }`. See docs/reference/leaders.md. */
+  readonly reportsStatus?: boolean
   /**
    * The operations that the client implements, such as 'read' and 'write'. By default it is assumed to implement all
    * that the workload requires, and an `httpClient` those for which it has templates.

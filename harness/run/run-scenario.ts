@@ -29,6 +29,7 @@ import { driveSim } from './drive/drive-sim.ts'
 import type { DrawFor } from './drive/overtime.ts'
 import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
+import { termWatchOf } from './drive/term-watch.ts'
 import { insideFacts } from './judge/inside.ts'
 import { type Findings, makeRecord } from './judge/judge.ts'
 import { lostDiskResult } from './judge/lost-disk.ts'
@@ -283,7 +284,8 @@ export async function runOnServers(
 ): Promise<DrivenRun> {
   const run = cluster.isLeaderInferred && !begun.runtime.hasLeader ? aimAtFoundLeader(begun) : begun
   const { store, monotonicNs, onStatus } = run
-  const { observers, driven } = observeCluster(cluster, run, run.observer ?? ofClients)
+  const terms = termWatchOf(cluster, run.system, run.scenario, monotonicNs)
+  const { observers, driven } = observeCluster(terms?.cluster ?? cluster, run, run.observer ?? ofClients, terms)
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
   const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })

@@ -27,11 +27,13 @@ const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --clie
  * is given. It asks the engine for a compose service's containers. Throws UsageError.
  */
 export async function attachedBy(options: ScenarioOptions): Promise<RunningCluster | undefined> {
-  const { attach, compose, env, others, servers, port, client, kill, start, before, system } = options
+  const { attach, compose, env, others, servers, port, client, kill, start, before, system, reportsStatus } = options
   const given = Object.entries({ attach, compose, servers }).filter(([, value]) => value !== undefined)
   if (given.length > 1) throw refused(`give only one of ${given.map(([name]) => `--${name}`).join(' and ')}`)
   const file = compose !== undefined && isComposeFile(compose) ? compose : undefined
   if (env !== undefined && file === undefined) throw refused('--env needs a compose file', FILE_EXAMPLE)
+  if (reportsStatus && client === undefined)
+    throw refused('--reports-status needs --client', 'In a system definition, write `reportsStatus: true`.')
   if (given.length === 0) {
     const [alone] =
       Object.entries({ others, port, client, kill, start, before }).find(([, value]) => value !== undefined) ?? []
@@ -44,7 +46,11 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
         ? '--nodes is for clusters that ordeal starts: leave it out'
         : 'the compose file says how many nodes there are: leave out --nodes',
     )
-  const commands = { ...(client !== undefined && { client }), ...(before !== undefined && { before }) }
+  const commands = {
+    ...(client !== undefined && { client }),
+    ...(before !== undefined && { before }),
+    ...(reportsStatus && { reportsStatus }),
+  }
   if (servers !== undefined) return { attached: attachedServers(options, servers, commands) }
   if (kill !== undefined || start !== undefined)
     throw refused('ordeal kills and starts containers itself: leave out --kill and --start')

@@ -45,7 +45,7 @@ type OfRunAndCell = {
   readonly quietTime?: string
   /** `--pace`: adaptive: faults aim at failovers and wait for the system; fixed: they do not (default: adaptive) */
   readonly pace?: 'adaptive' | 'fixed' | (string & {})
-  /** `--stall-time`: how long a crash point stalls its link (default: 1s, or 6s if the victim calls Kafka) */
+  /** `--stall-time`: how long a crash point stalls its link (default: 1s, or 6s if the victim calls Kafka), or a step of --app holds outputs or commits */
   readonly stallTime?: string
   /** `--tolerance`: a step of a plan that is later than this makes the run unknown (default: 2s) */
   readonly tolerance?: string
@@ -108,6 +108,8 @@ type OfRunAndCellAndGuarantee = {
   readonly port?: number | string
   /** `--client`: your client, or producer for a broker, in any language */
   readonly client?: string
+  /** `--reports-status`: your client can report term and role */
+  readonly reportsStatus?: boolean
   /** `--before`: command to run first, for example to empty the store */
   readonly before?: string
   /** `--weak-reads`: the store may return stale reads: look for lost writes, but not for stale reads */

@@ -105,26 +105,26 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     mistake:
       'A running node votes twice in one term, for example because it clears its vote whenever it becomes a follower.',
     rule: 'Vote for at most one candidate in a term, and clear the vote only when the term rises (section 5.2).',
-    supports: ['write-survives-second-candidate'],
+    supports: ['write-survives-second-candidate', 'two-leaders'],
     explains: [...LOSS, ...VOTES],
   },
   'vote-not-stored': {
     mistake: 'A node votes twice in one term, probably because it forgets its vote or its term when it restarts.',
     rule: 'Write currentTerm and votedFor to stable storage before replying (Figure 2, and section 5.2).',
-    supports: ['write-survives-voter-restart', 'lost in double-vote', 'lost in double-vote-pre-vote'],
+    supports: ['write-survives-voter-restart', 'two-leaders', 'lost in double-vote', 'lost in double-vote-pre-vote'],
     explains: LOSS,
   },
   'late-vote-counted': {
     mistake: 'A candidate counts a vote that was given in one of its earlier elections.',
     rule: 'A leader needs the votes of a majority for the same term, so drop replies of older terms (section 5.2).',
-    supports: ['write-survives-late-vote', 'lost in late-vote'],
+    supports: ['write-survives-late-vote', 'two-leaders', 'lost in late-vote'],
     explains: LOSS,
   },
   'term-not-stored': {
     mistake: 'A node forgets its term when it restarts, so an older log can win an election.',
     rule: 'Write currentTerm and votedFor to stable storage before replying (Figure 2, and section 5.1).',
-    supports: ['write-survives-older-log', 'lost in forgotten-term'],
-    explains: [...AFTER_RESTART, 'write-stays-rolled-back', 'write-stays-committed'],
+    supports: ['write-survives-older-log', 'lost in forgotten-term', 'term-went-back'],
+    explains: [...AFTER_RESTART, 'two-leaders', 'write-stays-rolled-back', 'write-stays-committed'],
   },
   'log-not-stored': {
     mistake: 'A node loses acknowledged entries when it restarts: it writes them to a file too late, or not at all.',

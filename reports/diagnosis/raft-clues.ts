@@ -16,6 +16,8 @@ const OBSERVED: Readonly<Record<string, string>> = {
   'stalled-exit': 'a server that the majority needed exited',
   'cured-by-restart': 'the nodes had different states, and agreed after a restart',
   'survives-restart': 'the nodes had different states, even after a restart',
+  'two-leaders': 'two nodes led the same term',
+  'term-went-back': 'a node served in a term below one that it had led',
   'in-files': 'the lost write had reached the files of a majority',
   'not-in-files': 'the lost write was not found in the files of a majority',
   'no-marker': 'no committed write was seen in the nodes’ files',

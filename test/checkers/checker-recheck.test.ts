@@ -102,5 +102,6 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
     'broker-logs',
     'availability',
     'producer',
+    'terms',
   ])
 })

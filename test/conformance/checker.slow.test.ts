@@ -106,7 +106,7 @@ it('the healthy sample of transactions is valid, and the broken one is invalid',
  * These checkers read the nodes' internal state, which this file's sample histories lack. They are tested here only on
  * the examples in their own definitions, and further in test/checkers/raft/.
  */
-const OF_EVIDENCE = ['raft-log', 'state-hash', 'broker-logs']
+const OF_EVIDENCE = ['raft-log', 'state-hash', 'broker-logs', 'terms']
 for (const checker of CHECKERS) {
   if (OF_EVIDENCE.includes(checker.name)) checkerLaws(checker)
   else if (checker.name === 'watch') checkerLaws(checker, OF_WATCHES)

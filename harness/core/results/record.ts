@@ -10,6 +10,7 @@ import type { OwnFamilies } from '../faults/conduct.ts'
 import type { FaultPhase, PlannedFault } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import type { Conditions, Service } from '../outages/outage.ts'
+import type { Terms } from '../raft/terms.ts'
 import type { Scenario } from '../scenario.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { ErrorClass, FaultAvailability } from './availability.ts'
@@ -149,6 +150,8 @@ export type RunRecord = {
   readonly inside?: InsideRecord
   /** The roles and terms of simulated Raft nodes over the whole run. */
   readonly nodeRoles?: readonly InsideNode[]
+  /** The terms and roles that the nodes reported through the user's client. */
+  readonly terms?: Terms
   /** The Raft logs of real nodes at the end of the run. */
   readonly finalLogs?: FinalLogs
   /**
@@ -208,6 +211,7 @@ export const CIRCUMSTANCES = [
   'timings',
   'inside',
   'nodeRoles',
+  'terms',
   'finalLogs',
   'confirmation',
   'stopped',

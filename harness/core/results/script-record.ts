@@ -8,6 +8,7 @@ import type { Doubt } from '../doubts/doubt.ts'
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
+import type { Terms } from '../raft/terms.ts'
 import type { NodeRole } from '../roles.ts'
 import type { AttachedCluster } from '../scenario.ts'
 import type { ScriptNotes } from '../script-notes.ts'
@@ -108,7 +109,9 @@ export type Stall = {
   readonly sentence: string
 }
 
-export type Violation = 'lost-write' | 'stale-read' | StallName
+export const TERM_VIOLATIONS = ['two-leaders', 'term-went-back'] as const
+
+export type Violation = 'lost-write' | 'stale-read' | (typeof TERM_VIOLATIONS)[number] | StallName
 
 export type ScriptRecord = Retrying & {
   readonly format: typeof SCRIPT_RECORD_FORMAT
@@ -151,6 +154,8 @@ export type ScriptRecord = Retrying & {
    * found none.
    */
   readonly confirmation?: Confirmation
+  /** The terms and roles that the nodes reported through the user's client. */
+  readonly terms?: Terms
   readonly logs: readonly LogMoment[]
   /** A step-by-step account of the attempt, if its scenario provides one. */
   readonly sequence?: Sequence

@@ -1,10 +1,11 @@
 /**
  * These scripts try to elect two leaders in one term (Raft paper, 5.2). A paused voter's kernel accepts a request for a vote, and the voter
  * answers it later, behind a one-way cut. So the candidate wins, but its entries never arrive. A paused rival stays in the old term, and
- * campaigns when it resumes. Clients cannot see terms, so only a lost write shows that a round went as planned.
+ * campaigns when it resumes. Clients cannot see the votes themselves, so these forms can only fail, and never hold.
  */
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
+import type { TermSpan } from '../../core/raft/terms.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
 import { NEW, OLD, TAIL } from './markers.ts'
@@ -13,11 +14,12 @@ import { msSince, type Store, write } from './store.ts'
 
 /** A form repeats its round for this long. So a store with short elections, whose races are harder to win, gets more rounds. */
 const RACING_MS = 15_000
-const ROUNDS = { min: 2, minByChance: 7, max: 8 }
+/** `min` and `minByChance` count the rounds that went as planned. A form gives up after `hopeless` rounds without one, or `tried` in all. */
+const ROUNDS = { min: 2, minByChance: 7, max: 8, hopeless: 4, tried: 12 }
 const TAIL_ENTRIES = 10
 /** A node that resumes needs about this long to send or answer a request. The wait is short, since the sender may give up. */
 const REACTION_MS = 30
-/** With a shorter election timeout, a restarted voter begins a new term before its start is confirmed. */
+/** A restart is assumed to take this long, until one has been timed. */
 const START_MS = 600
 
 /**
@@ -31,6 +33,8 @@ export type Race = 'double' | 'pre-vote' | 'late'
 type Round = {
   readonly race: Race
   readonly timeoutMs: number
+  /** If the voter would begin a new term before its restart is confirmed, the rival restarts too, and has an even chance to be first. */
+  readonly restartsRival: boolean
   /** A timer that counts ticks stands still during a pause, so the candidate must run for a whole timeout. */
   readonly countsTicks: boolean
   /** If set, the voter hears from the winner and does not restart. That shows a vote that is cleared within its term. */
@@ -42,37 +46,74 @@ type Round = {
   readonly rival: string
 }
 
+type Played = Round & { readonly isAsPlanned: boolean }
+
 export function* raceVotes(store: Store, race: Race): Step<void> {
   const timeoutMs = yield* electionTimeout(store)
   yield* store.put(yield* store.commit(store.members), write(OLD))
   const beganNs = yield* steps.now()
-  let [rounds, misses] = [0, 0]
-  const roundsMin = restartsRival(race, timeoutMs) ? ROUNDS.minByChance : ROUNDS.min
-  while (rounds < roundsMin || (rounds < ROUNDS.max && (yield* msSince(beganNs)) < RACING_MS)) {
-    if (rounds > 0) yield* settle(store, timeoutMs)
+  const played: Played[] = []
+  const timed = { startMs: START_MS }
+  while (needsRound(store, played) || (played.length < ROUNDS.max && (yield* msSince(beganNs)) < RACING_MS)) {
+    if (played.length > 0) yield* settle(store, timeoutMs)
     const leader = yield* likelyLeader(store)
     const [candidate = '', follower = ''] = store.without(leader)
     const [voter, rival] = race === 'pre-vote' ? [follower, leader] : [leader, follower]
-    const isHeard = race === 'double' && rounds % 4 === 0
-    const lateMs = Math.round(timeoutMs * (LATENESS[rounds % LATENESS.length] as number))
-    const round = { race, timeoutMs, lateMs, countsTicks: misses % 2 === 1, isHeard, voter, candidate, rival }
-    const marker = TAIL + TAIL_ENTRIES * rounds++
+    const lateMs = Math.round(timeoutMs * (LATENESS[played.length % LATENESS.length] as number))
+    const restartsRival = race === 'double' && timeoutMs < (keepsSeeds(store) ? START_MS : timed.startMs)
+    const round = { race, timeoutMs, lateMs, restartsRival, ...variantOf(store, race, played), voter, candidate, rival }
+    const marker = TAIL + TAIL_ENTRIES * played.length
+    const known = (yield* reportedTerms(store))?.length
     yield* electCandidate(store, round)
     yield* growTail(store, candidate, TAIL_ENTRIES, marker)
     // Only a leader stores writes. If the files hide even a committed value, the round assumes that the candidate won.
-    if ((yield* holds(candidate, marker)) || !(yield* holds(candidate, OLD))) {
-      if (!(yield* survivesRival(store, round, `vote-${rounds}`))) return
-    } else {
-      misses += 1
-      yield* store.wake('resume', [voter, rival])
-    }
+    const hasWon = (yield* holds(candidate, marker)) || !(yield* holds(candidate, OLD))
+    if (!hasWon) yield* store.wake('resume', [voter, rival])
+    else if (!(yield* survivesRival(store, round, `vote-${played.length + 1}`, timed))) return
+    const terms = (yield* reportedTerms(store))?.slice(known)
+    // A correct candidate does not win by a late vote.
+    const isLate = race === 'late' && !keepsSeeds(store)
+    played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms) : hasWon || isLate })
   }
-  throw outOfReach(`${rounds} rounds lost no write, but clients cannot see whether the votes fell as planned`)
+  const missed = race === 'late' && keepsSeeds(store) ? 0 : played.filter(({ isAsPlanned }) => !isAsPlanned).length
+  const misses = missed === 0 ? '' : `${missed} of them did not go as planned, and `
+  throw outOfReach(`${played.length} rounds lost no write, but ${misses}clients cannot see how the votes fell`)
 }
 
-/** If the rival cannot be resumed in time, it restarts with the voter, and then has an even chance to campaign first. */
-function restartsRival(race: Race, timeoutMs: number): boolean {
-  return race === 'double' && timeoutMs < START_MS
+/** A simulated seed must keep its history, so its rounds follow a fixed order. No load disturbs them there. */
+function keepsSeeds({ abilities }: Store): boolean {
+  return abilities?.isSimulated === true
+}
+
+function needsRound(store: Store, played: readonly Played[]): boolean {
+  const isByChance = played.at(-1)?.restartsRival && !store.abilities?.reportsStatus
+  const wanted = isByChance ? ROUNDS.minByChance : ROUNDS.min
+  if (keepsSeeds(store)) return played.length < wanted
+  const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
+  const lacksVariant = played.some((round) => planned.every(({ isHeard }) => isHeard !== round.isHeard))
+  return (
+    (planned.length < wanted || lacksVariant) && played.length < (planned.length > 0 ? ROUNDS.tried : ROUNDS.hopeless)
+  )
+}
+
+function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Round, 'isHeard' | 'countsTicks'> {
+  const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
+  const isHeard = race === 'double' && played.length % (keepsSeeds(store) ? 4 : 2) === 0
+  if (keepsSeeds(store)) return { isHeard, countsTicks: (played.length - planned.length) % 2 === 1 }
+  if (race === 'late') return { isHeard, countsTicks: played.length % 2 === 1 }
+  // One success without waiting shows that the store's timer follows the clock.
+  return { isHeard, countsTicks: planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0 }
+}
+
+function* reportedTerms({ abilities }: Store): Step<readonly TermSpan[] | undefined> {
+  return abilities?.reportsStatus && (yield { do: 'status' }).terms
+}
+
+/** A late vote needs a candidate that ran twice. A second vote needs a rival that ran in a term which the candidate won. */
+function fitsPlan({ race, candidate, rival }: Round, spans: readonly TermSpan[]): boolean {
+  const runsOf = (node: string) => spans.filter((span) => span.node === node && span.role !== 'follower')
+  if (race === 'late') return new Set(runsOf(candidate).map(({ term }) => term)).size > 1
+  return runsOf(candidate).some(({ role, term }) => role === 'leader' && runsOf(rival).some((run) => run.term === term))
 }
 
 /** Lets all logs and terms become equal. */
@@ -82,16 +123,32 @@ function* settle(store: Store, timeoutMs: number): Step<void> {
   yield* steps.sleep(Math.max(timeoutMs, START_MS))
 }
 
-/** In the end, the voter and the rival are paused, and the candidate is isolated. */
+/** In the end, the candidate is isolated, and the voter and the rival may be paused. */
 function* electCandidate(store: Store, round: Round): Step<void> {
   const { race, timeoutMs, isHeard, voter, candidate, rival } = round
   yield* warmClients(store, candidate)
   yield* steps.sleep(Math.round(timeoutMs / 4))
   yield* race === 'pre-vote' ? campaignAfterPreVotes(store, round) : campaign(store, round)
+  if (isHeard && !keepsSeeds(store)) return yield* hearOnce(store, round)
   if (!isHeard) yield* steps.cut({ [voter]: [candidate], [candidate]: [rival], [rival]: [candidate] })
   if (race === 'late') yield* steps.sleep(round.lateMs)
   yield* runBriefly(store, voter)
   yield* store.link([rival, voter])
+}
+
+/**
+ * The voter and the candidate run in turns, so the voter gets the winner's first heartbeat, but no entry that follows its reply. The
+ * rival then campaigns at once, before the voter's own timer ends.
+ */
+function* hearOnce(store: Store, { timeoutMs, voter, candidate, rival }: Round): Step<void> {
+  yield* store.stop('pause', [candidate])
+  yield* runBriefly(store, voter)
+  yield* runBriefly(store, candidate, Math.round(timeoutMs / 2))
+  yield* store.wake('resume', [voter])
+  yield* steps.sleep(REACTION_MS)
+  yield* store.wake('resume', [rival])
+  yield* store.link([rival, voter])
+  yield* store.wake('resume', [candidate])
 }
 
 /** The voter leads. It is paused first, since a heartbeat that waited at a paused follower would reset its timer. */
@@ -128,20 +185,22 @@ function expireTimers({ timeoutMs }: Round): Step<void> {
   return steps.sleep(Math.round(2.5 * timeoutMs))
 }
 
-function* runBriefly(store: Store, node: string): Step<void> {
+function* runBriefly(store: Store, node: string, ms: number = 2 * REACTION_MS): Step<void> {
   yield* store.wake('resume', [node])
-  yield* steps.sleep(2 * REACTION_MS)
+  yield* steps.sleep(ms)
   yield* store.stop('pause', [node])
 }
 
 /** Commits a write without the candidate. If that happens in the candidate's own term, its longer log then replaces the write. */
-function* survivesRival(store: Store, round: Round, key: string): Step<boolean> {
+function* survivesRival(store: Store, round: Round, key: string, timed: { startMs: number }): Step<boolean> {
   const { race, timeoutMs, isHeard, voter, candidate, rival } = round
   const restarts = race !== 'late' && !isHeard
   if (restarts) {
-    const nodes = restartsRival(race, timeoutMs) ? [voter, rival] : [voter]
+    const nodes = round.restartsRival ? [voter, rival] : [voter]
     yield* store.stop('kill', nodes)
+    const killedNs = yield* steps.now()
     yield* store.wake('start', nodes)
+    timed.startMs = yield* msSince(killedNs)
   }
   // A node that has just started may refuse all votes for one timeout.
   if (race === 'pre-vote') yield* steps.sleep(2 * timeoutMs)

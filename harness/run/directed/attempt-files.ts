@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { ReadBack } from '../../core/configuration.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
+import type { Terms } from '../../core/raft/terms.ts'
 import {
   type AttemptSpec,
   type Retrying,
@@ -29,6 +30,7 @@ const ATTEMPT_FILE = 'play.json'
 export type AttemptFacts = Retrying & {
   readonly startedAt: string
   readonly zeroAt?: string
+  readonly terms?: Terms
   readonly versions: { readonly [name: string]: string }
   readonly readBack?: ReadBack
   readonly replay: string

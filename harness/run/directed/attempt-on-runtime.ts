@@ -181,6 +181,7 @@ function abilitiesOf({ system, spec, runtime: { cluster }, canDelay = true }: At
     ...(!acceptsAnyFunction(system) && { functions: system.functions }),
     isSimulated: system.runtime === 'sim',
     canDelay: canDelay && cluster.ports.names.includes('quality'),
+    ...(cluster.terms && { reportsStatus: true }),
     ...(spec.weakReads && { hasWeakReads: true }),
   }
 }

@@ -2,6 +2,7 @@
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { observeFaults } from '../../observers/faults.ts'
+import { termWatchOf } from '../drive/term-watch.ts'
 import { Stopwatch } from '../stopwatch.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
@@ -46,7 +47,9 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const nowNs = () => Number(monotonicNs() - startNs)
   const copyLogs = logCopier(cluster, store, parts.raftLog)
   const stopwatch = new Stopwatch(['script', 'evidence'], () => nowNs() / 1e6)
-  const faults = observeFaults(cluster, { store, monotonicNs: nowNs })
+  const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs)
+  await termWatch?.begin(0)
+  const faults = observeFaults(termWatch?.cluster ?? cluster, { store, monotonicNs: nowNs })
   const runtime = new ContainerRuntime(faults.cluster, nowNs, signal, Number(startNs), copyLogs)
   const onStep = (text: string) => {
     store.flush()
@@ -59,7 +62,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     .run(running)
     .finally(() => {
       faults.stop()
-      return runtime.close()
+      return Promise.all([runtime.close(), termWatch?.finish()])
     })
   // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
   // stopped.
@@ -75,6 +78,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     startedAt: parts.startedAt.toISOString(),
     ...(parts.zeroAt && { zeroAt: parts.zeroAt.toISOString() }),
     versions: { ...parts.versions, ...cluster.versions, ...parts.sharing?.() },
+    ...(termWatch && { terms: termWatch.terms }),
     ...(cluster.readBack && { readBack: cluster.readBack }),
     replay: parts.replay,
     timings: { startMs: parts.startMs, ...stopwatch.stop() },

@@ -54,6 +54,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
     ...failureRows(details.failures ?? []),
     ...(closing ? [closing.result] : []),
     ...compose(checks.checkers, evidence.history, checks.facts),
+    ...(details.terms ? compose(['terms'], evidence.history, { ...checks.facts, terms: details.terms }) : []),
     ...contradictionsInLogs(evidence.raft),
     ...monitors.filter(({ verdict }) => verdict === 'invalid'),
   ]
@@ -117,13 +118,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   // Under load, AppendEntries would crowd elections out of the report, so they are shown only if the scenario tracks a specific entry.
   const numbers = spec.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
   const { messages, leftOut: messagesLeftOut } = messageExcerpt({ ...notes, numbers }, evidence.raft.trace, facts)
-  const log = scenario.forms.find(({ name }) => name === spec.form)?.log
-  // Log copies are cached, because each is needed once for each node, and reading it parses the files of all nodes.
-  const copies = new Map<string, RaftEvidence | undefined>()
-  const copyAt = (name: string) => {
-    if (log !== undefined && !copies.has(name)) copies.set(name, evidence.logOf?.(log, name))
-    return copies.get(name)
-  }
+  const copyAt = logCopies(judged)
   const { sequence, problem } = statedSequence(judged, { notes, evidence, facts, stopped, copyAt })
   const workload = spec.load && workloadNamed(spec.load.workload)
   const declared = declaredBy({ system: judged.system, workload }, { ...spec, readBack: details.readBack })
@@ -158,8 +153,11 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     story: notes,
     results,
     ...(hasAnomaly && {
-      confirmation: { twin: recheckResults(evidence.history, checksOf(judged).facts, results) },
+      confirmation: {
+        twin: recheckResults(evidence.history, { ...checksOf(judged).facts, terms: details.terms }, results),
+      },
     }),
+    ...(details.terms && { terms: details.terms }),
     logs: logMoments(notes, evidence.raft, copyAt),
     ...(sequence && { sequence }),
     ...(evidence.raft.members.length === 0 && { hasNoLogs: true }),
@@ -168,6 +166,16 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     versions,
     timings,
     replay,
+  }
+}
+
+/** Log copies are cached, because each is needed once for each node, and reading it parses the files of all nodes. */
+function logCopies({ scenario, spec, evidence }: FinishedAttempt): SequenceParts['copyAt'] {
+  const log = scenario.forms.find(({ name }) => name === spec.form)?.log
+  const copies = new Map<string, RaftEvidence | undefined>()
+  return (name) => {
+    if (log !== undefined && !copies.has(name)) copies.set(name, evidence.logOf?.(log, name))
+    return copies.get(name)
   }
 }
 

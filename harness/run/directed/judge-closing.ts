@@ -11,6 +11,7 @@ import {
   type ScriptRecord,
   STALLED,
   type Stall,
+  TERM_VIOLATIONS,
   type Violation,
 } from '../../core/results/script-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
@@ -106,6 +107,9 @@ export function violationsOf({ facts, results }: Pick<ScriptRecord, 'facts' | 'r
   const names = results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))
   const isLost = names.includes('lost-write') || facts.some(({ symptom }) => symptom === 'old-value')
   const found: Violation[] = isLost ? ['lost-write'] : []
+  // Monitors and parsed logs use these names too, but are no evidence from outside.
+  const reported = results.find(({ checker }) => checker === 'terms')?.anomalies ?? []
+  found.push(...TERM_VIOLATIONS.filter((each) => reported.some(({ name }) => name === each)))
   const refuted = facts.filter(
     ({ kind, status, name }) => kind === 'held' && status === 'refuted' && name !== CHECKERS_FACT,
   )

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncClient } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { STATUS } from '../../core/raft/terms.ts'
 import { LeaderGuess } from './leader-guess.ts'
 
 /** The interval for reading packet counters. Plans ask for the leader every 25 ms, but a reading costs a few ms in each node. */
@@ -31,7 +32,8 @@ export function withInferredLeader(
   }
   const watched = (node: string, client: AsyncClient): AsyncClient => ({
     async invoke(request, deadlineMs) {
-      const ended = isWatching ? guess.noteCall(node) : undefined
+      // A node reports its status without any leader, so that success says nothing.
+      const ended = isWatching && request.f !== STATUS ? guess.noteCall(node) : undefined
       const completion = await client.invoke(request, deadlineMs)
       ended?.(completion?.type) // A user's client may resolve with anything, and the caller reports that.
       return completion

@@ -24,6 +24,7 @@ import { finalLogsPicture, finalLogsSummary } from './final-logs.ts'
 import { markedEvents, markSign } from './marks.ts'
 import { picture } from './picture.ts'
 import { roleText } from './role-bars.ts'
+import { termSection } from './terms.ts'
 import { wholeRun } from './whole-run.ts'
 
 const MOST_MESSAGES = 100
@@ -43,7 +44,8 @@ export function insideSections(
   faults: readonly FaultView[],
   colour: BandColour,
 ): Content {
-  const { inside, nodeRoles, finalLogs } = record
+  const { inside, nodeRoles, finalLogs, terms } = record
+  if (terms !== undefined) return termSection(terms, history, faults, colour)
   if (finalLogs !== undefined) return [insideCard(finalLogsSummary(finalLogs)), finalLogsPicture(finalLogs)]
   if (inside === undefined) {
     if (nodeRoles === undefined) return undefined
@@ -102,8 +104,8 @@ function messages({ nodes, messages: all, messagesLeftOut }: InsideRecord, marke
   })
 }
 
-export function hasInside({ inside, nodeRoles, finalLogs }: RunRecord): boolean {
-  return (inside ?? nodeRoles ?? finalLogs) !== undefined
+export function hasInside({ inside, nodeRoles, finalLogs, terms }: RunRecord): boolean {
+  return (inside ?? nodeRoles ?? finalLogs ?? terms) !== undefined
 }
 
 function key(marked: readonly MarkedEvent[], faults: readonly FaultView[], colour: BandColour): Markup {

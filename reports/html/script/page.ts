@@ -15,6 +15,8 @@ import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
+import { INSIDE_STYLE } from '../inside/inside-style.ts'
+import { termSection } from '../inside/terms.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
 import { settingsSection } from '../settings.ts'
@@ -56,8 +58,8 @@ export function scriptReport(record: ScriptRecord, history: History, logs: reado
   return htmlDocument({
     title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
     brand: ['directed scenario', `${record.plan.scenario} · ${dateText(record.startedAt)}`],
-    styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, SCRIPT_STYLE],
-    main: html`${scriptBanner(record, history, underSteps)}${logSection(record, history, logs)}
+    styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, SCRIPT_STYLE, ...(record.terms ? [INSIDE_STYLE] : [])],
+    main: html`${scriptBanner(record, history, underSteps)}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
 ${factSection(record)}
 ${record.sequence === undefined && scriptLogs(record)}
 ${scriptMessages(record, history)}

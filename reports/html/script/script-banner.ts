@@ -120,7 +120,8 @@ function explanation(record: ScriptRecord): Markup {
   const ofFacts = facts.filter(
     ({ kind, status, name }) => kind === 'held' && status === shown && name !== CHECKERS_FACT,
   )
-  const found = (ofFacts.length > 0 ? ofFacts : results.flatMap(({ anomalies }) => anomalies))
+  const ofTerms = results.find(({ checker }) => checker === 'terms')?.anomalies ?? []
+  const found = (ofFacts.length > 0 ? [...ofFacts, ...ofTerms] : results.flatMap(({ anomalies }) => anomalies))
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')

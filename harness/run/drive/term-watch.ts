@@ -1,0 +1,105 @@
+/** Keeps asking each node for its term and role, if the system's client has declared that it can answer. */
+import type { Completion } from '../../contracts/client.ts'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import { ANY_CLIENT } from '../../contracts/script.ts'
+import { messageOf } from '../../core/errors.ts'
+import { isStatus, STATUS, type TermSpan, type Terms } from '../../core/raft/terms.ts'
+import { nodesWithClients, type Roles } from '../../core/roles.ts'
+import type { Observation, RunObserver } from '../../observers/run-observer.ts'
+import { Clients } from './clients.ts'
+
+const PAUSE_MS = 50
+const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
+const LOSES_SYNCED_DATA = ['data wipe', 'data restore', 'disk lie', 'disk flip', 'disk truncate']
+
+export function termWatchOf(
+  cluster: AsyncCluster,
+  system: { readonly reportsStatus?: true; readonly roles?: Roles } | undefined,
+  { roles = system?.roles }: { readonly roles?: Roles | undefined },
+  clockNs: () => number,
+): TermWatch | undefined {
+  return system?.reportsStatus && new TermWatch(cluster, nodesWithClients(cluster.nodes, roles), clockNs)
+}
+
+class TermWatch implements RunObserver {
+  /** Faults must be injected through this wrapper of the cluster, or the watch misses them. */
+  readonly cluster: AsyncCluster
+  readonly terms: { spans: TermSpan[]; untilNs?: number; problem?: string } = { spans: [] }
+  readonly #members: readonly string[]
+  readonly #stopped = new AbortController()
+  /** These nodes are not asked, because another node may have got the address of a dead one. */
+  readonly #dead = new Set<string>()
+  readonly #clockNs: () => number
+  #zeroNs = 0
+  #polling: Promise<unknown> | undefined
+
+  constructor(cluster: AsyncCluster, members: readonly string[], clockNs: () => number) {
+    const ports = { ...cluster.ports, perform: (step: PortStep) => this.#perform(cluster, step) }
+    this.cluster = { ...cluster, ports, terms: () => this.terms.spans }
+    this.#members = members
+    this.#clockNs = clockNs
+  }
+
+  async begin(zeroNs: number = this.#clockNs()): Promise<void> {
+    this.#zeroNs = zeroNs
+    this.#polling = Promise.all(this.#members.map((node) => this.#poll(node)))
+  }
+
+  async finish(): Promise<Observation> {
+    this.stop()
+    await this.#polling
+    const terms: Terms = this.terms
+    return { facts: { terms }, conclude: () => ({ fields: { terms } }) }
+  }
+
+  stop(): void {
+    this.#stopped.abort()
+  }
+
+  #nowNs(): number {
+    return Math.round(this.#clockNs() - this.#zeroNs)
+  }
+
+  async #perform({ ports }: AsyncCluster, step: PortStep): Promise<void> {
+    if (LOSES_SYNCED_DATA.includes(`${step.port} ${step.do}`)) this.terms.untilNs ??= this.#nowNs()
+    const dead = step.port === 'process' && step.do !== 'pause' && step.do !== 'resume' ? step.nodes : []
+    for (const node of dead) this.#dead.add(node)
+    await ports.perform(step)
+    if (step.do === 'start') for (const node of dead) this.#dead.delete(node)
+  }
+
+  /** A node has one request in flight at a time, so the order of its answers is the order of its states. */
+  async #poll(node: string): Promise<void> {
+    const { signal } = this.#stopped
+    const clients = new Clients({ open: () => this.cluster.open(node, 'probe') })
+    let open: number | undefined
+    while (!signal.aborted) {
+      const [last, sentNs] = [open, this.#nowNs()]
+      open = undefined
+      const done = (answer: Completion) => {
+        if (!signal.aborted && !this.#dead.has(node)) open = this.#note(node, answer, sentNs, last)
+      }
+      if (!this.#dead.has(node))
+        await clients.call({ ...CALL, node }, done, signal).catch((error: unknown) => {
+          this.terms.problem = messageOf(error).slice(0, 300)
+        })
+      // A failure may have cost a new client process, so the next request waits longer.
+      await new Promise((resolve) => setTimeout(resolve, open === undefined ? 4 * PAUSE_MS : PAUSE_MS))
+    }
+    await clients.close()
+  }
+
+  /** Extends the span at the index `last` or begins a new one, and returns its index. Throws unless the answer is a status. */
+  #note(node: string, { type, value, error }: Completion, sentNs: number, last = -1): number {
+    if (type !== 'ok') throw new Error(error?.message || type)
+    if (!isStatus(value)) throw new Error('its value was not of the form {"term": 3, "role": "leader"}')
+    const role = (['leader', 'candidate'] as const).find((each) => each === value.role.toLowerCase()) ?? 'follower'
+    const [{ spans }, fromNs] = [this.terms, this.#nowNs()]
+    const span = spans[last]
+    if (span?.term !== value.term || span.role !== role)
+      return spans.push({ node, term: value.term, role, fromNs, toNs: fromNs, answers: 1 }) - 1
+    spans[last] = { ...span, toNs: sentNs, answers: span.answers + 1 }
+    return last
+  }
+}

@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest'
+import { defineSystem } from '../../../../harness/plugins/define-system.ts'
+import { termWatchOf } from '../../../../harness/run/drive/term-watch.ts'
+import { attachedBy } from '../../../../harness/scenario/attach-option.ts'
+
+const says = (term, role) => () => ({ type: 'ok', value: { term, role } })
+const LEADS = says(2, 'Leader')
+const defined = (more) => defineSystem({ name: 'mine', image: 'mine', port: 1, client: () => ({}), ...more })
+
+/** Watches one node until it has given these answers. Each of them gets the cluster's ports. */
+async function watched(...answers) {
+  const over = Promise.withResolvers()
+  const invoke = async () => (answers.shift() ?? (() => new Promise(over.resolve)))(watch.cluster.ports)
+  const cluster = { nodes: ['n1'], ports: { perform: async () => {} }, open: () => ({ invoke, close: async () => {} }) }
+  let timeNs = 0
+  const watch = termWatchOf(cluster, defined({ reportsStatus: true }), {}, () => timeNs++)
+  await watch.begin()
+  await over.promise
+  return (await watch.finish()).facts.terms
+}
+
+it('joins equal answers in a row, but not across a failure', async () => {
+  const { spans } = await watched(LEADS, LEADS, () => ({ type: 'fail' }), LEADS, says(2, 'learner'), says(3, 'learner'))
+  expect(spans.map(({ role, term, answers }) => `${role} ${term} x${answers}`)).toEqual([
+    'leader 2 x2',
+    'leader 2 x1',
+    'follower 2 x1',
+    'follower 3 x1',
+  ])
+})
+
+it('says what a malformed answer should have been', async () => {
+  expect(await watched(says('2', 'leader'))).toEqual({ spans: [], problem: expect.stringContaining('{"term": 3') })
+})
+
+it.each([
+  ['data', 'wipe', true],
+  ['data', 'restore', true],
+  ['disk', 'lie', true],
+  ['data', 'backup', false],
+])('after the step %s %s, later terms are excused: %s', async (port, action, isExcused) => {
+  const terms = await watched((ports) => ports.perform({ port, do: action, nodes: ['n1'] }).then(LEADS))
+  expect('untilNs' in terms).toBe(isExcused)
+})
+
+it('ignores what comes from the address of a dead node', async () => {
+  const whileDead = async (ports) => {
+    await ports.perform({ port: 'process', do: 'kill', nodes: ['n1'] })
+    setImmediate(() => ports.perform({ port: 'process', do: 'start', nodes: ['n1'] }))
+    return LEADS()
+  }
+  expect((await watched(whileDead, says(3, 'follower'))).spans).toMatchObject([{ term: 3 }])
+})
+
+it('asks only a client that declares its status, and is pinned to its node', async () => {
+  expect(termWatchOf({}, defined({ functions: ['status'] }), {}, () => 0)).toBeUndefined()
+  const client = Object.assign(() => ({}), { reportsStatus: true })
+  expect(defined({ client }).reportsStatus).toBe(true)
+  expect(() => defined({ client, followsLeader: true })).toThrow('each node must answer for itself')
+  await expect(attachedBy({ system: 'etcd', reportsStatus: true })).rejects.toThrow('needs --client')
+})
