@@ -1,7 +1,7 @@
 /** Gives each failure of the forms from outside its cause. A store may have several bugs, so it explains losses first, and then what remains. */
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { FormAttempts } from '../form-attempts.ts'
-import { counted } from '../format.ts'
+import { counted, tally } from '../format.ts'
 import { systemName, VIOLATIONS } from '../guarantee-cases.ts'
 import { CAUSES, type Cause } from './raft-causes.ts'
 import { type Clue, cluesOf, FAILURES, generalName } from './raft-clues.ts'
@@ -96,11 +96,10 @@ function paragraphsOf({ failures, best, rivals }: Finding): readonly string[] {
 }
 
 function resultsOf(records: readonly ScriptRecord[], findings: readonly Finding[]): readonly string[] {
-  const found = Map.groupBy(
-    records.flatMap(({ violations = [] }) => violations),
-    (violation) => violation,
+  const found = tally(records.flatMap(({ violations = [] }) => violations))
+  const lines = Object.entries(VIOLATIONS).flatMap(([name, text]) =>
+    found.has(name) ? `${text}, in ${counted(found.get(name) ?? 0, 'form')}.` : [],
   )
-  const lines = [...found].map(([violation, same]) => `${VIOLATIONS[violation]}, in ${counted(same.length, 'form')}.`)
   const isOnlyStale = findings.every(({ failures }) => failures.every(({ failure }) => failure === 'staleness'))
   return isOnlyStale && found.has('stale-read') && records.every(({ divergence }) => !divergence)
     ? [`${lines[0]} If the store documents stale reads, add --weak-reads.`]

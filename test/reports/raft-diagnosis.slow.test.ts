@@ -76,6 +76,7 @@ const TWO_BUGS = { set: ['bug=log-check-by-length', 'reads=serializable'] }
 it('a loss and a stale read each get their cause, the loss first, and no advice to accept stale reads', () => {
   const { causes, paragraphs } = diagnosis([STALE, LONGER], TWO_BUGS)
   expect(causes).toEqual(['vote-by-length', 'local-read'])
+  expect(paragraphs[0]).toContain('write was lost')
   expect(paragraphs.join()).not.toContain('--weak-reads')
   expect(diagnosis([STALE], TWO_BUGS).paragraphs.join()).toContain('--weak-reads')
 })
