@@ -177,7 +177,7 @@ export class Instance {
     return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
   }
 
-  /** Begins or ends one fault that lets nothing pass between this instance and the servers. */
+  /** Begins or ends one fault that lets nothing pass between this instance and the servers or its database. */
   cutOff(fault: number, isCut: boolean): void {
     this.#cuts[isCut ? 'add' : 'delete'](fault)
     for (const entrances of this.#own.entrances) entrances.stall(this.#cuts.size > 0)

@@ -47,7 +47,7 @@ function causeOfLoss({ faults, scenario }: RunRecord, history: History, topic: T
   const early = isAutoAcked ? 'auto-ack' : 'early-commit'
   if (topic.received.some((each) => each.id === id))
     return [
-      `The consumer reported '${id}' as handled. This points to a write that failed, or that was not awaited.`,
+      `The consumer reported '${id}' as handled. This points to a write that failed or was not awaited, if \`finalRead\` lists all results.`,
       'ignored-error',
     ]
   if (passed?.includes(id))

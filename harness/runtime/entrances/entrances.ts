@@ -76,7 +76,7 @@ export class Entrances {
     return size
   }
 
-  /** While stalled, the entrances accept connections, but pass no data, and keep from a client that its server has closed. */
+  /** While stalled, the entrances accept connections, but pass no data, and tell neither side that the other has closed. */
   stall(isStalled: boolean): void {
     if (isStalled === (this.#stalled !== undefined)) return
     this.#stalled?.resolve()
@@ -88,6 +88,7 @@ export class Entrances {
   close(): void {
     this.#closing.abort()
     this.reset()
+    this.stall(false)
   }
 
   #forward(client: Socket, { target, watch }: Entrance, requests?: Duplex, translator?: AddressTranslator): void {
@@ -95,7 +96,8 @@ export class Entrances {
     const abort = () => {
       this.#open.delete(client)
       requests?.destroy()
-      reset(server)
+      if (this.#stalled) void this.#stalled.promise.then(() => reset(server))
+      else reset(server)
       reset(client)
     }
     this.#open.set(client.unref().on('error', abort), { server, abort })

@@ -25,7 +25,7 @@ it.each([
   [{ nemesis: 'service-steps,kill' }, 'runs alone'],
   [{ nemesis: 'service-steps:shutdwn' }, 'shutdwn'],
   [{ nemesis: 'partition:app' }, 'cannot hit an instance'],
-  [{ nemesis: '[{ isolate: app1 }]' }, 'cannot hit an instance'],
+  [{ nemesis: '[{ cut: [app1, n1] }]' }, 'cannot hit an instance'],
   [{ nemesis: '[{ hold-outputs: n1 }]' }, 'hits only your service'],
   [{ nemesis: '[{ kill: [n1, app1] }]' }, 'both servers and instances'],
   [{ app: undefined, from: undefined, to: undefined, nemesis: '[{ backlog: all }]' }, 'no --app starts one'],
