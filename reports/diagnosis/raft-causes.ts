@@ -244,12 +244,14 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'The node that could win does not campaign, or its requests for votes get no answer. Its election timer may have stopped.',
     rule: 'Every follower and candidate campaigns after a timeout, also one that has led before (Figure 2, and section 5.2).',
     supports: ['stalled-no-leader'],
+    explains: ['no-write-served'],
   },
   'follower-left-behind': {
     mistake:
       'The leader cannot bring a follower up to date. It may send no snapshot, never lower nextIndex, or not reconnect.',
     rule: 'Retry until the logs match (section 5.3), and send a snapshot if the entries are compacted (section 7).',
     supports: ['stalled-lagging'],
+    explains: ['no-write-served'],
   },
   'sent-twice': {
     mistake: 'A node or the client sends a change again while its outcome is unknown, and both copies are applied.',

@@ -93,8 +93,12 @@ function failuresOf(
   return failures.length > 0 ? failures : found
 }
 
-function circumstancesOf({ story, divergence }: ScriptRecord, refuted: readonly Fact[]): readonly string[] {
+function circumstancesOf(
+  { story, divergence, stall, violations }: ScriptRecord,
+  refuted: readonly Fact[],
+): readonly string[] {
   const names: string[] = divergence === undefined ? [] : [divergence]
+  if (stall?.sign && violations?.includes('no-write-served')) names.push(`stalled-${stall.sign}`)
   // These two facts follow a kill of the leader, after which a node with all writes meets one that has none.
   const failover = refuted.find(({ name }) => name === 'write-survives-leader' || name === 'write-survives-restart')
   if (failover === undefined) return names

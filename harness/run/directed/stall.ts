@@ -13,7 +13,7 @@ import type { ServiceWatch } from './service-watch.ts'
 
 /** The failed wait may have sent only reads, so every node gets writes for at least this share of the patience. */
 export const WRITING_SHARE = 0.25
-/** The writes have this value, which cannot be in a file by chance. */
+/** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
 
 export type Watched = {
@@ -45,6 +45,7 @@ export function* noteStall(parts: Watched): Steps<void> {
 /** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */
 export function* stallOf(parts: Watched, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
   const { conductor, watch, members } = parts
+  const marker = MARKER + parts.ops.length
   let stall: Stall | undefined
   function* writeInVain(): Script {
     yield { do: 'delay', links: {}, ms: 0 }
@@ -54,7 +55,7 @@ export function* stallOf(parts: Watched, majority: readonly string[], name: Stal
     if (bystanders.length > 0 && majority.length + conductor.verbs.commands.waitingFor('start').length < members.length)
       yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
     const [key, patienceMs] = [`stall-${yield* now()}`, watch.patienceMs(name)]
-    const write = (tries: number) => ({ f: 'write', key: `${key}-${tries}`, value: MARKER })
+    const write = (tries: number) => ({ f: 'write', key: `${key}-${tries}`, value: marker })
     const answers = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
     if (typeof answers !== 'string') return
     const outage = `${listed(majority)} were a connected majority, but committed no write for ${Math.floor(watch.outageMs / 1000)} s`
@@ -67,7 +68,7 @@ export function* stallOf(parts: Watched, majority: readonly string[], name: Stal
     else if (doubt !== undefined)
       stall = { status: 'doubted', sentence: `${outage}. The store may not be to blame, because ${doubt}` }
     else {
-      const seen = yield* signIn(parts, majority)
+      const seen = yield* signIn(parts, majority, marker)
       stall = {
         status: 'found',
         ...seen,
@@ -86,16 +87,19 @@ export function* stallOf(parts: Watched, majority: readonly string[], name: Stal
 }
 
 /** Only a leader adds a write to its log, so the files tell a majority without a leader from a follower that stays behind. */
-function* signIn({ ops }: Watched, majority: readonly string[]): Step<Omit<Stall, 'status'> | undefined> {
+function* signIn(
+  { ops }: Watched,
+  majority: readonly string[],
+  marker: number,
+): Step<Omit<Stall, 'status'> | undefined> {
   const writes = ops.filter(isClientOp).filter(({ f, type }) => f === 'write' && type === 'ok')
   // An earlier marker shows whether values can be seen in the files at all.
   const earlier = writes
     .map(({ value }) => plainValue(value))
     .filter((value) => typeof value === 'number')
     .filter((value) => value > 1e9)
-  if (earlier.includes(MARKER)) return undefined
-  const { found = [] } = yield { do: 'find', values: [MARKER, ...new Set(earlier.slice(0, 2))], nodes: majority }
-  const holders = majority.filter((node) => found.some((place) => place.node === node && place.value === MARKER))
+  const { found = [] } = yield { do: 'find', values: [marker, ...new Set(earlier.slice(0, 2))], nodes: majority }
+  const holders = majority.filter((node) => found.some((place) => place.node === node && place.value === marker))
   const lacking = listed(majority.filter((node) => !holders.includes(node)))
   if (found.length === 0 || holders.length === majority.length) return undefined
   return holders.length === 0

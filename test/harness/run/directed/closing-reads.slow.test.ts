@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { kindsOf } from '../../../../harness/core/results/expectation.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
+import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { answering, attempt, finished, refutedIn, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
@@ -81,6 +82,9 @@ describe('a cluster that stops serving at its first restart', () => {
     const [running, exited] = [stuck({}), stuck({ hasExited: true })]
     for (const record of [running, exited])
       expect(record).toMatchObject({ verdict: 'invalid', violations: ['no-write-served'] })
+    expect(diagnosisOfForms([{ plan: running.plan, shown: { record: running } }], 'raft-kv').causes).toEqual([
+      'no-election',
+    ])
     expect(running.timings.scriptMs - exited.timings.scriptMs).toBeGreaterThan(100_000)
   })
 
