@@ -186,7 +186,7 @@ export function isRetried(
 /** Returns true if an unknown verdict is only listed as not tested: the form is optional, or met a stall that the user knows of. */
 export function isMissExcused({ plan, stall }: Pick<ScriptRecord, 'plan' | 'stall'>): boolean {
   if (stall === undefined) return plan.isOptional === true
-  return stall.status === 'repeated' || plan.accept === STALLED
+  return stall.status === 'repeated' || (stall.status === 'found' && plan.accept === STALLED)
 }
 
 /** Returns why the scenario failed to set up the situation that it tests, or undefined if it succeeded. */

@@ -181,7 +181,7 @@ function logCopies({ scenario, spec, evidence }: FinishedAttempt): SequenceParts
 
 function stallWarnings({ spec, details: { stall } }: FinishedAttempt): readonly string[] {
   if (stall?.status === 'repeated') return [`${stall.sentence}.`]
-  return stall && spec.accept ? [`A stall was accepted: ${stall.sentence}.`] : []
+  return stall?.status === 'found' && spec.accept ? [`A stall was accepted: ${stall.sentence}.`] : []
 }
 
 function scriptDoubts(outcome: ScenarioOutcome, facts: readonly Fact[], stopped: string | undefined): readonly Doubt[] {

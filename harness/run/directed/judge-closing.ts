@@ -8,6 +8,7 @@ import { listed } from '../../core/listed.ts'
 import {
   type AttemptSpec,
   CLOSING_READS,
+  isMissExcused,
   type ScriptRecord,
   STALLED,
   type Stall,
@@ -58,12 +59,8 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
 }
 
 /** A stall that the user accepts, or that was not waited out, gets no result but a warning. */
-export function judgeStall(
-  stall: Stall | undefined,
-  { accept }: AttemptSpec,
-  history: History,
-): readonly CheckResult[] {
-  if (stall === undefined || stall.status === 'repeated' || accept === STALLED) return []
+export function judgeStall(stall: Stall | undefined, plan: AttemptSpec, history: History): readonly CheckResult[] {
+  if (stall === undefined || isMissExcused({ plan, stall })) return []
   const { status, sentence } = stall
   const isProved = status === 'found' && beyondRaft(confirmedFamilies(history)) === undefined
   const anomalies = isProved ? [{ name: STALLED, sentence, ops: [] }] : []

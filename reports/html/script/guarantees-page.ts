@@ -3,9 +3,10 @@
  * later. For each outcome it shows the systems side by side, each with the steps of one run and links to that run's evidence.
  */
 
+import { STALLED } from '../../../harness/core/results/script-record.ts'
 import { mergeVerdicts } from '../../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../../diagnosis/raft-diagnosis.ts'
-import { totalsOfForms } from '../../form-attempts.ts'
+import { foundIn, totalsOfForms } from '../../form-attempts.ts'
 import { asSentence, capitalized, counted, dateText, listed } from '../../format.ts'
 import {
   caseOf,
@@ -109,7 +110,11 @@ function limits({ forms, leftOut = [] }: GuaranteesPage): Content {
 /** Returns the page's title. It says 'Both guarantees held' only if every case of Raft's commit and rollback passed on every system. */
 function headlineOf(forms: readonly ReportedForm[]): string {
   const on = (verdict: string) => systemsOf(forms.filter((form) => resultOf(form).verdict === verdict))
-  if (on('invalid').length > 0) return `A violation was found on ${listed(on('invalid'))}`
+  const finding =
+    String(foundIn(forms.filter((form) => resultOf(form).verdict === 'invalid')).kinds) === STALLED
+      ? 'A stall'
+      : 'A violation'
+  if (on('invalid').length > 0) return `${finding} was found on ${listed(on('invalid'))}`
   if (on('unknown').length > 0) return `Not everything was proved on ${listed(on('unknown'))}`
   const isWhole = HEADINGS.slice(0, 2)
     .flatMap(({ cases }) => cases)

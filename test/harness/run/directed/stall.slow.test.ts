@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isRetried } from '../../../../harness/core/results/script-record.ts'
+import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
 import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
 import { OLD } from '../../../../harness/directed/outside/markers.ts'
 import { Store, write } from '../../../../harness/directed/outside/store.ts'
@@ -84,10 +84,14 @@ describe('a connected majority that commits no write', () => {
     expect([record.verdict, record.stall, isRetried(record, 1)]).toEqual(['unknown', undefined, true])
   })
 
-  it.each(['CLIENT_DIED', 'CLIENT_STARTING'])('is unknown after %s, and no retry erases that', (code) => {
-    const record = stalled({ code })
-    expect([record.verdict, record.stall.status, isRetried(record, 1)]).toEqual(['unknown', 'doubted', false])
-  })
+  it.each(['CLIENT_DIED', 'CLIENT_STARTING'])(
+    'is unknown after %s, and neither a retry nor acceptance erases that',
+    (code) => {
+      const record = stalled({ code, accept: STALLED })
+      expect(isMissExcused(record)).toBe(false)
+      expect([record.verdict, record.stall.status, isRetried(record, 1)]).toEqual(['unknown', 'doubted', false])
+    },
+  )
 
   it('gets the time that the user gives, also in a replay', () => {
     const { plan, stall } = stalled({ recoveryTime: '40s', accept: STALLED })
