@@ -109,8 +109,10 @@ describe('the docs', () => {
   })
 
   it('explain only anomalies that some checker reports', () => {
-    const source = sourceFiles(['checkers'])
+    // Directed attempts report a stall themselves, under a name that their record defines.
+    const source = sourceFiles(['checkers', 'harness/core/results'])
       .filter(({ path }) => !path.endsWith('/declared.ts'))
+      .filter(({ path }) => !path.includes('core/results/') || path.endsWith('/script-record.ts'))
       .map(({ text }) => text)
     const isReported = (name: string) =>
       source.some((text) => text.includes(`'${name}'`) || text.includes(`  ${name}: `))
