@@ -62,6 +62,8 @@ const KEY_NOUNS: { readonly [checker: string]: string } = {
 }
 
 function subjects(opinions: readonly Recheck[]): string {
+  const ofOps = opinions.filter(({ checker }) => checker !== 'terms')
+  if (ofOps.length < opinions.length) return `the nodes’ terms${ofOps.length > 0 ? ` and ${subjects(ofOps)}` : ''}`
   const keys = [...new Set(opinions.map(({ key }) => key))]
   const noun = KEY_NOUNS[opinions[0]?.checker ?? ''] ?? 'key'
   if (keys.length > 1) return `${count(keys.length)} ${noun}s`

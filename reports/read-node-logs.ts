@@ -94,7 +94,11 @@ export function readStepLogs(directory: string, { zeroAt = '', story }: ScriptRe
   const steps = scenes.length > 0 ? scenes : story.moments.toSorted((a, b) => a.timeNs - b.timeNs)
   const ends = [
     { title: 'The cluster starts.', toNs: 0 },
-    ...steps.map(({ name, sentence = name, timeNs }) => ({ title: sentence, toNs: timeNs })),
+    // A scene's sentence says what should happen, which a violation makes untrue.
+    ...steps.map(({ name, sentence = name, scene, timeNs }, i) => ({
+      title: scene ? `Step ${i + 1}. Expected: ${sentence}` : sentence,
+      toNs: timeNs,
+    })),
     { title: 'The rest of the attempt', toNs: Infinity },
   ]
   return ends.map(({ title, toNs }, i) => {

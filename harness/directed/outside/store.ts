@@ -73,9 +73,9 @@ export class Store {
   }
 
   /** Adds a step to the report's sequence of events, with the client operations recorded since the previous step. */
-  *say(sentence: string, facts: readonly FactName[] = [], more: Partial<Scene> = {}): Step<void> {
+  *say(sentence: string, facts: readonly FactName[] = [], more: Partial<Scene> = {}, endedNs?: number): Step<void> {
     const leads = this.leader === undefined ? [] : [[this.leader, 'leads'] as const]
-    this.tell.moment(`step-${++this.#count}`, yield* steps.now(), sentence, {
+    this.tell.moment(`step-${++this.#count}`, endedNs ?? (yield* steps.now()), sentence, {
       nodes: this.members,
       states: Object.fromEntries([...leads, ...this.#stopped]),
       links: this.links,

@@ -207,6 +207,7 @@ function* survivesRival(store: Store, round: Round, key: string, timed: { startM
   yield* store.wake('resume', [rival])
   yield* store.wake('resume', [voter])
   const written = yield* store.put(yield* store.commit([rival, voter]), write(NEW, key))
+  const writtenNs = yield* steps.now()
   const [fact, vote]: readonly [FactName, string] = restarts
     ? ['write-survives-voter-restart', 'and then restarts']
     : isHeard
@@ -219,6 +220,7 @@ function* survivesRival(store: Store, round: Round, key: string, timed: { startM
     `${voter} is asked to vote for ${candidate}, ${vote}. ${rival} and ${voter} elect a leader, and commit the write.`,
     ['write-acknowledged'],
     { links: [[rival, voter]], operations: ['write'] },
+    writtenNs,
   )
   yield* store.say(`${candidate} meets ${voter} again. Their leader has the write.`, [fact])
   return false

@@ -83,9 +83,10 @@ function logSection(record: ScriptRecord, history: History, logs: readonly StepL
 
 /** Lists the events that the script noted, with their times. It is shown only with the step-by-step section, which cites them. */
 function momentSection(record: ScriptRecord): Content {
-  const moments = record.story.moments.map(({ name, timeNs, sentence, scene }): [string, string] => [
+  let steps = 0
+  const moments = record.story.moments.map(({ name, timeNs, scene }): [string, string] => [
     seconds(timeNs),
-    (scene && sentence) ?? withNodeNames(record, name),
+    scene ? `step ${++steps} ended` : withNodeNames(record, name),
   ])
   return (
     record.sequence &&

@@ -8,7 +8,7 @@ import { safeSettingsStep } from '../../diagnosis/next-step.ts'
 import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
 import { blamedRows, settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
-import { firstGuess, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
+import { firstGuess, formName, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
@@ -105,7 +105,9 @@ function causes(record: ScriptRecord): Content {
     definition('Cause', [
       best.map(({ name, mistake, rule }) => html`<p><b>${mistake}</b> (${name})<br>Raft paper: ${rule}</p>`),
       html`<p>${conclusionOf(best.length)}</p>`,
-      note(`This rests on this attempt alone, in which ${textOf(failures)}.`),
+      note(
+        `This rests on this attempt alone, in which ${textOf(failures).replaceAll(` (${formName(record.plan)})`, '')}.`,
+      ),
     ]),
   )
   return entries.length > 0 && html`<dl class="cause">${entries}</dl>`

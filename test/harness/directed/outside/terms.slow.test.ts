@@ -19,7 +19,9 @@ it('a term that falls fails a form whose facts held, names its cause, and is on 
   const form = formOf(record.plan, [[{ record }]])
   expect(findingOf(form)).toBe('A node forgot its term: n1 led term 3 at 0.000 s, but n1 led term 1 at 1.000 s')
   expect(diagnosisOfForms([form], 'raft-kv').causes).toEqual(['term-not-stored'])
-  expect(scriptReport(record, held.evidence.history)).toMatch(/leader of term 3.*3 \(n1\), 1 \(n1\)/s)
+  expect(scriptReport(record, held.evidence.history)).toMatch(
+    /violation in the nodes’ terms.*leader of term 3.*3 \(n1\), 1 \(n1\)/s,
+  )
 })
 
 describe('the rounds that double-vote plays on real nodes', () => {
