@@ -38,8 +38,8 @@ const ROWS = readFileSync(join(ROOT, 'docs/reference/troubleshooting.md'), 'utf8
   .split('\n')
   .filter((line) => /^\| `[A-Z_]+`/.test(line))
   .map((line) => line.split('|').map((cell) => cell.trim()))
-  .flatMap(([, codes, exits, cause, remedy]) =>
-    codes.match(/[A-Z_]+/g).map((code) => ({ code, exits: exits.split(', '), cause, remedy })),
+  .flatMap(([, codes, exits, ...rest]) =>
+    codes.match(/[A-Z_]+/g).map((code) => ({ code, exits: exits.split(', '), cells: rest.slice(0, -1) })),
   )
 const DOCUMENTED = ROWS.map(({ code }) => code)
 
@@ -58,8 +58,8 @@ describe('the troubleshooting page', () => {
     expect(DIRECT.filter((thrown) => !isListed(thrown))).toEqual([])
   })
 
-  it('gives a cause and a remedy for each code', () => {
-    expect(ROWS.filter(({ cause, remedy }) => !cause || !remedy)).toEqual([])
+  it('gives each code a topic, or a cause and a remedy', () => {
+    expect(ROWS.filter(({ cells }) => cells.length === 0 || cells.includes(''))).toEqual([])
   })
 })
 
