@@ -64,6 +64,7 @@ function judge(history: History, topic: Topic, final: number): Judged {
   const { due, arrivals, results, lost = [], waiting = [], unsure = [] } = fates
   const [firsts, again] = [nth(0, arrivals), nth(1, arrivals)]
   const repeated = again.length > 0 ? again : nth(1, results)
+  const duplicated = repeated.map(({ id, invocation }) => sent.get(id)?.first ?? invocation)
   const unsent = firsts.filter(({ id }) => !sent.has(id))
   const swapped = rules.ordered
     ? firstSwap(
@@ -86,7 +87,12 @@ function judge(history: History, topic: Topic, final: number): Judged {
   report('lost-message', lost, `${shareText(lost, due, key)} lost. ${lacks} ${idsOf(lost)}`, read && [read.invocation])
   report('unexpected-message', unsent, `${got} ${idsOf(unsent)}, which the test never recorded as sent`)
   if (!rules.duplicates)
-    report('duplicate-message', repeated, `${again.length > 0 ? got : found} ${idsOf(repeated)} more than once`)
+    report(
+      'duplicate-message',
+      repeated,
+      `${again.length > 0 ? got : found} ${idsOf(repeated)} more than once`,
+      duplicated.slice(0, IDS_SHOWN),
+    )
   report('reordered-message', swapped, `${got} '${swapped[0]?.id}' before '${swapped[1]?.id}', which was sent earlier`)
 
   const messages = {
@@ -94,7 +100,7 @@ function judge(history: History, topic: Topic, final: number): Judged {
     acknowledged: indices(due),
     lost: indices(lost),
     notReceived: indices([...waiting, ...unsure]),
-    duplicated: repeated.map(({ id, invocation }) => sent.get(id)?.first ?? invocation),
+    duplicated,
   }
   return { anomalies, doubt: doubtAbout(history, topic, fates, final), messages }
 }

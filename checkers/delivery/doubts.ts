@@ -9,6 +9,11 @@ const STUCK_NS = 3e9
 /** A consumer no longer works if this many of the last messages are all dead letters. */
 const DEAD_MAX = 10
 
+const NO_CONSUMER = 'If the test has no consumer, pass { consumer: false } to messages()'
+const RESUBSCRIBE =
+  'Let it reconnect and subscribe again after an error, or exit. If it only waits for a timeout, raise check({ within })'
+const SLOW = 'Each is still stored. If the consumer is only slow, raise check({ within }), or send less'
+
 export function doubtAbout(history: History, topic: Topic, fates: Fates, final: number): Doubt | undefined {
   const { key, sendError, broker } = topic
   const { due, waiting = [], unsure = [] } = fates
@@ -30,21 +35,23 @@ export function doubtAbout(history: History, topic: Topic, fates: Fates, final: 
   const [endNs = 0, finalNs = endNs, movedNs = 0] = [time[broker?.invocation ?? final], time[final], time[topic.moved]]
   const idleNs = endNs - Math.max(finalNs, movedNs)
   if (broker?.value?.left && idleNs >= Math.max(STUCK_NS, (endNs - finalNs) / 2)) {
-    const stuck = `the consumer of '${key}' is stuck: it handled nothing in the last ${Math.floor(idleNs / 1e9)} s, although the broker has messages for it`
-    const advice =
-      fates.arrivals.length === 0 ? `Start your consumer, and record what it handles. ${NO_CONSUMER}` : undefined
-    return because('stuck-consumer', `${stuck}. ${sentence}${groupsText(topic)}`, advice)
+    const seen = `It handled nothing in the last ${Math.floor(idleNs / 1e9)} s, and ${sentence}${groupsText(topic)}`
+    const fix = fates.arrivals.length === 0 ? `Start it, and record what it handles. ${NO_CONSUMER}` : RESUBSCRIBE
+    return because(
+      'stuck-consumer',
+      `the consumer of '${key}' is stuck, although the broker has messages for it`,
+      `${seen}. ${fix}`,
+    )
   }
   if (unsure.length > 0) return because('no-final-read', sentence, whyUnsure(topic))
   const advice = fates.arrivals.length === 0 ? `. ${NO_CONSUMER}` : groupsText(topic)
   return because(
     'delivery-pending',
     sentence,
-    `The final read found each, so the consumer is slow, is stuck or skips messages${advice}`,
+    (broker === undefined ? 'The final read found each, so the consumer is slow, is stuck or skips messages' : SLOW) +
+      advice,
   )
 }
-
-const NO_CONSUMER = 'If the test has no consumer, pass { consumer: false } to messages()'
 
 /** A handled message that the broker still has for the consumer can come again. */
 function doubtAboutDuplicates(topic: Topic, { due }: Fates): Doubt | undefined {

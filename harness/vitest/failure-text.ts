@@ -10,6 +10,7 @@ import { witnessLines } from '../../reports/text/witness.ts'
 import { totalsText } from '../../reports/total-sentences.ts'
 import { visibleLine } from '../../reports/visible.ts'
 import type { History } from '../core/history/history.ts'
+import { withArticle } from '../core/plan/text.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { totalsOf } from '../core/results/totals.ts'
 
@@ -65,7 +66,7 @@ function whatBroke(record: RunRecord, history: History): readonly string[] {
   }
   const { checkers, anomaly } = diagnosis.lead
   return [
-    visibleLine(`Broken: ${checkers.join(' and ')}, by a ${anomaly.name}`),
+    visibleLine(`Broken: ${checkers.join(' and ')}, by ${withArticle(anomaly.name)}`),
     ...diagnosisRows(diagnosis).map(({ label, text }) => visibleLine(`${capitalized(label)}: ${text}`)),
     ...conditionRows(record).map(({ text }) => visibleLine(text)),
     ...witnessLines(record, history, anomaly).map(visibleLine),

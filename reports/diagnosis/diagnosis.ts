@@ -107,7 +107,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const guess = ofService ? undefined : patternGuess(record)
   const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly.name)
   return {
-    headline: counted ?? headlineOf(worst.anomaly),
+    headline: counted ?? (lead === worst ? ofCode?.headline : undefined) ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,
     names: [...new Set([worst.anomaly.name, lead.anomaly.name])],
     what:

@@ -11,13 +11,14 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
 import { fixOf } from '../service-steps.ts'
 
-type Cause = { readonly why: string; readonly next: string }
+type Cause = { readonly why: string; readonly next: string; readonly headline?: string }
 type Suspicion = readonly [why: string, ...mistakes: ServiceMistake[]]
 
 const USUAL: { readonly [anomaly: string]: Cause } = {
   overlap: {
-    why: 'A holder had not let go when the next one took the lock. This points to a holder that does not notice the end of its lease.',
-    next: 'Stop the work as soon as the lease is lost, or has not been renewed in time. Only a fencing token protects against a pause.',
+    headline: 'Two holders had the lock at the same time',
+    why: 'One holder had not let go when the next one took the lock. This points to a holder that does not notice the end of its lease.',
+    next: 'Stop the work as soon as the lease is lost, or has not been renewed in time.',
   },
   'stale-read': {
     why: 'This points to reads that a single node or a cache answers.',
@@ -28,7 +29,7 @@ const USUAL: { readonly [anomaly: string]: Cause } = {
     next: 'Send related messages with one key and one at a time, and handle them one at a time. `ordered` can be limited to a key.',
   },
 }
-const EARLY = 'a consumer that acknowledges or commits a message before it has handled it'
+const EARLY = 'a consumer that acknowledges or commits a message before it has handled it, or drops it'
 const UNSAFE = 'a producer that takes a message for sent before the broker has stored it safely'
 
 export function ownCodeCause(record: RunRecord, history: History, { name, key }: Anomaly): Cause | undefined {
@@ -52,7 +53,7 @@ function causeOfLoss({ faults, scenario }: RunRecord, history: History, topic: T
     ]
   if (passed?.includes(id))
     return [
-      `The broker has '${id}', but ${who} committed past it. This points to ${EARLY}, or that began at the end of the topic.`,
+      `The broker has '${id}', but ${who} committed past it. This points to ${EARLY}. It may also have begun at the topic's end.`,
       early,
       'starts-at-latest',
     ]

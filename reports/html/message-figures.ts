@@ -38,12 +38,18 @@ export function messageFigures(
       `${count(acknowledged.size)} acknowledged`,
       `${count(handled.size)} ${arrived}`,
     ] as const
-    const curves = { 'ok reads': soFar(handled), 'line acknowledged': soFar(acknowledged), 'line sent': soFar(sent) }
+    // A read does not tell when a message arrived, so its curve follows the sends.
+    const drawn = hasConsumer ? handled : new Map([...sent].filter(([id]) => handled.has(id)))
+    const curves = { 'ok reads': soFar(drawn), 'line acknowledged': soFar(acknowledged), 'line sent': soFar(sent) }
     const label = `${title} ${totals.join(', ')}.`
     const plot = countChart({ label, durationNs: record.durationNs, most: sent.size, curves, marksNs }, faults, colour)
     const key = legend([
       html`<span>${title}</span>`,
-      [lineEntry('sent', totals[0]), lineEntry('acknowledged', totals[1]), boxEntry('ok reads', totals[2])],
+      [
+        lineEntry('sent', totals[0]),
+        lineEntry('acknowledged', totals[1]),
+        boxEntry('ok reads', totals[2] + (hasConsumer ? '' : ', drawn at their sends')),
+      ],
       marksNs.length > 0 && boxEntry('found', `${count(marksNs.length)} acknowledged here, but not ${arrived}`),
     ])
     return stretchedFigure(record, colour, plot, key)

@@ -16,8 +16,7 @@ export const FINDINGS = {
   },
   'stuck-consumer': {
     meaning: 'In a test with `cluster()`, the broker had messages for a consumer that no longer handled any.',
-    remedy:
-      'Let your consumer reconnect and subscribe again after an error, or exit. If it only waits for a timeout, give check() a longer `within`.',
+    remedy: 'Let your consumer reconnect and subscribe again after an error, or exit.',
     isFinding: true,
   },
   'replica-behind': {

@@ -106,7 +106,7 @@ function operationText({
   ].join('')
 }
 
-function withArticle(word: string): string {
+export function withArticle(word: string): string {
   return `${/^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`
 }
 

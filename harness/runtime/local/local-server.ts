@@ -10,7 +10,16 @@ import type { Ending } from '../../contracts/watch.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
-import { connectionsOf, endTree, killTree, pauseTree, resumeTree, shutDownTree, treeOf } from './process-tree.ts'
+import {
+  connectionsOf,
+  endTree,
+  killTree,
+  pauseGroup,
+  pauseTree,
+  resumeTree,
+  shutDownTree,
+  treeOf,
+} from './process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }
 export type OnProcess = (event: 'started' | 'ended', pid: number) => void
@@ -80,7 +89,9 @@ export class LocalServer {
   }
 
   async kill(): Promise<void> {
-    if (this.#running !== undefined) await Promise.all([this.#running.ended, killTree(this.#running.pid)])
+    if (this.#running === undefined) return
+    pauseGroup(this.#running.pid)
+    await Promise.all([this.#running.ended, killTree(this.#running.pid)])
   }
 
   /** Sends SIGTERM, and returns false if a process had to be killed after `graceMs`. */

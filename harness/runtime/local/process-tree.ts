@@ -33,6 +33,11 @@ export function pauseTree(...sessions: readonly number[]): Promise<void> {
   })
 }
 
+/** Stops the leader's own group at once. The search for the whole tree blocks ordeal's clients, so a kill would find the server idle. */
+export function pauseGroup(leader: number): void {
+  send(-leader, 'SIGSTOP')
+}
+
 export function resumeTree(session: number): void {
   for (const { pid } of treeOf(session)) send(pid, 'SIGCONT')
 }
