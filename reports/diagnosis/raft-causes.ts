@@ -7,7 +7,9 @@ export type Cause = {
   readonly supports: readonly string[]
   /** The mistake can produce these clues too, but they do not point to it. */
   readonly explains?: readonly string[]
-  /** The cause is never named if one of these clues was seen. A race that held contradicts nothing. */
+  /** A mistake that could explain nearly anything would hide all others, so `explains` counts only with one of these clues. */
+  readonly confirmedBy?: readonly string[]
+  /** The cause is not named if one of these clues was seen. A race that held contradicts nothing. */
   readonly contradicts?: readonly string[]
 }
 
@@ -65,6 +67,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'earlier-kept',
     ],
     explains: [...ANY_LOSS, 'write-is-invisible', 'stale-read', 'first-read-has-write', 'deposed-leader-is-silent'],
+    confirmedBy: ['write-not-acknowledged', 'earlier-kept'],
     contradicts: ['write-not-acknowledged held'],
   },
   'answer-by-index': {
@@ -93,7 +96,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'lost in leader-alone',
     ],
     explains: ANY_LOSS,
-    contradicts: ['earlier-kept'],
+    contradicts: ['earlier-kept', 'not-in-files'],
   },
   'vote-by-length': {
     mistake: 'A voter compares logs by their length, so a longer log of an older term wins.',
@@ -156,7 +159,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     rule: 'A leader never overwrites or deletes entries in its own log (Figure 3, and section 5.3).',
     supports: ['write-survives-leader', 'write-survives-restart', 'in-files', 'earlier-kept'],
     explains: ANY_LOSS,
-    contradicts: ['write-committed-later held'],
+    contradicts: ['write-committed-later held', 'not-in-files'],
   },
   'old-leader-obeyed': {
     mistake: 'A node accepts entries from a deposed leader, for example one that resumes after a pause.',

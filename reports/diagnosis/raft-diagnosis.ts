@@ -74,13 +74,15 @@ export function diagnosisParagraphs(forms: readonly FormAttempts[]): readonly st
 type Weighed = Cause & { readonly name: string } & Readonly<Record<'pro' | 'contra' | 'explained', readonly Clue[]>>
 
 function weigh(name: string, cause: Cause, clues: readonly Clue[]): Weighed {
-  const { supports, explains = [], contradicts = [] } = cause
+  const { supports, explains = [], contradicts = [], confirmedBy } = cause
   const among = (names: readonly string[]) =>
     clues.filter((clue) => names.includes(clue.name) || names.includes(generalName(clue.name)))
-  const explained = among([...supports, ...explains]).filter(({ failure }) => failure)
-  // The circumstances of a failure that the cause does not explain are no evidence for it.
-  const pro = among(supports).filter((clue) => explained.some(({ form }) => form === clue.form))
-  return { ...cause, name, pro, contra: among(contradicts), explained }
+  const isConfirmed = confirmedBy === undefined || among(confirmedBy).length > 0
+  const explained = among([...supports, ...(isConfirmed ? explains : [])]).filter(({ failure }) => failure)
+  // The circumstances of a failure that the cause does not explain are no evidence for or against it.
+  const isRelevant = (clue: Clue) => clue.form === undefined || explained.some(({ form }) => form === clue.form)
+  const contra = among(contradicts).filter((clue) => clue.failure || isRelevant(clue))
+  return { ...cause, name, pro: among(supports).filter(isRelevant), contra, explained }
 }
 
 function paragraphsOf({ failures, best, rivals }: Finding): readonly string[] {

@@ -95,3 +95,10 @@ it('with weak reads, a form that held says how many writes were read back', asyn
   const { stdout } = await ordealHere([...args, temporaryFolder()])
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/acknowledged, [1-9]\d* read back and none of those lost/)
 })
+
+it('an early answer is not blamed for the loss of a whole log, and so hides no local read', () => {
+  const found = attempt(FAILOVERS[1], { set: ['bug=ack-on-leader-write'] })
+  const lost = { ...found, facts: found.facts.map((fact) => ({ ...fact, missesEarlierWrites: true })) }
+  const forms = [lost, attempt(STALE, TWO_BUGS)].map((record) => formOf(record.plan, [[{ record }]]))
+  expect(diagnosisOfForms(forms, 'raft-kv').causes).toEqual(['log-not-stored', 'local-read'])
+})

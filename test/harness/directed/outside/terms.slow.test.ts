@@ -43,6 +43,6 @@ describe('the rounds that double-vote plays on real nodes', () => {
     let looks = 0
     const sameTerm = ['n1', 'n2', 'n3'].map((node) => led(node, 2, 0))
     const { stopped } = race('none', () => ({ terms: () => (looks++ === 0 ? [] : sameTerm) }))
-    expect(stopped).toContain('12 rounds lost no write, but 11 of them did not go as planned')
+    expect(stopped).toContain('12 rounds lost no write, but 11 of them were not seen to go as planned')
   })
 })
