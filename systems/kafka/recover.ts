@@ -71,7 +71,8 @@ async function unanswered(
   const request = log === READY_LOG ? { f: 'send', value: 1 } : { f: 'poll', value: 'beginning' }
   try {
     const { type, error } = await client.invoke({ ...request, key: log }, deadlineMs)
-    if (type === 'ok') return undefined
+    // Only a leader that serves can say that the start of its log was deleted.
+    if (type === 'ok' || error?.code === 'OFFSET_OUT_OF_RANGE') return undefined
     return {
       node: leader.name,
       reason: `a ${request.f} on log ${log}, which it leads, got no answer: ${error?.message ?? type}`,

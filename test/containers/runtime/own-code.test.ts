@@ -142,6 +142,9 @@ describeWithEngine('cluster()', () => {
       timeout: 25_000,
     })
     expect(await kafka.choose({ leaderOf: 'orders', partition: 1 })).toMatchObject({ node: 'n1' })
+    await producer.send({ topic: 'orders', messages: [{ partition: 0, value: 'deleted before the test' }] })
+    await admin.fetchTopicOffsets('orders')
+    await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
     const orders = kafka.messages('orders', { consumer: false, timeout: '1m', idOf: (body) => JSON.parse(body).id })
     for (const id of [0, 1])
       await orders.send(id, () =>
