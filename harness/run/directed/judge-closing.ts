@@ -38,7 +38,9 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
       continue
     }
     const loss = lossOf(lacking, calls)
-    if (anomalies.every(({ name }) => name !== loss.name)) anomalies.push(loss)
+    // Reports quote the first anomaly under the headline of the worst.
+    if (anomalies.every(({ name }) => name !== loss.name))
+      anomalies[loss.name === 'lost-write' ? 'unshift' : 'push'](loss)
   }
   if (isUnserved && beyondRaft(confirmedFamilies(history)) === undefined)
     anomalies.push({ name: 'no-write-served', sentence: `after every fault had healed, ${problem}`, ops: [] })
