@@ -28,10 +28,12 @@ export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
   const known = reports.flat().filter(({ name }) => !name.startsWith('amq.') && !name.startsWith(PROBE))
   const offline = withoutQuorum(nodes, known)
   if (offline.length > 0) return offline
-  const names = [...new Set(known.map(({ name }) => name))]
+  // An exclusive queue answers only its own connection.
+  const shared = new Map(known.flatMap((queue) => (queue.exclusive ? [] : [[`${queue.vhost} ${queue.name}`, queue]])))
   return named(
     nodes,
-    async (node) => (await unconfirmed(node, deadlineMs, settings)) ?? (await unanswered(node, names, deadlineMs)),
+    async (node) =>
+      (await unconfirmed(node, deadlineMs, settings)) ?? (await unanswered(node, [...shared.values()], deadlineMs)),
   )
 }
 
@@ -107,13 +109,14 @@ async function unconfirmed(
  */
 async function unanswered(
   { address }: NodeAddress,
-  names: readonly string[],
+  all: readonly QueueReport[],
   deadlineMs: number,
 ): Promise<string | undefined> {
-  const connection = new Connection(`${address}:${CLIENT_PORT}`)
+  const connections = new Map(all.map(({ vhost }) => [vhost, new Connection(`${address}:${CLIENT_PORT}`, vhost)]))
   const endMs = performance.now() + deadlineMs
   try {
-    for (const queue of names) {
+    for (const { name: queue, vhost } of all) {
+      const connection = connections.get(vhost) as Connection
       const { channel } = await connection.channel(Math.max(1, endMs - performance.now()))
       const answer = await within(endMs - performance.now(), channel.checkQueue(queue), undefined)
       if (answer === undefined) return `queue ${queue} does not answer`
@@ -123,6 +126,6 @@ async function unanswered(
   } catch (error) {
     return `a queue does not answer: ${messageOf(error)}`
   } finally {
-    await connection.close()
+    await Promise.all([...connections.values()].map((connection) => connection.close()))
   }
 }

@@ -15,8 +15,8 @@ export async function replicas(
 ): Promise<readonly Replica[]> {
   const listings = nodes.map(async ({ address }) => ({ address, all: await api.queues(address, deadlineMs) }))
   const { address, all } = await Promise.any(listings).catch(({ errors }: AggregateError) => Promise.reject(errors[0]))
-  const ofQueue = async ({ name: queue, members: names = [], online = names }: QueueReport, i: number) => {
-    const reports = i < INDEXED_QUEUES ? await api.members(address, queue, deadlineMs).catch(noneIfRefused) : []
+  const ofQueue = async ({ name: queue, vhost, members: names = [], online = names }: QueueReport, i: number) => {
+    const reports = i < INDEXED_QUEUES ? await api.members(address, queue, deadlineMs, vhost).catch(noneIfRefused) : []
     return nodes.flatMap(({ name: node }): Replica | [] => {
       const member = erlangName(node)
       if (!names.includes(member)) return []

@@ -110,7 +110,7 @@ const QUEUES = {
   private: [{}, ({ view }) => eventually(() => expect(view.read()).rejects.toThrow('exclusive')), { exclusive: true }],
 }
 
-export async function expectRabbitViews({ url }) {
+export async function expectRabbitViews({ url, check }) {
   const address = new URL(url).hostname
   const support = rabbitSupport(() => [{ name: 'n1', address }], {}, 0)
   const headers = { authorization: `Basic ${btoa('guest:guest')}`, 'content-type': 'application/json' }
@@ -129,5 +129,7 @@ export async function expectRabbitViews({ url }) {
   })
   await Promise.all(cases)
   await eventually(async () => expect(await support.leaderOf('classic', 0)).toBe('n1'))
+  // Neither another vhost nor an exclusive queue makes the broker look stuck.
+  expect(await check().catch(String)).toMatch(/^(?!.*stuck).*no operation was recorded/is)
   await connection.close()
 }
