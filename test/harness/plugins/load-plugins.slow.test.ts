@@ -59,7 +59,7 @@ describe('a plugin', () => {
   it.each([
     [{ port: '7100' }, 'port: '],
     [{ prot: 7100 }, "prot: there is no such field; did you mean 'port'?"],
-    [{ client: 'client.py' }, "client: commandClient(['python3'"],
+    [{ client: 'client.py' }, "client: httpClient({ read, write }), commandClient(['python3'"],
     [{ name: 'My KV' }, 'name: small letters'],
   ])('whose system definition has the invalid field %j is refused', (part, message) => {
     const define = () => defineSystem({ ...DEFINITION, ...part } as unknown as SystemDefinition)
