@@ -81,6 +81,16 @@ describeWithEngine('faults that find the bugs of clients', () => {
       client.destroy()
     })
 
+    it('a reset leaves no rule that would block a new connection from the same port', async () => {
+      const reply = once(await openClient(), 'data').catch((error) => error.code)
+      const nft = vi.spyOn(HelperChannel.prototype, 'nft')
+      await ports.perform({ port: 'connections', do: 'mute', fault: 9, nodes })
+      await ports.perform({ port: 'connections', do: 'restore', fault: 9 })
+      expect(await reply).toBe('ECONNRESET')
+      const { output } = await nft.mock.contexts[0].run(['nft', 'list', 'ruleset'])
+      expect(output).not.toMatch(/7000 \. [\d.]+ \. \d+ .*expires/)
+    })
+
     it('a reply stays lost if the clients are cut off when the fault ends', async () => {
       const client = await openClient()
       const reply = once(client, 'data').catch((error) => error.code)

@@ -43,10 +43,13 @@ export async function destroySockets(channel: Channel, state: State, filter: str
   for (const waitMs of WAITS_MS) {
     if (left.length === 0) break
     await later(waitMs)
-    await channel.nft(`${RESET_RULE}\nadd element ip ordeal_resets ending { ${left.join().replace(/[: ]/g, ' . ')} }`)
+    const elements = `element ip ordeal_resets ending { ${left.join().replace(/[: ]/g, ' . ')} }`
+    await channel.nft(`${RESET_RULE}\nadd ${elements}`)
     const inbound = left.map((socket) => socket.split(' ').reverse().join(' '))
     await channel.run(['perl', '-MSocket', '-e', SEND_SYNS, ...inbound, ...left])
     left = await survivors()
+    // A new connection may reuse these ports. Deleting an element that has expired would fail, so it is added first.
+    await channel.nft(`add ${elements}\ndelete ${elements}`)
   }
   return left.length === 0
 }
