@@ -9,7 +9,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Scheduler } from '../../../harness/suite/scheduler.ts'
 import { planSuite } from '../../../harness/suite/suite-plan.ts'
 import { rounded } from '../../bench/numbers.ts'
-import { withCompose } from '../../support/compose-program.ts'
 import { withListings } from '../support/left-behind.ts'
 import { ROOT, SHIM } from '../support/ordeal.ts'
 import { buildImages, recorded } from '../support/records.ts'
@@ -61,9 +60,9 @@ async function fairShards(out) {
 }
 
 /** Runs the command with three jobs and then with one, so that cold caches count against the jobs. */
-function bothWays(args, out, verdictsOf, environment) {
+function bothWays(args, out, verdictsOf) {
   const [three, one] = [3, 1].map((jobs) => {
-    const { status, seconds, record } = recorded(`${args} --jobs ${jobs} --out jobs-${jobs}`, out, environment)
+    const { status, seconds, record } = recorded(`${args} --jobs ${jobs} --out jobs-${jobs}`, out)
     return { verdicts: new Set(verdictsOf(record)), figures: { exit: status, seconds, load: rounded(loadavg()[0], 1) } }
   })
   const ratio = three.figures.seconds / one.figures.seconds
@@ -101,10 +100,9 @@ function exampleStore(out) {
     cwd: out,
     env: { ...process.env, CGO_ENABLED: '0', GOOS: 'linux' },
   })
-  writeFileSync(join(out, 'client'), '#!/bin/sh\nexec python3 client.py "$@"\n', { mode: 0o755 })
   const verdictsOf = (attempts) =>
     attempts.map((tries) => tries.at(-1)).map(({ plan, verdict }) => `${plan.scenario}:${plan.form} ${verdict}`)
-  return bothWays('guarantees --compose ./compose.yaml --port 8080 --client ./client', out, verdictsOf, withCompose())
+  return bothWays('guarantees --system ./store.ts', out, verdictsOf)
 }
 
 const firstChildOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10)
