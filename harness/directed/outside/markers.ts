@@ -2,6 +2,7 @@
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import type { FoundValue } from '../../core/found-value.ts'
+import { listed } from '../../core/listed.ts'
 import type { Nodes, Store } from './store.ts'
 
 /** The marker values fit a signed 32-bit integer. `OLD` is committed first, and the write of `NEW` is the one under test. */
@@ -26,8 +27,14 @@ export function* search(store: Store, leader: string, followers: Nodes): Step<Se
   const { found: all, seen = '' } = yield* steps.find([OLD, NEW, DECOY])
   if (all === undefined) return { found: [], blind: seen }
   const old = all.filter(({ value }) => value === OLD)
-  if (!followers.every((follower) => old.some(({ node }) => node === follower)))
+  if (old.length === 0)
     return { found: [], blind: "a committed value is not in the nodes' files, which may be compressed or encrypted" }
+  const lacking = followers.filter((follower) => old.every(({ node }) => node !== follower))
+  if (lacking.length > 0)
+    return {
+      found: [],
+      blind: `a committed value was found in the files of ${listed(holdersOf(OLD, old))}, but not in those of ${listed(lacking)}, which should have stored it`,
+    }
   const replicated = new Set(old.filter(({ node }) => followers.includes(node)).map(kindOf))
   const areNamedAlike = old.some((place) => place.node === leader && replicated.has(kindOf(place)))
   const unreplicated = old
