@@ -66,6 +66,8 @@ export function formsTable(
       ...paragraph(sentence),
       ...paragraph(shown && firstGuess(shown.record)),
       ...warningLines(shown).flatMap(folded),
+      // An outage that was too short for a stall shows only as the reason for another try.
+      ...(shown?.record.evidence ? retryLines(results).flatMap(folded) : []),
     ]
   }
   const block = (title: string, rows: readonly string[]) =>

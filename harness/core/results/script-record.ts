@@ -107,6 +107,8 @@ export type Stall = {
   readonly status: 'found' | 'doubted' | 'repeated'
   readonly sign?: 'no-leader' | 'lagging' | 'exit'
   readonly sentence: string
+  /** The majority and the time of a stall that was waited out. */
+  readonly outage?: { readonly nodes: readonly string[]; readonly seconds: number; readonly untilNs: number }
 }
 
 export const TERM_VIOLATIONS = ['two-leaders', 'term-went-back'] as const
@@ -186,7 +188,8 @@ export function isRetried(
 /** Returns true if an unknown verdict is only listed as not tested: the form is optional, or met a stall that the user knows of. */
 export function isMissExcused({ plan, stall }: Pick<ScriptRecord, 'plan' | 'stall'>): boolean {
   if (stall === undefined) return plan.isOptional === true
-  return stall.status === 'repeated' || (stall.status === 'found' && plan.accept === STALLED)
+  // A user who accepts stalls has not accepted a server that crashes.
+  return stall.status === 'repeated' || (stall.status === 'found' && stall.sign !== 'exit' && plan.accept === STALLED)
 }
 
 /** Returns why the scenario failed to set up the situation that it tests, or undefined if it succeeded. */

@@ -17,7 +17,12 @@ import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { hasClosingReads } from '../../run/directed/attempt-clients.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
-import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
+import {
+  runSimulatedAttempt,
+  type SimulatedAttempt,
+  type SimulatedAttemptParts,
+  storeAttempt,
+} from '../../run/directed/simulated-attempt.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster, startWithLeader } from '../../runtime/sim/cluster.ts'
 import type { SimObserver } from '../../runtime/sim/observer.ts'
@@ -105,11 +110,25 @@ export function simulateAndKeep(
   return { record, folder: displayPath(store.directory) }
 }
 
+/** A seed keeps the history that it had in earlier releases. So the writes that probe for a stall stay only if they change the result. */
 export function simulateTry(
   prepared: PreparedAttempt,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
-): ReturnType<typeof runSimulatedAttempt> {
+): SimulatedAttempt {
+  const probed = simulateOnce(prepared, { startedAt, versions })
+  if (!probed.hasNewProbes) return probed
+  const { verdict, violations } = judgeAttempt(probed)
+  if (verdict !== 'invalid' && probed.details.stall) return probed
+  const unprobed = simulateOnce(prepared, { startedAt, versions, skipsProbes: true })
+  const without = judgeAttempt(unprobed)
+  return without.verdict === verdict && String(without.violations) === String(violations) ? unprobed : probed
+}
+
+function simulateOnce(
+  prepared: PreparedAttempt,
+  given: Pick<SimulatedAttemptParts, 'startedAt' | 'versions' | 'skipsProbes'>,
+): SimulatedAttempt {
   const { scenario, system, spec } = prepared
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
@@ -121,8 +140,7 @@ export function simulateTry(
     spec,
     cluster: monitored?.cluster ?? startCluster(system, prepared),
     logged: (request) => raft?.logged(request),
-    startedAt,
-    versions,
+    ...given,
     replay: replayOf(spec),
   })
   if (monitored === undefined || (monitored.findings().length > 0 && isCaughtByRetry(prepared, finished)))

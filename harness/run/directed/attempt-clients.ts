@@ -24,6 +24,8 @@ export type Attempted = {
   readonly spec: AttemptSpec
   /** This is true if a simulated cluster began with a leader that was not ready. No earlier release could run such an attempt. */
   readonly beganUnready?: boolean
+  /** If this is true, no writes probe for a stall after a wait has failed, as in release 0.5.0. */
+  readonly skipsProbes?: boolean
 }
 
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }

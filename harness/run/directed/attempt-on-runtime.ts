@@ -99,6 +99,7 @@ export type AttemptTrace = {
   readonly conductor: ScriptConductor
   readonly closing: Closing | undefined
   readonly stall: Stall | undefined
+  readonly hasProbed: boolean
 }
 
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
@@ -161,13 +162,19 @@ function endingOf(
   ofScript: readonly string[],
   closing?: Closing,
   watch?: ServiceWatch,
-): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall'> {
+): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall' | 'hasProbed'> {
   const [warnings, stall] = [[...ofScript, ...(watch?.warnings ?? [])], watch?.stall]
   if (stops.length === 0 && closing?.problem)
     warnings.push(`Not every member led during the closing reads: ${closing.problem}.`)
   // A try on a new cluster would erase the stall.
   const retrying = { ...stops[0]?.retrying, ...(stall && { triesMax: 1 }) }
-  return { reasons: stops.map(({ message }) => message), retrying, warnings, stall }
+  return {
+    reasons: stops.map(({ message }) => message),
+    retrying,
+    warnings,
+    stall,
+    hasProbed: watch?.hasProbed === true,
+  }
 }
 
 /** A scenario about one system expects each node to be a server, but a compose project may have other services too. */

@@ -110,10 +110,13 @@ function* awaitService(parts: Watched): Steps<Omit<Closing, 'reads'> | undefined
     yield* cut({})
     yield { do: 'delay', links: {}, ms: 0 }
     watch.beginOutage()
-    yield* commit(members, (1 - WRITING_SHARE) * watch.patienceMs('no-write-served'))
+    yield* commit(members, (watch.probes ? 1 - WRITING_SHARE : 1) * watch.patienceMs('no-write-served'))
   }
-  if ((yield* problemOf(parts, healAndCommit())) === undefined) return undefined
+  const problem = yield* problemOf(parts, healAndCommit())
+  if (problem === undefined) return undefined
+  // An attempt without probes is kept only if the same attempt with probes has confirmed its result.
+  if (!watch.probes) return { problem, isUnserved: true }
   const stall = yield* stallOf(parts, members, 'no-write-served')
-  if (stall?.status !== 'found') watch.stall ??= stall
+  if (stall !== undefined) watch.keep(stall)
   return stall && { problem: stall.sentence, isUnserved: stall.status === 'found' }
 }

@@ -10,6 +10,7 @@ import type { Attempted } from './attempt-clients.ts'
 import { type AttemptFacts, writeAttempt } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
+import { doubted } from './stall.ts'
 
 export type ContainerAttemptParts = Attempted & {
   readonly store: RunStore
@@ -68,7 +69,8 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   // stopped.
   const limits = cluster.limitsReached?.() ?? []
   const { doubts } = await faults.finish()
-  const stopped = [...reasons, ...limits, ...doubts.map(({ reason }) => reason)].join('; ')
+  const excuses = [...limits, ...doubts.map(({ reason }) => reason)]
+  const stopped = [...reasons, ...excuses].join('; ')
   stopwatch.begin('evidence')
   onStep('collecting evidence')
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
@@ -85,8 +87,8 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     leftOut,
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     ...(warnings.length === 0 ? {} : { warnings }),
-    ...(closing && { closing: limits.length + doubts.length === 0 ? closing : { ...closing, isUnserved: false } }),
-    ...(stall && { stall: limits.length + doubts.length === 0 ? stall : { ...stall, status: 'doubted' } }),
+    ...(closing && { closing: excuses.length === 0 ? closing : { ...closing, isUnserved: false } }),
+    ...(stall && { stall: excuses.length === 0 ? stall : doubted(stall.sentence, excuses.join('; ')) }),
     ...script.retrying,
   }
   writeAttempt(store, facts, notes)

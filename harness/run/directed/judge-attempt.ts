@@ -14,7 +14,7 @@ import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { riskSentence, risksIn } from '../../core/results/risks.ts'
-import { SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
+import { isMissExcused, SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
@@ -24,7 +24,7 @@ import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { attemptTotals } from './attempt-totals.ts'
 import { withDefaultFacts } from './default-facts.ts'
-import { judgeClosing, judgeStall, violationsOf, withoutStaleness } from './judge-closing.ts'
+import { judgeClosing, judgeStall, recheckStall, violationsOf, withoutStaleness } from './judge-closing.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 import { type SequenceParts, sequenceOf, sequenceOfScenes } from './sequence.ts'
@@ -154,7 +154,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     results,
     ...(hasAnomaly && {
       confirmation: {
-        twin: recheckResults(evidence.history, { ...checksOf(judged).facts, terms: details.terms }, results),
+        twin: [
+          ...recheckResults(evidence.history, { ...checksOf(judged).facts, terms: details.terms }, results),
+          ...recheckStall(details.stall, evidence.history, results),
+        ],
       },
     }),
     ...(details.terms && { terms: details.terms }),
@@ -179,9 +182,10 @@ function logCopies({ scenario, spec, evidence }: FinishedAttempt): SequenceParts
   }
 }
 
-function stallWarnings({ spec, details: { stall } }: FinishedAttempt): readonly string[] {
+function stallWarnings({ spec, details: { stall, closing } }: FinishedAttempt): readonly string[] {
   if (stall?.status === 'repeated') return [`${stall.sentence}.`]
-  return stall?.status === 'found' && spec.accept ? [`A stall was accepted: ${stall.sentence}.`] : []
+  const isAccepted = stall && isMissExcused({ plan: spec, stall }) && !closing?.isUnserved
+  return isAccepted ? [`A stall was accepted: ${stall.sentence}.`] : []
 }
 
 function scriptDoubts(outcome: ScenarioOutcome, facts: readonly Fact[], stopped: string | undefined): readonly Doubt[] {

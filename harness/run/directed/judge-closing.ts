@@ -4,12 +4,15 @@ import { because } from '../../core/doubts/doubt.ts'
 import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
+import { isClientOp, isFaultOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
+import type { Recheck } from '../../core/results/confirmation.ts'
 import {
   type AttemptSpec,
   CLOSING_READS,
   isMissExcused,
   type ScriptRecord,
+  STALL_NAMES,
   STALLED,
   type Stall,
   TERM_VIOLATIONS,
@@ -74,6 +77,26 @@ export function judgeStall(stall: Stall | undefined, plan: AttemptSpec, history:
       stats: {},
     },
   ]
+}
+
+/** The watch finds a stall while the attempt runs. This reads the stored history instead: every node got writes, none succeeded, and no fault changed. */
+export function recheckStall(
+  stall: Stall | undefined,
+  history: History,
+  results: readonly CheckResult[],
+): readonly Recheck[] {
+  const reported = results.find(({ anomalies }) =>
+    anomalies.some(({ name }) => STALL_NAMES.some((each) => each === name)),
+  )
+  if (stall?.outage === undefined || reported === undefined) return []
+  const { nodes, seconds, untilNs } = stall.outage
+  const during = [...history.ops()].filter(({ time }) => time > untilNs - seconds * 1e9 && time < untilNs)
+  const writes = during.filter(isClientOp).filter(({ f }) => f === 'write')
+  const isConfirmed =
+    nodes.every((node) => writes.some((op) => op.node === node)) &&
+    writes.every(({ type }) => type !== 'ok') &&
+    !during.some(isFaultOp)
+  return [{ checker: reported.checker, opinion: isConfirmed ? 'agrees' : 'disagrees', steps: history.length }]
 }
 
 function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[]): Anomaly {

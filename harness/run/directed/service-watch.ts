@@ -6,14 +6,17 @@ import { type ScriptRuntime, type Steps, settled } from '../../contracts/script-
 import { type ClientOp, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { serviceOf } from '../../core/outages/requests.ts'
-import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
+import type { TermSpan } from '../../core/raft/terms.ts'
+import { isMissExcused, STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
 import type { Attempted } from './attempt-clients.ts'
 
 const LOOK_EVERY_NS = 2e9
 /** A server has exited for good if it is dead at this many looks in a row. That leaves time for a restart policy. */
 const DEAD_LOOKS = 5
-/** A machine that needs longer than this to report the state of a process is too slow to blame the store. */
+/** A machine that needs longer than this to report the state of a process is overloaded. */
 const SLOW_LOOK_NS = 1e9
+/** One hiccup explains no long outage, so the store is excused only if such looks fill this share of it. */
+const OVERLOADED_SHARE = 0.05
 /** TCP doubles the pause between its retransmissions up to this. So a healed link may stay silent for as long as it was cut. */
 const BACK_OFF_MAX_MS = 120_000
 const PATIENCE_MIN_MS = BACK_OFF_MAX_MS + 5_000
@@ -42,13 +45,14 @@ export class ServiceWatch {
   /** The time of the last write or change of faults. */
   #outageFromNs = 0
   #firstCutNs = Infinity
-  #doubt: string | undefined
+  #overloadedMs = 0
   /** The failed requests since `#outageFromNs`. */
   #failures: ClientOp[] = []
   /** Counts the outages that ended at the first write, less the other long ones. */
   #revivals = 0
   readonly #attempt: Attempt
   stall: Stall | undefined
+  hasProbed = false
 
   constructor(runtime: ScriptRuntime, attempt: Attempt) {
     this.#runtime = runtime
@@ -59,6 +63,10 @@ export class ServiceWatch {
     return this.#servedNs !== undefined
   }
 
+  get probes(): boolean {
+    return !this.#attempt.skipsProbes
+  }
+
   get outageMs(): number {
     return (this.#runtime.nowNs() - this.#outageFromNs) / 1e6
   }
@@ -66,9 +74,10 @@ export class ServiceWatch {
   /** This is true if a script that gives up now may have met a stall. */
   get isSuspicious(): boolean {
     const { system, isConvicted } = this.#attempt
-    if (!this.hasServed || isConvicted?.()) return false
+    if (!this.hasServed || !this.probes || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
-    return this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
+    const hasWriteFailed = this.#failures.some((op) => serviceOf(op) === 'write')
+    return hasWriteFailed || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
   }
 
   get exited(): readonly string[] {
@@ -92,7 +101,10 @@ export class ServiceWatch {
     return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs
   }
 
-  /** Answers a script's command `patience`. A simulated seed keeps its history, so it sends no early write. */
+  /**
+   * Tells a script how long to wait with reads alone before it also tries writes, and how long to wait for a commit. In the simulator it
+   * waits with reads alone, because a write would change the seed's history.
+   */
   readonly patience = (): { readMs: number; commitMs: number } => {
     const { system, beganUnready } = this.#attempt
     return {
@@ -106,18 +118,28 @@ export class ServiceWatch {
     if (this.#failures.some(({ error }) => error?.code === CLIENT_DIED)) return 'the client crashed'
     // The first tries are too short for some clients to start, so only the last one counts.
     const last = nodes.map((node) => this.#failures.findLast((op) => op.node === node))
-    return last.some((op) => op?.error?.code === CLIENT_STARTING) ? 'the client did not start in time' : this.#doubt
+    if (last.some((op) => op?.error?.code === CLIENT_STARTING)) return 'the client did not start in time'
+    return this.#overloadedMs > OVERLOADED_SHARE * this.outageMs ? 'the machine was overloaded' : undefined
+  }
+
+  rolesSince(timeNs: number): readonly TermSpan[] {
+    return (this.#runtime.cluster.terms?.() ?? []).filter(({ toNs }) => toNs >= timeNs)
+  }
+
+  /** An attempt reports its first stall, unless that one is excused and this one is not. */
+  keep(stall: Stall): void {
+    const isExcused = (each: Stall) => isMissExcused({ plan: this.#attempt.spec, stall: each })
+    if (this.stall === undefined || (isExcused(this.stall) && !isExcused(stall))) this.stall = stall
   }
 
   beginOutage(): void {
     this.#outageFromNs = this.#runtime.nowNs()
     this.#failures = []
-    this.#doubt = undefined
+    this.#overloadedMs = 0
   }
 
   note(op: Op): void {
-    // A short delay of packets leaves the nodes connected.
-    if (isFaultOp(op) && op.f !== 'packet') {
+    if (isFaultOp(op)) {
       if (op.f === 'partition') this.#firstCutNs = Math.min(this.#firstCutNs, op.time)
       this.beginOutage()
     }
@@ -151,7 +173,7 @@ export class ServiceWatch {
       this.#lookedNs = nowNs()
       const { holds } = yield* settled(cluster.ports.measure({ port: 'process', nodes: [node], state: 'dead' }))
       this.#deadLooks.set(node, holds && !killed.includes(node) ? (this.#deadLooks.get(node) ?? 0) + 1 : 0)
-      if (nowNs() > this.#lookedNs + SLOW_LOOK_NS) this.#doubt = 'the machine was overloaded'
+      if (nowNs() > this.#lookedNs + SLOW_LOOK_NS) this.#overloadedMs += (nowNs() - this.#lookedNs) / 1e6
     }
     if (this.outageMs > SUSPICIOUS_MS) this.#attempt.onStep?.('no write succeeds, so the cluster may have stalled')
     if (this.exited.length > 0 && 2 * (this.exited.length + killed.length) >= members.length)

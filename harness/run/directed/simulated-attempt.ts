@@ -31,6 +31,8 @@ export type SimulatedAttemptParts = Attempted & {
 export type SimulatedAttempt = FinishedAttempt & {
   /** The history with the closing reads, if the attempt's own history leaves them out. */
   readonly longerHistory?: History
+  /** This is true if writes probed for a stall in an attempt that release 0.5.0 ran without them. */
+  readonly hasNewProbes: boolean
 }
 
 /**
@@ -51,11 +53,9 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const beganUnready = !cluster.ready()
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, retrying, isScriptDone, warnings, conductor, closing, stall } = runtime.run(
+  const { notes, reasons, retrying, isScriptDone, warnings, conductor, closing, stall, hasProbed } = runtime.run(
     runAttemptOnRuntime({
-      scenario,
-      system,
-      spec,
+      ...parts,
       seed,
       runtime,
       record(op) {
@@ -75,7 +75,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
   conductor.assertNoBreach()
   const raft = cluster.raftEvidence?.(true) ?? NOTHING
   const failures = cluster.failures?.() ?? []
-  const whole: FinishedAttempt = {
+  const whole: SimulatedAttempt = {
     scenario,
     system,
     spec,
@@ -96,12 +96,13 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
+    hasNewProbes: hasProbed && !beganUnready,
   }
   return closing && hasReleasedSeeds({ ...parts, beganUnready }) ? shortened(whole, shorter.finish()) : whole
 }
 
 /** A seed keeps the history that it had in earlier releases. So the closing reads are stored only if they change the result. */
-function shortened(whole: FinishedAttempt, history: History): SimulatedAttempt {
+function shortened(whole: SimulatedAttempt, history: History): SimulatedAttempt {
   const { reads: _, ...closing } = whole.details.closing ?? {}
   const details = { ...whole.details, closing }
   const short = { ...whole, details, evidence: { ...whole.evidence, history }, longerHistory: whole.evidence.history }

@@ -1,18 +1,21 @@
 /** Decides whether a wait that has failed was a stall, in which a connected majority commits no write. */
+
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import { onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
-import { NotReached, type Script } from '../../contracts/script.ts'
+import { ANY_CLIENT, NotReached, type Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
-import { cut, now, type Step } from '../../contracts/script-steps.ts'
-import { isClientOp, type Op } from '../../core/history/op.ts'
-import { plainValue } from '../../core/history/plain-value.ts'
+import { begin, cut, finish, now, type Step } from '../../contracts/script-steps.ts'
+import type { Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
 import { connectedMajority } from './connected-majority.ts'
 import type { ServiceWatch } from './service-watch.ts'
+import { signOfStall } from './stall-sign.ts'
 
 /** The failed wait may have sent only reads, so every node gets writes for at least this share of the patience. */
 export const WRITING_SHARE = 0.25
+/** The tries so far may all have been too short for a slow store, so the last write to each node may take this long. */
+const LAST_WRITE_MS = 10_000
 /** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
 
@@ -44,40 +47,14 @@ export function* noteStall(parts: Watched): Steps<void> {
 
 /** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */
 export function* stallOf(parts: Watched, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
-  const { conductor, watch, members } = parts
-  const marker = MARKER + parts.ops.length
+  const { watch, members } = parts
   let stall: Stall | undefined
-  function* writeInVain(): Script {
-    yield { do: 'delay', links: {}, ms: 0 }
-    // A node that no client calls may be a voter, and must then be no bridge to the minority.
-    const { members: nodes } = conductor.verbs.commands
-    const bystanders = nodes.filter((node) => !members.includes(node))
-    if (bystanders.length > 0 && majority.length + conductor.verbs.commands.waitingFor('start').length < members.length)
-      yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
-    const [key, patienceMs] = [`stall-${yield* now()}`, watch.patienceMs(name)]
-    const write = (tries: number) => ({ f: 'write', key: `${key}-${tries}`, value: marker })
-    const answers = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
-    if (typeof answers !== 'string') return
-    const outage = `${listed(majority)} were a connected majority, but committed no write for ${Math.floor(watch.outageMs / 1000)} s`
-    const doubt = watch.doubtAbout(majority)
-    if (watch.isRepeated(name))
-      stall = {
-        status: 'repeated',
-        sentence: `${outage}. Ordeal waited no longer, since an earlier attempt had stalled`,
-      }
-    else if (doubt !== undefined)
-      stall = { status: 'doubted', sentence: `${outage}. The store may not be to blame, because ${doubt}` }
-    else {
-      const seen = yield* signIn(parts, majority, marker)
-      stall = {
-        status: 'found',
-        ...seen,
-        sentence: [outage, seen?.sentence ?? [], `The last answers were ${answers}`].flat().join('. '),
-      }
-    }
+  watch.hasProbed = true
+  function* script(): Script {
+    stall = yield* probe(parts, majority, name)
   }
   const haveExited = () => 2 * majority.filter((node) => !watch.exited.includes(node)).length <= members.length
-  const problem = haveExited() ? undefined : yield* problemOf(parts, writeInVain())
+  const problem = haveExited() ? undefined : yield* problemOf(parts, script())
   if (!haveExited())
     return problem === undefined
       ? stall
@@ -86,29 +63,38 @@ export function* stallOf(parts: Watched, majority: readonly string[], name: Stal
   return { status: 'found', sign: 'exit', sentence }
 }
 
-/** Only a leader adds a write to its log, so the files tell a majority without a leader from a follower that stays behind. */
-function* signIn(
-  { ops }: Watched,
-  majority: readonly string[],
-  marker: number,
-): Step<Omit<Stall, 'status'> | undefined> {
-  const writes = ops.filter(isClientOp).filter(({ f, type }) => f === 'write' && type === 'ok')
-  // An earlier marker shows whether values can be seen in the files at all.
-  const earlier = writes
-    .map(({ value }) => plainValue(value))
-    .filter((value) => typeof value === 'number')
-    .filter((value) => value > 1e9)
-  const { found = [] } = yield { do: 'find', values: [marker, ...new Set(earlier.slice(0, 2))], nodes: majority }
-  const holders = majority.filter((node) => found.some((place) => place.node === node && place.value === marker))
-  const lacking = listed(majority.filter((node) => !holders.includes(node)))
-  if (found.length === 0 || holders.length === majority.length) return undefined
-  return holders.length === 0
-    ? {
-        sign: 'no-leader',
-        sentence: `The files suggest that ${lacking} elected nobody, since no node stored a new write`,
-      }
-    : {
-        sign: 'lagging',
-        sentence: `The files suggest that ${lacking} never caught up, since only ${listed(holders)} stored new writes`,
-      }
+function* probe(parts: Watched, majority: readonly string[], name: StallName): Step<Stall | undefined> {
+  const { conductor, watch, members, ops } = parts
+  const marker = MARKER + ops.length
+  yield { do: 'delay', links: {}, ms: 0 }
+  // A node that no client calls may be a voter, and must then be no bridge to the minority.
+  const { members: nodes } = conductor.verbs.commands
+  const bystanders = nodes.filter((node) => !members.includes(node))
+  if (bystanders.length > 0 && majority.length + conductor.verbs.commands.waitingFor('start').length < members.length)
+    yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
+  const [beganNs, patienceMs] = [yield* now(), watch.patienceMs(name)]
+  const write = (id: number | string) => ({ f: 'write', key: `stall-${beganNs}-${id}`, value: marker })
+  const answers = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
+  if (typeof answers !== 'string') return undefined
+  const isRepeated = watch.isRepeated(name)
+  if (!isRepeated) {
+    const last: number[] = []
+    for (const node of majority) last.push(yield* begin(node, write(node), LAST_WRITE_MS, ANY_CLIENT))
+    for (const operation of last) yield* finish(operation)
+  }
+  // Any acknowledgement ends the outage, also the late one of a write that the script has left open.
+  if (watch.outageMs < patienceMs) return undefined
+  const outage = { nodes: majority, seconds: Math.floor(watch.outageMs / 1000), untilNs: yield* now() }
+  const claim = `${listed(majority)} were a connected majority, but committed no write for ${outage.seconds} s`
+  if (isRepeated)
+    return { status: 'repeated', sentence: `${claim}. Ordeal waited no longer, since an earlier attempt had stalled` }
+  const doubt = watch.doubtAbout(majority)
+  if (doubt !== undefined) return doubted(claim, doubt)
+  const seen = yield* signOfStall(majority, marker, ops, watch.rolesSince(beganNs))
+  const sentence = [claim, seen?.sentence ?? [], `The last answers were ${answers}`].flat().join('. ')
+  return { status: 'found', ...seen, sentence, outage }
+}
+
+export function doubted(claim: string, reason: string): Stall {
+  return { status: 'doubted', sentence: `${claim}. The store may not be to blame, because ${reason}` }
 }

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
 import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
@@ -8,8 +9,11 @@ import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { ServiceWatch } from '../../../../harness/run/directed/service-watch.ts'
 import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
-import { attempt, SURVIVES } from '../../directed/outside/attempts.ts'
+import { formOf } from '../../../../reports/form-attempts.ts'
+import { formsTable } from '../../../../reports/text/guarantees.ts'
+import { attempt, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
 const PAIR = ['n1', 'n3']
@@ -36,6 +40,7 @@ function stalled({
   isRefused = () => true,
   code,
   files,
+  roles,
   cutMs = 0,
   ...options
 } = {}) {
@@ -51,6 +56,7 @@ function stalled({
   const disguise = (real) => ({
     ...refusing(real),
     ...(files && { findValues: ([value]) => files.map((node) => ({ node, value })) }),
+    ...(roles && { terms: () => Object.entries(roles).map(([node, role]) => ({ node, role, toNs: real.nowNs() })) }),
     // Only the closing reads ask for the leader.
     leader() {
       isScripted = false
@@ -92,6 +98,108 @@ describe('a connected majority that commits no write', () => {
       expect([record.verdict, record.stall.status, isRetried(record, 1)]).toEqual(['unknown', 'doubted', false])
     },
   )
+
+  it.each([
+    [{ n1: 'candidate', n2: 'leader', n3: 'follower' }, [], 'no-leader'],
+    [{ n1: 'leader', n3: 'follower' }, undefined, undefined],
+    [{ n1: 'candidate' }, [], undefined],
+  ])('with the reported roles %j and new writes in the files of %j has the sign %s', (roles, files, sign) => {
+    const { stall } = stalled({ roles, files })
+    expect([stall.status, stall.sign]).toEqual(['found', sign])
+  })
+
+  it('has stalled even if the script gave up after a single write', () => {
+    let isStuck = false
+    const disguise = refusingUnderCuts(({ value, key }) => {
+      isStuck = value === OLD || (isStuck && key.startsWith('stall'))
+      return isStuck
+    })
+    expect(attempt(FORM, { disguise }).violations).toEqual([STALLED])
+  })
+
+  it('has not stalled if it only answers later than the short tries wait', () => {
+    const disguise = (real) => ({
+      invoke: (node, request, ms, done) =>
+        request.f === 'write' && ms < 4_000
+          ? real.wakeAt(real.nowNs() + ms * 1e6, () => done({ type: 'info', value: request.value }))
+          : real.invoke(node, request, ms, done),
+    })
+    function* script() {
+      yield* steps.finish(yield* steps.begin('n1', write(OLD), 5_000))
+      yield* steps.commit(PAIR, 20_000)
+    }
+    const record = attempt(FORM, { scenario: { script, facts: undefined }, disguise, recoveryTime: '5s' })
+    expect(record.stopped).toContain('n1 and n3 did not serve')
+    expect([record.verdict, record.stall]).toEqual(['unknown', undefined])
+  })
+
+  it('gets its cause also if it begins after the script', () => {
+    let isOver = false
+    function* script() {
+      yield* steps.firstToServe(PAIR, write(OLD), 5_000)
+      isOver = true
+    }
+    const disguise = (real) => ({
+      invoke: (node, request, ms, done) =>
+        isOver && request.f === 'write'
+          ? real.wakeAt(0, () => done({ type: 'fail', value: null }))
+          : real.invoke(node, request, ms, done),
+    })
+    const record = attempt(FORM, { scenario: { script, facts: undefined }, disguise, accept: STALLED })
+    expect([record.violations, record.stall.sign, record.warnings]).toEqual([
+      ['no-write-served'],
+      'no-leader',
+      undefined,
+    ])
+  })
+
+  it('is confirmed by the history, unless the watch has claimed too much', () => {
+    const played = finished(FORM, { disguise: refusingUnderCuts(() => true) })
+    const { stall } = played.details
+    const opinionOn = (wrong) => {
+      const details = { ...played.details, stall: { ...stall, outage: { ...stall.outage, ...wrong } } }
+      return recordOf({ ...played, details }).confirmation.twin[0].opinion
+    }
+    expect([{}, { seconds: stall.outage.seconds + 2 }, { nodes: ['n1', 'n2', 'n3'] }].map(opinionOn)).toEqual([
+      'agrees',
+      'disagrees',
+      'disagrees',
+    ])
+  })
+
+  it('is not accepted if a server has exited', () => {
+    expect(isMissExcused({ plan: { accept: STALLED }, stall: { status: 'found', sign: 'exit' } })).toBe(false)
+  })
+
+  it.each([
+    [1, undefined],
+    [10, 'the machine was overloaded'],
+  ])('with %i slow looks at its servers in two minutes has the excuse %s', (slowLooks, excuse) => {
+    let [timeNs, looks] = [0, 0]
+    const measure = () => {
+      if (++looks <= slowLooks) timeNs += 1.5e9
+      return { holds: false }
+    }
+    const watch = new ServiceWatch({ nowNs: () => timeNs, cluster: { ports: { names: ['process'], measure } } }, {})
+    for (; timeNs < 120e9; timeNs += 2e9) watch.look(PAIR, { verbs: { commands: { waitingFor: () => [] } } }).next()
+    expect(watch.doubtAbout(PAIR)).toBe(excuse)
+  })
+
+  it('is named in the table of results if it ended in time, and another try held', () => {
+    const tries = [stalled({ isRefused: (_, seconds) => seconds < 100 }), attempt(FORM)].map((record) => ({ record }))
+    expect(formsTable([{ ...formOf(tries[1].record.plan, [tries]), summary: 'a form' }], false)).toContain(
+      'n1 and n3 did not serve',
+    )
+  })
+
+  it('keeps the history of release 0.5.0 if the probes do not change the result', () => {
+    const [form] = prepareAttempts(
+      [`${SURVIVES}:after-snapshot`],
+      { system: 'raft-kv', set: ['bug=session-reused-after-restart'] },
+      1,
+    )
+    expect(hash('sha256', JSON.stringify([...simulateTry(form).evidence.history.ops()]))).toMatch(/^e29560367a55fc6b/)
+  })
 
   it('gets the time that the user gives, also in a replay', () => {
     const { plan, stall } = stalled({ recoveryTime: '40s', accept: STALLED })
@@ -155,4 +263,18 @@ describe('nodes whose files lack the first write', () => {
   it('are members if they can', () => {
     expect(joining(false).verdict).toBe('valid')
   })
+})
+
+it('names the follower whose files lack a committed value that the leader has', () => {
+  const disguise = (real) => ({
+    findValues: (values) =>
+      real
+        .findValues(values)
+        .filter(({ value }) => value === OLD)
+        .slice(0, 1)
+        .map((place) => ({ ...place, node: 'n0' })),
+  })
+  expect(attempt(`${ROLLED_BACK}:leader-alone`, { disguise }).stopped).toMatch(
+    /found in the files of n0, but not in those of n\d/,
+  )
 })
