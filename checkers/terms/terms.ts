@@ -20,7 +20,7 @@ export const termChecker: Checker = {
   },
   applies: ({ terms }) => terms !== undefined || 'the client does not report the status of the nodes',
   check(history, { terms }) {
-    const { spans = [], untilNs = Infinity, problem } = terms ?? {}
+    const { spans = [], untilNs = Infinity, problem, roles } = terms ?? {}
     const firstOfTerm = new Map<number, TermSpan>()
     const highestOfNode = new Map<string, TermSpan>()
     let twice: Anomaly | undefined
@@ -40,7 +40,8 @@ export const termChecker: Checker = {
     if (untilNs < Infinity && spans.length > 0)
       return { ...result, verdict: 'not-applicable', reason: 'a fault took synced data before any node had led' }
     const failure = problem === undefined ? '' : `, and a request failed: ${problem}`
-    const reason = `no node answered two status requests in a row with the role 'leader'${failure}`
+    const said = roles === undefined ? '' : ` (the nodes said '${roles.join("', '")}')`
+    const reason = `no node answered two status requests in a row with the role 'leader'${said}${failure}`
     return { ...result, ...concluded([], because('missing-evidence', reason)) }
   },
   twin: recheckTerms,

@@ -30,7 +30,7 @@ export function unsuccessful(
 export function completionOf(request: ClientRequest, status: number, body: string, answers: HttpAnswers): Completion {
   const { acknowledged = [status], refused = [], missing = [404], fields = {} } = answers
   const is = (signs: Signs) => signs.some((sign) => (typeof sign === 'number' ? sign === status : body.includes(sign)))
-  const quoted = `status ${status}: ${body.slice(0, QUOTED_CHARACTERS)}`
+  const quoted = `status ${status}${body && `: ${body.slice(0, QUOTED_CHARACTERS)}`}`
   const error = (why = '') => unsuccessful(request, `HTTP_${status}`, why + quoted, is(refused))
   const field = (path?: string) =>
     fieldOf(
@@ -48,6 +48,10 @@ export function completionOf(request: ClientRequest, status: number, body: strin
   if (request.f !== 'read') return is(acknowledged) ? { type: 'ok', value: request.value } : error()
   // An absent field is no missing key. The answer may be an error, and a write would then seem lost.
   const value = field(fields.value)
+  // A struct that reports an error still has the field, with the zero value of its type.
+  const isZero = value === null || value === 0 || (Array.isArray(value) && value.length === 0)
+  if (isZero && fields.value && acknowledged.some((sign) => typeof sign === 'string') && !is(acknowledged))
+    return error('the value is empty, and the answer matches neither `acknowledged` nor `missing` of httpClient(); ')
   if (value === null || typeof value === 'number') return { type: 'ok', value }
   if (Array.isArray(value)) return { type: 'ok', value: value.map(decoded) as number[] }
   return error('the answer has no number or list, so check `fields` and `missing` of httpClient(); ')

@@ -30,7 +30,7 @@ import {
 } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
 import { withProject } from '../execute/directed/own-project.ts'
-import { type PreparedAttempt, prepareAttempts } from '../execute/directed/prepare-attempts.ts'
+import { checkAccept, type PreparedAttempt, prepareAttempts } from '../execute/directed/prepare-attempts.ts'
 import { type FormsOptions, reportedForm, runForms, runsAlone } from '../execute/directed/run-forms.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -170,7 +170,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const { names, options: named } = await loadNamedScripts([scenario], asTyped(typed))
   const options = { ...(await withProject(named)), ...(expect && { expect }) }
   const expected = expect === undefined ? undefined : expectationOf(expect)
-  const [first, ...others] = prepareAttempts(names, options, 0)
+  const [first, ...others] = checkAccept(prepareAttempts(names, options, 0))
   invariant(first !== undefined, 'a scenario has a form')
   const { system, spec } = first
   const project = options.project && { ...options.project, project: undefined }

@@ -10,7 +10,7 @@ import { formText } from '../../reports/text/guarantees.ts'
 import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { expectationOf } from '../core/option-values.ts'
 import { withProject } from '../execute/directed/own-project.ts'
-import { prepareAttempts } from '../execute/directed/prepare-attempts.ts'
+import { checkAccept, prepareAttempts } from '../execute/directed/prepare-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
@@ -38,7 +38,7 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       const typed = { ...asTyped(callOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
       const all = { ...(await withProject(named)), ...(expect && { expect }) }
-      const prepared = prepareAttempts(names, all, SEED, observerOfTest(signal).onMessage)
+      const prepared = checkAccept(prepareAttempts(names, all, SEED, observerOfTest(signal).onMessage))
       for (const { system } of prepared) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []
@@ -50,7 +50,7 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       const forms = await runInTest(
         { signal, onTestFinished },
         {
-          timeoutMs: repeat * prepared.length * timeoutOf({ scenario }),
+          timeoutMs: repeat * prepared.length * timeoutOf({ ...callOptions(others), scenario }),
           // All configurations of a scenario use the same images, so those of the first are enough.
           getImages: async (observer) =>
             prepared[0] &&

@@ -34,11 +34,11 @@ const TRIGGERS_MS = 3_600_000
 
 /** Returns the test's timeout. It takes the planned run's `length`, because a fault plan may set a length that the options lack. */
 export function timeoutOf(
-  { scenario, time = DEFAULTS.time, workload, settings }: CellOptions,
+  { scenario, time = DEFAULTS.time, workload, settings, recoveryTime }: CellOptions,
   length?: CellRunner['length'],
   forms = 1,
 ): number {
-  if (scenario !== undefined) return forms * ATTEMPT_MS
+  if (scenario) return forms * (ATTEMPT_MS + (recoveryTime ? 3 * duration('recovery-time', recoveryTime) : 0))
   const { quietMs = 0, watchMs = 0, withinMs = 0 } = workload === EVENTUALLY ? effectRulesOf(settings) : {}
   const aroundMs = AROUND_MS + quietMs + watchMs + withinMs
   const timeMs = length?.timeMs ?? duration('time', time)

@@ -20,7 +20,7 @@ import { readOption } from '../../core/option-rows.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import { executeAttempt } from '../../execute/directed/container-attempts.ts'
 import { withProject } from '../../execute/directed/own-project.ts'
-import type { PreparedAttempt, ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
+import { checkAccept, type PreparedAttempt, type ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
 import { prepareOnSystems } from '../../execute/directed/prepare-on-systems.ts'
 import {
   type FormResult,
@@ -39,7 +39,7 @@ import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { inJobs } from '../jobs.ts'
 import { interruptible, openTerminal, removingAndKeptIn } from '../terminal/interruptible.ts'
 import { openPage } from '../terminal/open-page.ts'
-import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
+import { coloursOn, MESSAGES, print, printColoured, printError, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
 
 export type GuaranteesOptions = ScriptOptions & { readonly out: string; readonly jobs?: string }
@@ -64,7 +64,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     prepared.findIndex(({ spec }) => spec === attempts.plan && spec.seed === undefined)
   const results = () => ({ prepared, forms, leftOut, startedAt })
   const onSignal = () => {
-    publish({ ...results(), leftOut: [...leftOut, ...unfinished(results())] }, given)
+    publish(withUnfinished(results(), 'the command was interrupted'), given)
     return removingAndKeptIn(out)
   }
   const terminal = openTerminal(onSignal, { isKillable: false })
@@ -83,6 +83,13 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
           `${forms.length}/${prepared.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).phrase}`,
         )
     }
+  } catch (error) {
+    if (forms.length === 0 || terminal.signal.aborted) throw error
+    terminal.status.clear()
+    const found = publish(withUnfinished(results(), 'the command was interrupted by an error'), given)
+    if (found !== EXIT.invalid || given.expect?.startsWith('invalid')) throw error
+    printError(error)
+    return found
   } finally {
     await terminal.close()
   }
@@ -107,7 +114,7 @@ async function prepareForms(
   const { systems, options: ofAll } = await loadNamedSystems(typed)
   const { names, options } = await loadNamedScripts(args, ofAll)
   const onCluster = await withProject({ ...options, ...(systems[0] !== undefined && { system: systems[0] }) })
-  return prepareOnSystems(names, systems, onCluster, randomSeed(), onLeftOut)
+  return checkAccept(prepareOnSystems(names, systems, onCluster, randomSeed(), onLeftOut))
 }
 
 type AttemptTask = Pick<PreparedAttempt, 'spec' | 'versionWarnings'> & { readonly label: string }
@@ -140,12 +147,13 @@ type Results = {
   readonly startedAt: string
 }
 
-function unfinished({ prepared, forms, leftOut }: Results): readonly LeftOutForm[] {
-  const reason = 'did not finish, because the command was interrupted'
-  return prepared
+function withUnfinished({ prepared, forms, leftOut, startedAt }: Results, why: string): Results {
+  const reason = `did not finish, because ${why}`
+  const unfinished = prepared
     .filter(({ spec }) => !forms.some(({ attempts }) => attempts.plan === spec))
     .map(({ spec }): LeftOutForm => ({ system: spec.system, name: formName(spec), reason, isInterrupted: true }))
     .filter(({ system, name }) => !leftOut.some((each) => each.system === system && each.name === name))
+  return { prepared, forms, leftOut: [...leftOut, ...unfinished], startedAt }
 }
 
 /** Writes and prints the result, and returns the exit code. */

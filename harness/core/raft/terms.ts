@@ -22,6 +22,8 @@ export type Terms = {
   readonly spans: readonly TermSpan[]
   /** The time at which a fault first took synced data from a node. Raft promises nothing about later terms. */
   readonly untilNs?: number
+  /** The first few roles, as the nodes spelled them. */
+  readonly roles?: readonly string[]
   /** Why the last unsuccessful request failed. */
   readonly problem?: string
 }

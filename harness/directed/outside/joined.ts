@@ -1,41 +1,61 @@
 /** A node that forms a cluster by itself rightly commits alone. The forms would blame that on Raft, so they first rule it out. */
-import { NotReached } from '../../contracts/script.ts'
+import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
-import { EnvironmentError } from '../../core/errors.ts'
+import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { listed } from '../../core/listed.ts'
 import { holdersOf, JOINED } from './markers.ts'
-import { msSince, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { ANSWER_MS, msSince, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const JOINING_MS = 15_000
 const ELECTION_MS = 30_000
 const POLL_MS = 200
 const KEY = 'joined'
 
-/** Waits until a write has reached the files of every member. Throws EnvironmentError NOT_JOINED. */
+/** Waits until a write has reached the files of every member. Throws NOT_JOINED or CLIENT_DOES_NOT_WORK. */
 export function* awaitMembers(store: Store): Step<void> {
-  yield* steps.firstToServe([yield* store.commit(store.members), ...store.members], write(JOINED, KEY), PATIENCE_MS)
-  const beganNs = yield* steps.now()
-  let holders: Nodes
-  do {
-    holders = holdersOf(JOINED, (yield* steps.find([JOINED], store.members)).found ?? [])
-    if (holders.length === 0 || holders.length === store.members.length) return
-    yield* steps.sleep(POLL_MS)
-  } while ((yield* msSince(beganNs)) < JOINING_MS)
+  const writers = [yield* store.commit(store.members), ...store.members]
+  const { node } = yield* steps.firstToServe(writers, write(JOINED, KEY), PATIENCE_MS)
+  const holders = yield* soleHolders(store, JOINING_MS)
+  if (!store.abilities?.hasWeakReads) yield* readBack(store, node)
+  if (holders.length === 0) return
   // The files may hide what a follower has. A member proves itself if a bare majority with it works.
   const missing = store.without(...holders)
   const majority = [...missing, ...holders].slice(0, store.majority)
   yield* store.link(majority)
-  if (yield* showsWrite(majority)) return yield* store.link(store.members)
-  throw new EnvironmentError(
-    'NOT_JOINED',
+  const isProved = yield* showsWrite(majority)
+  yield* store.link(store.members)
+  // The cut may have kept a late node from joining, so that node gets as long as a stalled majority would.
+  const { commitMs = Infinity } = yield { do: 'patience' }
+  if (isProved || (yield* soleHolders(store, commitMs < Infinity ? commitMs : JOINING_MS)).length === 0) return
+  const seen =
     `${listed(missing)} probably never joined the cluster: without any fault, a write reached only the files of ${listed(holders)}, ` +
-      `and ${listed(majority)} could not serve it by themselves`,
-    {
-      hint: 'Look for a refused join or a wrong peer address in nodes/*/server.log. A node must repeat its join until a leader accepts it.',
-    },
-  )
+    `and ${listed(majority)} could not serve it by themselves`
+  throw new EnvironmentError('NOT_JOINED', seen, {
+    hint: 'Look for a refused join or a wrong peer address in nodes/*/server.log. A node must repeat its join until a leader accepts it.',
+  })
+}
+
+/** Returns the members whose files have the write, if others still lack it after `ms`. */
+function* soleHolders({ members }: Store, ms: number): Step<Nodes> {
+  for (const beganNs = yield* steps.now(); ; yield* steps.sleep(POLL_MS)) {
+    const holders = holdersOf(JOINED, (yield* steps.find([JOINED], members)).found ?? [])
+    if (holders.length === 0 || holders.length === members.length) return []
+    if ((yield* msSince(beganNs)) >= ms) return holders
+  }
+}
+
+/** With a wrong read request, every write would seem lost. A failed read at the writer proves nothing, since the others may lag. */
+function* readBack(store: Store, writer: string): Step<void> {
+  for (const beganNs = yield* steps.now(); (yield* msSince(beganNs)) < JOINING_MS; yield* steps.sleep(POLL_MS))
+    for (const node of [writer, ...store.without(writer)]) {
+      const { type, value } = yield* steps.finish(yield* steps.begin(node, read(KEY), ANSWER_MS, ANY_CLIENT))
+      if (type === 'ok' ? steps.plainValue(value) === JOINED : node === writer) return
+    }
+  const seen = `${writer} acknowledged a write of ${JOINED} to the key '${KEY}', and reads succeeded for ${JOINING_MS / 1000} s`
+  const hint = "Check your client's read request, and which answers to a write it counts as acknowledged."
+  throw new UsageError('CLIENT_DOES_NOT_WORK', `before any fault, ${seen}, but no node returned that value`, { hint })
 }
 
 function* showsWrite(nodes: Nodes): Step<boolean> {

@@ -92,6 +92,13 @@ export function prepareAttempts(
   return options.expect?.startsWith('invalid') ? forms.map(onVersionWithBug) : forms
 }
 
+/** Takes all forms of a command or test, and returns them. Throws UsageError if `--accept` applies to none. */
+export function checkAccept(forms: readonly PreparedAttempt[]): readonly PreparedAttempt[] {
+  if (forms[0]?.spec.accept === undefined || forms.some(hasClosingReads)) return forms
+  const hint = 'Leave out --accept, or choose a form from outside, such as committed-write-survives.'
+  throw new UsageError('NOT_TOGETHER', '--accept has no effect, because no chosen form looks for a stall', { hint })
+}
+
 /** A test that expects the scenario of a known bug to fail was written for the former default version, if that has the bug. */
 function onVersionWithBug(form: PreparedAttempt): PreparedAttempt {
   const bug = form.system.knownBugs?.find(({ scenario }) => scenario === form.spec.scenario)

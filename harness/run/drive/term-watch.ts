@@ -10,6 +10,7 @@ import type { Observation, RunObserver } from '../../observers/run-observer.ts'
 import { Clients } from './clients.ts'
 
 const PAUSE_MS = 50
+const QUOTED = { roles: 6, characters: 40 }
 const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
 const LOSES_SYNCED_DATA = ['data wipe', 'data restore', 'disk lie', 'disk flip', 'disk truncate']
 
@@ -25,7 +26,7 @@ export function termWatchOf(
 class TermWatch implements RunObserver {
   /** Faults must be injected through this wrapper of the cluster, or the watch misses them. */
   readonly cluster: AsyncCluster
-  readonly terms: { spans: TermSpan[]; untilNs?: number; problem?: string } = { spans: [] }
+  readonly terms: { spans: TermSpan[]; untilNs?: number; problem?: string; roles?: string[] } = { spans: [] }
   readonly #members: readonly string[]
   readonly #stopped = new AbortController()
   /** These nodes are not asked, because another node may have got the address of a dead one. */
@@ -94,7 +95,9 @@ class TermWatch implements RunObserver {
   #note(node: string, { type, value, error }: Completion, sentNs: number, last = -1): number {
     if (type !== 'ok') throw new Error(error?.message || type)
     if (!isStatus(value)) throw new Error('its value was not of the form {"term": 3, "role": "leader"}')
-    const role = (['leader', 'candidate'] as const).find((each) => each === value.role.toLowerCase()) ?? 'follower'
+    this.terms.roles = [...new Set(this.terms.roles).add(value.role.slice(0, QUOTED.characters))].slice(0, QUOTED.roles)
+    const said = value.role.toLowerCase().replace(/^state_?/, '')
+    const role = (['leader', 'candidate'] as const).find((each) => each === said) ?? 'follower'
     const [{ spans }, fromNs] = [this.terms, this.#nowNs()]
     const span = spans[last]
     if (span?.term !== value.term || span.role !== role)

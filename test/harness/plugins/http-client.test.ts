@@ -9,6 +9,7 @@ const TEMPLATES = { read: 'GET /kv/{key}', write: 'PUT /kv/{key} {value}' }
 const READ = { f: 'read', key: 'k.1', value: null }
 const WRITE = { f: 'write', key: 'k.1', value: 7 }
 const STATUS = { f: 'status', value: null }
+const FLAGGED = { fields: { value: 'value' }, acknowledged: ['"success":true'] }
 const answering = (status, body) => (response) => response.writeHead(status, { location: '/leader' }).end(body)
 
 async function storeThat(answer, options = {}) {
@@ -65,6 +66,13 @@ describe('httpClient', () => {
     [200, '{"value":7}', {}, 'fail', null],
     [200, '{"data":{"k.1":"7"}}', { fields: { value: 'data.{key}' } }, 'ok', 7],
     [200, '{"error":"busy"}', { fields: { value: 'data.value' } }, 'fail', null],
+    [200, '{"success":false,"value":""}', FLAGGED, 'fail', null],
+    [200, '{"success":false,"value":0}', FLAGGED, 'fail', null],
+    [200, '{"success":false,"value":[]}', FLAGGED, 'fail', null],
+    [200, '{"success":true,"value":""}', FLAGGED, 'ok', null],
+    [200, '{"value":"7"}', FLAGGED, 'ok', 7],
+    [200, '{"value":""}', { ...FLAGGED, acknowledged: [201] }, 'ok', null],
+    [200, '', { acknowledged: ['done'] }, 'ok', null],
   ])('reads %i %j with %j as %s %j', async (status, body, options, type, value) => {
     const { invoke } = await storeThat(answering(status, body), options)
     expect(await invoke(READ)).toMatchObject({ type, value })
@@ -77,6 +85,11 @@ describe('httpClient', () => {
   ])('reads the status %s with the fields %j as %s', async (body, fields, type, value) => {
     const { invoke } = await storeThat(answering(200, body), { status: 'GET /status', fields, refused: ['Follower'] })
     expect(await invoke(STATUS)).toMatchObject({ type, value })
+  })
+
+  it('quotes only the status of an answer without a body', async () => {
+    const { invoke } = await storeThat(answering(307))
+    expect((await invoke(WRITE)).error.message).toBe('status 307')
   })
 
   it('does not send a write again when a reused connection breaks', async () => {

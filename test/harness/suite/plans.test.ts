@@ -100,3 +100,8 @@ describe('a plan as a value of run()', () => {
     await expect(run({ nemesis: [{ steps: function* () {} }], ...light() })).rejects.toThrow("'steps' is a function")
   })
 })
+
+it('gives each form of a test the time to wait out a stall', () => {
+  const within = (recoveryTime) => timeoutOf({ scenario: 'all', recoveryTime }, undefined, 2)
+  expect(within('5m') - within(undefined)).toBe(2 * 3 * 300_000)
+})

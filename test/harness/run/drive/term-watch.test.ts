@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { termChecker } from '../../../../checkers/terms/terms.ts'
 import { defineSystem } from '../../../../harness/plugins/define-system.ts'
 import { termWatchOf } from '../../../../harness/run/drive/term-watch.ts'
 import { attachedBy } from '../../../../harness/scenario/attach-option.ts'
@@ -27,6 +28,16 @@ it('joins equal answers in a row, but not across a failure', async () => {
     'follower 2 x1',
     'follower 3 x1',
   ])
+})
+
+it('understands the roles of etcd/raft', async () => {
+  const { spans } = await watched(says(1, 'StatePreCandidate'), says(2, 'StateCandidate'), says(2, 'StateLeader'))
+  expect(spans.map(({ role }) => role)).toEqual(['follower', 'candidate', 'leader'])
+})
+
+it('quotes the roles that it saw, if no node led', async () => {
+  const terms = await watched(says(1, 'Backup'), says(2, 'Primary'), says(2, 'Primary'))
+  expect(termChecker.check(undefined, { terms }).reason).toContain("(the nodes said 'Backup', 'Primary')")
 })
 
 it('says what a malformed answer should have been', async () => {
