@@ -28,7 +28,10 @@ export function* search(store: Store, leader: string, followers: Nodes): Step<Se
   if (all === undefined) return { found: [], blind: seen }
   const old = all.filter(({ value }) => value === OLD)
   if (old.length === 0)
-    return { found: [], blind: "a committed value is not in the nodes' files, which may be compressed or encrypted" }
+    return {
+      found: [],
+      blind: "a committed value is not in the nodes' files, so the log may be compressed, encrypted or only in memory",
+    }
   const lacking = followers.filter((follower) => old.every(({ node }) => node !== follower))
   if (lacking.length > 0)
     return {

@@ -13,6 +13,7 @@ import { because, type Doubt, doubtsOf } from '../../core/doubts/doubt.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import type { Recheck } from '../../core/results/confirmation.ts'
 import { riskSentence, risksIn } from '../../core/results/risks.ts'
 import { isMissExcused, SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
@@ -152,14 +153,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     facts,
     story: notes,
     results,
-    ...(hasAnomaly && {
-      confirmation: {
-        twin: [
-          ...recheckResults(evidence.history, { ...checksOf(judged).facts, terms: details.terms }, results),
-          ...recheckStall(details.stall, evidence.history, results),
-        ],
-      },
-    }),
+    ...(hasAnomaly && { confirmation: { twin: rechecksOf(judged, results) } }),
     ...(details.terms && { terms: details.terms }),
     logs: logMoments(notes, evidence.raft, copyAt),
     ...(sequence && { sequence }),
@@ -170,6 +164,12 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     timings,
     replay,
   }
+}
+
+function rechecksOf(judged: FinishedAttempt, results: readonly CheckResult[]): readonly Recheck[] {
+  const [{ history }, { terms, stall }] = [judged.evidence, judged.details]
+  const facts = { ...checksOf(judged).facts, terms }
+  return [...recheckResults(history, facts, results), ...recheckStall(stall, history, results)]
 }
 
 /** Log copies are cached, because each is needed once for each node, and reading it parses the files of all nodes. */
