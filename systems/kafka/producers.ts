@@ -30,7 +30,9 @@ function listenerAt(address: string): Listener {
   if (lost === undefined) return { port: access.port, needsTranslation: others.length > 0 }
   const message = `the listener on port ${access.port} advertises ${lost}, which would not lead your client to the broker`
   throw new UsageError('ATTACH', message, {
-    hint: 'With --port, name every broker, and choose a listener that has no TLS or is advertised on localhost.',
+    hint:
+      'With --port, name every broker. Advertise a listener with TLS on localhost in a variable or a flag of the compose file, ' +
+      'because ordeal cannot correct that address in a mounted file.',
   })
 }
 
