@@ -68,7 +68,6 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   election: 1,
   isUnfenced: 1,
   forbidsOverlap: 1,
-  mayEndVacant: 1,
   asksOnlyDurability: 1,
   effects: 1,
   keepsClients: 1,

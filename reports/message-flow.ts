@@ -1,4 +1,5 @@
 /** Finds when each message of a test with `cluster()` was first sent, acknowledged and handled (harness/core/own-code.ts). */
+import { topicsOf } from '../harness/core/deliveries.ts'
 import type { History } from '../harness/core/history/history.ts'
 import { isClientOp } from '../harness/core/history/op.ts'
 
@@ -16,17 +17,12 @@ export type MessageFlow = {
 
 export function messageFlows(history: History): readonly MessageFlow[] {
   const flows = new Map<string, MessageFlow>()
-  const clientOps = () => history.ops().filter(isClientOp)
-  // The last rules of a recorder count for the whole test. A further recorder of a topic shares the first one's sends.
-  const declared = new Map(
-    clientOps().flatMap(({ f, key = '', value }) => (f === 'declare' ? [[key, value] as const] : [])),
-  )
-  for (const [topic, rules] of declared) {
-    const { consumer: hasConsumer, topic: first = topic } = rules as { consumer: boolean; topic?: string }
-    const { sent, acknowledged } = flows.get(first) ?? { sent: new Map(), acknowledged: new Map() }
-    flows.set(topic, { topic, hasConsumer, sent, acknowledged, handled: new Map() })
+  for (const { key: topic, rules } of topicsOf(history)) {
+    // A further recorder of a topic shares the first one's sends.
+    const { sent, acknowledged } = flows.get(rules.topic ?? topic) ?? { sent: new Map(), acknowledged: new Map() }
+    flows.set(topic, { topic, hasConsumer: rules.consumer, sent, acknowledged, handled: new Map() })
   }
-  for (const { f, type, key: topic = '', value, time } of clientOps()) {
+  for (const { f, type, key: topic = '', value, time } of history.ops().filter(isClientOp)) {
     const flow = flows.get(topic)
     if (flow === undefined) continue
     const note = (times: FirstTimes, id: unknown) => times.set(id, times.get(id) ?? time)

@@ -73,7 +73,8 @@ function check(history: History, run: RunFacts): CheckResult {
     staleEffectsFenced: fenced.length,
   }
   const result = { checker: NAME, anomalies, ...(allowed.length > 0 && { allowed }), stats }
-  const doubt = run.mayEndVacant
+  // The last holder of a user's lock may release it, so nobody has to lead at the end.
+  const doubt = run.isOwnCode
     ? undefined
     : (late?.sentence ?? (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined))
   const isOpen = doubt !== undefined && !(isBoundExact && late)

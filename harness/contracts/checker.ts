@@ -71,8 +71,6 @@ export type RunFacts = {
   readonly isUnfenced?: true
   /** If set, two nodes must never lead at once, whatever the system promises. */
   readonly forbidsOverlap?: true
-  /** Nobody has to lead at the end, as with a lock that its last holder releases. */
-  readonly mayEndVacant?: true
   /** If set, the run asks only whether an acknowledged write was lost, and not for linearizability. */
   readonly asksOnlyDurability?: true
   /** How accepted requests must be processed, such as exactly once and in order. Only workloads with the checker `eventually` have it. */

@@ -1,11 +1,9 @@
 /** The parts of a service under test, and their start. */
 
-import { rm } from 'node:fs/promises'
 import type { ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
 import { effectRulesOf } from '../core/eventually.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { instancesOf } from '../core/service.ts'
-import { makeTemporaryFolder } from '../runtime/host/temporary-folders.ts'
 import { startKeeper } from '../runtime/local/local-cluster.ts'
 import { brokerPlaceholders } from './commands.ts'
 import { Feed } from './feed.ts'
@@ -51,8 +49,6 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
   const { support, hosts, made, signal } = place
   const broker = await support.connect(hosts, from, to)
   made.add(() => broker.close())
-  const folder = await makeTemporaryFolder('nodes')
-  made.add(() => rm(folder, { recursive: true, force: true }))
   const ledger = new Ledger()
   const parts: InstanceParts = {
     ...place,
@@ -60,8 +56,7 @@ export async function prepareService(scenario: Scenario, place: ServicePlace): P
     broker,
     placeholders: (all, i) => brokerPlaceholders(support, [...all.slice(i), ...all.slice(0, i)]),
     isInput: (id) => ledger.inputs.has(id),
-    folder,
-    onProcess: await startKeeper(folder, made),
+    ...(await startKeeper(made)),
   }
   const instances: Instance[] = []
   for (const [i, name] of instancesOf(scenario).entries()) instances.push(await prepareInstance(name, i, parts))

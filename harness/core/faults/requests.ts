@@ -6,7 +6,7 @@ export type HeldRequests = 'outputs' | 'commits'
 /** It holds if this fault has held a request, cut or reset a connection, or sent its backlog. */
 export type RequestsCheck = { readonly port: 'requests'; readonly fault: number }
 
-/** `hold` returns once it has held a request, and lasts until `pass`, as `cut-off` does. */
+/** The steps `hold` and `cut-off` stay in force until the step `pass` ends them. `hold` waits for a request to hold before it returns. */
 export type RequestsStep = RequestsCheck & { readonly nodes: readonly string[] } & (
     | { readonly do: 'hold'; readonly kind: HeldRequests }
     | { readonly do: 'cut-off' | 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }

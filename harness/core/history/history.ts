@@ -16,7 +16,7 @@ export const NO_PAIR = -1
 /** The value in the key or node column for an op that has no key or no node. */
 export const NO_NAME = -1
 
-/** Who made a call, as the label of a lane and as the subject of a sentence. */
+/** Reports name a caller in two ways: `lane` labels its row in a chart ("sends to orders"), and sentences use `subject` ("a sender to orders"). */
 export type Caller = { readonly lane: string; readonly subject: string }
 
 /** All columns have one entry per op, at the op's index. */
@@ -38,7 +38,7 @@ export type HistoryColumns = {
   readonly nodes: readonly string[]
   /** If the history was imported from a file without usable times, this describes an operation by its process and its lines there. */
   readonly origin?: (index: number) => string
-  /** If this is set, reports use it in place of an op's process and node (callers.ts). */
+  /** Names the caller of an op in a test of the user's own code. Reports show that name instead of the op's process and node (callers.ts). */
   readonly caller?: (index: number) => Caller
   /**
    * This is set for a long history, which is judged in parts of about this many ops (parts.ts). Its values are read from the file on

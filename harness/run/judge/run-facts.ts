@@ -63,7 +63,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
     ...(election && { election }),
-    ...(election && isOwnCode(scenario) && { forbidsOverlap: true, mayEndVacant: true }),
+    ...(election && isOwnCode(scenario) && { forbidsOverlap: true }),
     ...(windows && { windows }),
     ...(scenario.keepsClients && { keepsClients: true }),
     ...(scenario.settings['duplicates'] === 'forbidden' && { forbidsDuplicates: true }),

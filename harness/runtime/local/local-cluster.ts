@@ -21,7 +21,7 @@ import { makeTemporaryFolder } from '../host/temporary-folders.ts'
 import { missingTools } from '../host/tools.ts'
 import { askOnce, awaitReady, type ReadinessQuestions, withSetup } from '../readiness.ts'
 import { getPrograms } from './get-programs.ts'
-import { LocalServer } from './local-server.ts'
+import { LocalServer, type OnProcess } from './local-server.ts'
 import { localWatch } from './local-watch.ts'
 import { reservePorts } from './reserve-ports.ts'
 
@@ -51,9 +51,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     return made.undoAll()
   })
   try {
-    const folder = await makeTemporaryFolder('nodes')
-    made.add(() => rm(folder, { recursive: true, force: true }))
-    const notifyKeeper = await startKeeper(folder, made)
+    const { folder, onProcess } = await startKeeper(made)
     const nodes: LocalNode[] = []
     for (const [i, name] of nodeNames(options.nodes).entries()) {
       const { port, release } = await reservePorts()
@@ -65,7 +63,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     const servers = nodes.map((node) => {
       const spec = system.localProcess(plan, node)
       const environment = { ...path, ...spec.environment }
-      return new LocalServer(node, { ...spec, environment }, join(logs, node.name, 'server.log'), notifyKeeper)
+      return new LocalServer(node, { ...spec, environment }, join(logs, node.name, 'server.log'), onProcess)
     })
     made.add(() => Promise.all(servers.map((server) => server.remove().finally(() => sealLog(server.log)))))
     signal?.throwIfAborted()
@@ -116,8 +114,10 @@ function requirePlatform(name: string, version: string): void {
     })
 }
 
-/** Starts the keeper process (keeper-main.ts), and returns a function that notifies it of started and ended servers. */
-export async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
+/** Makes a folder for the nodes, and starts its keeper process (keeper-main.ts), which `onProcess` notifies of started and ended servers. */
+export async function startKeeper(made: UndoList): Promise<{ readonly folder: string; readonly onProcess: OnProcess }> {
+  const folder = await makeTemporaryFolder('nodes')
+  made.add(() => rm(folder, { recursive: true, force: true }))
   const entry = fileURLToPath(entryPoint('harness/runtime/local/keeper-main'))
   // The cleanup process is detached, so that a signal to the terminal's process group, such as Ctrl-C, does not end it
   // along with ordeal.
@@ -129,7 +129,7 @@ export async function startKeeper(folder: string, made: UndoList): Promise<(even
     keeper.stdin.end()
     return ended
   })
-  return (event, pid) => keeper.stdin.write(`${event} ${pid}\n`)
+  return { folder, onProcess: (event, pid) => keeper.stdin.write(`${event} ${pid}\n`) }
 }
 
 function readinessOf(system: LocalSystem, servers: readonly LocalServer[]): ReadinessQuestions {
