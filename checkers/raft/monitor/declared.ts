@@ -27,7 +27,7 @@ export const MONITOR_MEANINGS: ReadonlyMap<string, string> = new Map([
   ['change-before-own-commit', 'a leader began to change the voters before it had committed an entry of its term'],
   ['no-leader', 'a healed majority elected no leader in time'],
   ['no-write-served', 'a healed majority served no write in time'],
-  ['majority-stalled', 'a connected majority committed no write in time, in a form from outside'],
+  ['majority-stalled', 'a connected majority acknowledged no write in time, in a form from outside'],
   ['no-read-served', 'a healed majority served no linearizable read in time'],
   ['logs-stay-different', 'the logs of a healed cluster did not become equal in time'],
 ])

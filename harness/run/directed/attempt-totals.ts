@@ -3,7 +3,7 @@ import { whyUnreadable } from '../../../checkers/raft/log-view.ts'
 import { brokenDurability } from '../../../checkers/raft/oracle/durability.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
-import type { ScriptRecord } from '../../core/results/script-record.ts'
+import { CLOSING_READS, type ScriptRecord } from '../../core/results/script-record.ts'
 import { type Totals, totalsOf } from '../../core/results/totals.ts'
 import { summarize } from '../judge/summary.ts'
 import type { Closing } from './closing-reads.ts'
@@ -18,12 +18,12 @@ export function attemptTotals(
   const calls = Object.entries(summarize(evidence.history).counts.byFunction).filter(([f]) => !schema[f]?.outsideModel)
   // A refuted fact may show damage in the nodes' files that no client saw, so the checkers' counts are then only lower bounds.
   const isUnseen = verdict === 'invalid' && results.every((each) => each.isMonitor || each.verdict !== 'invalid')
-  const totals = totalsOf({
-    results,
-    verdict: isUnseen ? 'unknown' : verdict,
-    counts: { byFunction: Object.fromEntries(calls) },
-  })
-  // Without a check of linearizability, only the sample of the closing reads rules out losses.
+  const counts = { byFunction: Object.fromEntries(calls) }
+  const totalsIn = (some: typeof results) =>
+    totalsOf({ results: some, verdict: isUnseen ? 'unknown' : verdict, counts })
+  // The closing reads count only losses, and only in a sample. Other checkers look for stale reads.
+  const { stale } = totalsIn(results.filter(({ checker }) => checker !== CLOSING_READS))
+  const totals = { ...totalsIn(results), stale }
   if (verdict === 'valid' && closing?.reads && !totals.lost?.isExact)
     return { ...totals, readBack: writesReadBack(evidence, closing.reads) }
   if (violations === undefined && !totals.stale?.count) return totals

@@ -85,7 +85,7 @@ function* probe(parts: Watched, majority: readonly string[], name: StallName): S
   // Any acknowledgement ends the outage, also the late one of a write that the script has left open.
   if (watch.outageMs < patienceMs) return undefined
   const outage = { nodes: majority, seconds: Math.floor(watch.outageMs / 1000), untilNs: yield* now() }
-  const claim = `${listed(majority)} were a connected majority, but committed no write for ${outage.seconds} s`
+  const claim = `${listed(majority)} were a connected majority, but acknowledged no write for ${outage.seconds} s`
   if (isRepeated)
     return { status: 'repeated', sentence: `${claim}. Ordeal waited no longer, since an earlier attempt had stalled` }
   const doubt = watch.doubtAbout(majority)

@@ -9,6 +9,11 @@ const LOCAL_READS = { set: ['reads=serializable'], seed: 2 }
 const finalPhases = (history) => [...history.ops()].filter(({ value }) => value?.phase === 'final').length
 
 describe('the closing reads', () => {
+  it('leave the count of stale reads to the check of linearizability, if there is one', () => {
+    const staleIn = (options) => attempt('committed-write-not-overwritten:lost-answer', options).totals.stale
+    expect([{}, { weakReads: true }].map(staleIn)).toEqual([{ count: 0, isExact: true }, undefined])
+  })
+
   it('stay out of a simulated history whose result they do not change', () => {
     for (const bug of ['none', 'new-leader-drops-uncommitted']) {
       const { evidence, longerHistory } = finished(FORM, { set: [`bug=${bug}`] })
