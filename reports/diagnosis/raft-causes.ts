@@ -13,7 +13,7 @@ export type Cause = {
   readonly contradicts?: readonly string[]
 }
 
-/** A node may halt when it is told to drop a committed entry, so any loss can also end the service. */
+/** A node may halt when it is told to drop a committed entry, so a loss can also end the service in its form. */
 const LOSS = ['lost', 'no-write-served', 'stalled-exit']
 const RESTARTS = [
   'write-survives-restart',
@@ -145,7 +145,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'not-in-files',
       'write-survives-restart held',
       'earlier-value-survives held',
-      'write-committed-later held',
+      'write-stays-committed held',
     ],
   },
   'log-not-synced': {
@@ -159,7 +159,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     rule: 'A leader never overwrites or deletes entries in its own log (Figure 3, and section 5.3).',
     supports: ['write-survives-leader', 'write-survives-restart', 'in-files', 'earlier-kept'],
     explains: ANY_LOSS,
-    contradicts: ['write-committed-later held', 'not-in-files'],
+    contradicts: ['write-stays-committed held', 'not-in-files'],
   },
   'old-leader-obeyed': {
     mistake: 'A node accepts entries from a deposed leader, for example one that resumes after a pause.',

@@ -3,11 +3,15 @@
  * the closing reads found, or a key of OBSERVED. Monitors and parsed logs are left out, since a user's store has neither.
  */
 import type { Fact } from '../../harness/core/fact.ts'
-import { type ScriptRecord, STALLED } from '../../harness/core/results/script-record.ts'
+import { type ScriptRecord, STALLED, TERM_VIOLATIONS } from '../../harness/core/results/script-record.ts'
 import { formName } from '../guarantee-cases.ts'
 
 const OBSERVED: Readonly<Record<string, string>> = {
-  lost: 'the closing reads missed a write',
+  lost: 'a write was lost',
+  'write-not-acknowledged': 'a leader without a majority acknowledged a write',
+  'write-is-invisible': 'a read returned a write that only a minority had',
+  'write-stays-rolled-back': 'a read returned a write that had been rolled back',
+  'leaders-agree': 'a write was read under the old leader, but not under the next',
   'stale-read': 'a read was stale',
   'no-write-served': 'the healed cluster never served again',
   'majority-stalled': 'a connected majority committed no write',
@@ -29,7 +33,7 @@ const OBSERVED: Readonly<Record<string, string>> = {
 }
 
 /** The kinds of failure, with the gravest first. */
-export const FAILURES = ['loss', 'other', 'staleness'] as const
+export const FAILURES = ['loss', 'other', 'term', 'stall', 'staleness'] as const
 
 export type Clue = {
   readonly name: string
@@ -41,22 +45,25 @@ export type Clue = {
 
 export function cluesOf(records: readonly ScriptRecord[]): readonly Clue[] {
   const facts = Map.groupBy(
-    records.flatMap((record) => record.facts),
+    records.flatMap((record) => record.facts.map((fact) => ({ ...fact, form: formName(record.plan) }))),
     ({ name }) => name,
   )
   const held = [...facts].flatMap(([name, same]) =>
-    same.every(({ status }) => status === 'proved') ? `${name} held` : [],
+    same.every(({ status }) => status === 'proved')
+      ? { name: `${name} held`, sentence: `the check for it passed in ${same[0]?.form}` }
+      : [],
   )
-  const found = records.filter(({ verdict }) => verdict === 'invalid').flatMap(cluesOfViolation)
-  return [...found, ...held.map((name) => ({ name, sentence: name }))]
+  return [...records.filter(({ verdict }) => verdict === 'invalid').flatMap(cluesOfViolation), ...held]
 }
 
 function cluesOfViolation(record: ScriptRecord): readonly Clue[] {
   const refuted = record.facts.filter(({ kind, status }) => kind === 'held' && status === 'refuted')
   const form = formName(record.plan)
   const clue = (name: string): Clue => {
-    const text = OBSERVED[generalName(name)] ?? `${name} was ${refuted.length > 0 ? 'refuted' : 'found'}`
-    return { name, form, sentence: `${text} (${form})` }
+    const { symptom, sentence = `a checker found the anomaly ${name}` } =
+      refuted.find((fact) => fact.name === name) ?? {}
+    const seen = symptom === 'old-value' ? 'lost' : symptom === 'stale' ? 'stale-read' : generalName(name)
+    return { name, form, sentence: OBSERVED[seen] ?? sentence }
   }
   return [
     ...failuresOf(record, refuted).map((name) => ({ ...clue(name), failure: kindOf(name, refuted) })),
@@ -67,6 +74,8 @@ function cluesOfViolation(record: ScriptRecord): readonly Clue[] {
 function kindOf(failure: string, refuted: readonly Fact[]): (typeof FAILURES)[number] {
   const symptom = refuted.find(({ name }) => name === failure)?.symptom ?? generalName(failure)
   if (['old-value', 'lost', 'missing'].includes(symptom)) return 'loss'
+  if (TERM_VIOLATIONS.some((name) => name === symptom)) return 'term'
+  if (symptom === 'no-write-served' || symptom.includes('stalled')) return 'stall'
   return ['stale', 'stale-read'].includes(symptom) ? 'staleness' : 'other'
 }
 
@@ -81,7 +90,7 @@ function failuresOf(
 ): readonly string[] {
   const named = violations.map((each) => (each === STALLED && stall?.sign ? `stalled-${stall.sign}` : each))
   const others = named.flatMap((each) =>
-    each === 'lost-write' ? [] : each === 'stale-read' ? each : `${each} in ${plan.form}`,
+    each === 'lost-write' ? [] : kindOf(each, []) === 'stall' ? `${each} in ${plan.form}` : each,
   )
   const facts = refuted.map(({ name, symptom = '' }) => (symptom in OBSERVED ? symptom : name))
   const found = results.flatMap(({ anomalies }) => anomalies).flatMap(({ name, whiteBox }) => (whiteBox ? [] : name))

@@ -21,7 +21,11 @@ function diagnosis(names, options) {
 it.each([
   ['ack-on-leader-write', 'answer-before-commit', [FAILOVERS[1], ROLLBACKS[0]]],
   ['vote-without-log-check', 'vote-ignores-log', FAILOVERS],
-  ['new-leader-drops-uncommitted', 'leader-drops-entries', FAILOVERS],
+  [
+    'new-leader-drops-uncommitted',
+    'leader-drops-entries',
+    [...FAILOVERS, 'committed-write-not-overwritten:lost-answer'],
+  ],
   ['no-conflict-truncation', 'conflict-not-truncated', ROLLBACKS],
   ['previous-term-not-checked', 'no-consistency-check', ROLLBACKS],
   ['heartbeat-commits-unmatched', 'uncommitted-applied', ROLLBACKS],
@@ -87,7 +91,7 @@ it('a circumstance does not name a cause that explains no failure', () => {
   const record = { ...found, facts, divergence: 'cured-by-restart' }
   const { causes, paragraphs } = diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv')
   expect(causes).toEqual([])
-  expect(paragraphs.at(-1)).toMatch(/write-stays-committed was refuted .* No cause is known/)
+  expect(paragraphs.at(-1)).toMatch(/a write was lost .* No cause is known/)
 })
 
 it('with weak reads, a form that held says how many writes were read back', async () => {
