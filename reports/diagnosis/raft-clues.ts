@@ -14,7 +14,7 @@ const OBSERVED: Readonly<Record<string, string>> = {
   'leaders-agree': 'a write was read under the old leader, but not under the next',
   'stale-read': 'a read was stale',
   'no-write-served': 'the healed cluster never served again',
-  'majority-stalled': 'a connected majority committed no write',
+  'majority-stalled': 'a connected majority acknowledged no write',
   'stalled-no-leader': 'a connected majority stored no new write',
   'stalled-lagging': 'a connected follower did not get the new writes',
   'stalled-exit': 'a server that the majority needed exited',
