@@ -108,7 +108,11 @@ export function reading<Read>(path: string, act: () => Read): Read {
     return act()
   } catch (cause) {
     if (cause instanceof UsageError) throw cause
-    throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, { cause, facts: { path } })
+    throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, {
+      hint: 'Check its permissions.',
+      cause,
+      facts: { path },
+    })
   }
 }
 

@@ -79,6 +79,7 @@ function others(nodes: readonly string[], leader: string): readonly string[] {
 function memberOf(nodes: readonly string[], leader: string): string {
   if (nodes.includes(leader)) return leader
   throw new PluginError('LEADER_NOT_A_NODE', `the system names '${leader}' as its leader, which is no node`, {
+    hint: `Let the function that reports the leader return one of ${nodes.join(', ')}.`,
     facts: { leader, nodes },
   })
 }

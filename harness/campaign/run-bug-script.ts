@@ -46,7 +46,10 @@ function firedOn(
 ): readonly string[] {
   const { scenario, form, nodes } = scriptOf(bug, scenarios)
   const { raft } = system
-  if (raft === undefined) throw new UsageError('NOT_RAFT', `${system.name} does not let its log be understood`)
+  if (raft === undefined)
+    throw new UsageError('NOT_RAFT', `${system.name} does not let its log be understood`, {
+      hint: "Use raft-kv, or give your system's definition the field `raft`.",
+    })
   const monitor = monitorOf(raft, settings)
   const attempt = runSimulatedAttempt({
     scenario,

@@ -18,7 +18,8 @@ export function requireServer(target: string): Promise<void> {
     const socket = connect({ host, port: Number(port), timeout: CONNECT_MS })
     const refuse = (why: string) => {
       socket.destroy()
-      reject(new EnvironmentError('NO_SERVER', `no server takes connections at ${target}: ${why}`))
+      const hint = 'Check the address, and that the server is running.'
+      reject(new EnvironmentError('NO_SERVER', `no server takes connections at ${target}: ${why}`, { hint }))
     }
     socket.on('connect', () => {
       socket.destroy()

@@ -67,6 +67,7 @@ function requireSense({ f, said, error, applied }: Observation): void {
     throw new UsageError(
       'CLIENT_DOES_NOT_WORK',
       `the client cannot do a ${f} even when nothing goes wrong: ${said}${error === undefined ? '' : `, ${error}`}`,
+      { hint: 'Make the client work against a healthy server, or leave that function out of --functions.' },
     )
   if (applied === 0)
     throw new UsageError('OTHER_KEY', `the client said ok to a ${f}, and the key is unchanged at the server`, {

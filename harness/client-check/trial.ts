@@ -199,6 +199,9 @@ async function warmUp(
       throw new UsageError(
         'CLIENT_DOES_NOT_WORK',
         `the client did no ${f} in ${firstOkMs / 1000} s, though nothing went wrong: ${outcome}`,
+        {
+          hint: 'Make the client work against a healthy server. A program must call ORDEAL_TARGET, and flush each answer.',
+        },
       )
     }
     await later(POLL_MS)

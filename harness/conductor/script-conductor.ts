@@ -168,7 +168,10 @@ export class ScriptConductor {
   *#find(values: readonly (number | string)[], nodes?: readonly string[]): Steps<Pick<ScriptAnswer, 'found' | 'seen'>> {
     const { cluster } = this.#setting.runtime
     const unknown = nodes?.find((node) => !cluster.nodes.includes(node))
-    if (unknown !== undefined) throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${unknown}'`)
+    if (unknown !== undefined)
+      throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${unknown}'`, {
+        hint: `Use one of ${cluster.nodes.join(', ')}.`,
+      })
     const search = cluster.findValues?.(values, nodes)
     if (search === undefined) return { seen: 'the files of such a cluster cannot be searched' }
     try {

@@ -59,7 +59,7 @@ export function askKeys(
     current = { key, generator: keys.generatorFor(key) }
   }
   throw new PluginError('KEYS_WITHOUT_OPERATIONS', `${IDLE_KEYS_MAX} keys in a row had nothing to do`, {
-    hint: 'The generator of a key is done before it asked for anything.',
+    hint: 'The generator of a key is done before it asked for anything. Let it yield at least one operation.',
   })
 }
 

@@ -349,7 +349,9 @@ async function answersRead(open: () => ReturnType<ContainerSystem['open']>, dead
     const { type, error } = await client.invoke(READ, deadlineMs)
     const why = error?.message || (error?.code ?? '')
     if (NO_COMMAND.test(why))
-      throw new PluginError('CLIENT_NOT_STARTED', `the client's command cannot be started: ${why}`)
+      throw new PluginError('CLIENT_NOT_STARTED', `the client's command cannot be started: ${why}`, {
+        hint: 'Check its spelling and PATH.',
+      })
     if (type !== 'ok') throw new ReadRefused(type, why)
   } finally {
     // A client that does not close must not make a node that has answered look slow.

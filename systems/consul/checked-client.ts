@@ -2,10 +2,11 @@
 
 import type { CheckedClient, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
-import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
+import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { serverAt } from '../../harness/core/server-address.ts'
 import { httpConnection } from '../coordination/http.ts'
+import { serverLost } from '../server-lost.ts'
 import { Key, openClient, pathOf } from './client.ts'
 import { CLIENT_PORT } from './container.ts'
 
@@ -39,7 +40,7 @@ function viewOf(target: string, path: (key: string) => string, valueIn: (read: J
   const { within, close } = httpConnection(nodeAt(target), CLIENT_PORT)
   const ask = <Result>(key: string, question: (key: Key) => Promise<Result>) =>
     question(new Key(within(DEADLINE_MS), path(key))).catch((error: unknown) => {
-      throw new EnvironmentError('SERVER_LOST', `the server does not answer past the proxy: ${messageOf(error)}`)
+      throw serverLost(`the server does not answer past the proxy: ${messageOf(error)}`)
     })
   const prepared = new Map<string, number | undefined>()
   let written = 0

@@ -5,10 +5,10 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
-import { EnvironmentError } from '../../harness/core/errors.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { CHANGE, type StreamResult, WATCH_STREAM } from '../../harness/core/watch.ts'
+import { serverLost } from '../server-lost.ts'
 import { WATCHED_KEYS } from './changes.ts'
 import { Connection, type Reply } from './connection.ts'
 import { invokeLease, LEASE_FUNCTIONS } from './leases.ts'
@@ -127,14 +127,14 @@ async function prepareLease(connection: Connection, f: string, key: string): Pro
   const isRight = (seen: Json) => seen === (f === 'exists' ? true : ttlMs)
   if (f === 'grant') return { value: ttlMs, isRight }
   const { error } = await invokeLease(connection, { f: 'grant', key, value: ttlMs }, DEADLINE_MS)
-  if (error !== undefined) throw new EnvironmentError('SERVER_LOST', `the server grants no lease: ${error.message}`)
+  if (error !== undefined) throw serverLost(`the server grants no lease: ${error.message}`)
   return { value: null, isRight }
 }
 
 function answerOf<Response>(reply: Reply<Response>): Response {
   if (reply.type === 'answered') return reply.response
   const { code, details } = reply.error
-  throw new EnvironmentError('SERVER_LOST', `the server does not answer past the proxy: ${code} ${details}`)
+  throw serverLost(`the server does not answer past the proxy: ${code} ${details}`)
 }
 
 function sees(value: Json, key: string, revision: number): boolean {

@@ -5,8 +5,8 @@
  */
 
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
-import { EnvironmentError } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { serverLost } from '../server-lost.ts'
 import { Session } from './session.ts'
 
 const RETRY_FOR_MS = 10_000
@@ -25,7 +25,7 @@ export function serverView(target: string): ServerView {
         return await ask()
       } catch (error) {
         if (performance.now() - began > RETRY_FOR_MS)
-          throw new EnvironmentError('SERVER_LOST', `Kafka at ${target} does not answer: ${String(error)}`)
+          throw serverLost(`Kafka at ${target} does not answer: ${String(error)}`)
         await session.close()
         session = open(target)
         await new Promise((resolve) => setTimeout(resolve, POLL_MS))

@@ -5,8 +5,9 @@
 import type { ConfirmChannel } from 'amqplib'
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
 import { within } from '../../harness/contracts/within.ts'
-import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
+import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { serverLost } from '../server-lost.ts'
 import { Connection } from './connection.ts'
 import { read } from './stream-reader.ts'
 
@@ -28,7 +29,7 @@ export function serverView(target: string): ServerView {
       if (answer === undefined) throw new Error('no answer')
       return answer
     } catch (error) {
-      throw new EnvironmentError('SERVER_LOST', `the server does not answer past the proxy: ${messageOf(error)}`)
+      throw serverLost(`the server does not answer past the proxy: ${messageOf(error)}`)
     }
   }
 
@@ -91,7 +92,7 @@ async function recordsIn(connection: Connection, stream: string): Promise<number
     if (problem !== undefined) throw new Error(problem)
     return records.length
   } catch (error) {
-    throw new EnvironmentError('SERVER_LOST', `the server does not show its stream: ${messageOf(error)}`)
+    throw serverLost(`the server does not show its stream: ${messageOf(error)}`)
   }
 }
 

@@ -5,8 +5,9 @@
 import type { CheckedClient, CheckedFunction, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../harness/contracts/options.ts'
-import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
+import { messageOf } from '../../harness/core/errors.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
+import { serverLost } from '../server-lost.ts'
 import { type Perform, sqlClient } from './client.ts'
 import type { Connection, Endpoint } from './connection.ts'
 import { select, textOf } from './tables.ts'
@@ -62,7 +63,7 @@ function serverView(connection: Connection): ServerView {
       try {
         return textOf((await reading).flat()).split(',').length - 1
       } catch (cause) {
-        throw new EnvironmentError('SERVER_LOST', `the server does not answer: ${messageOf(cause)}`, { cause })
+        throw serverLost(`the server does not answer: ${messageOf(cause)}`, cause)
       }
     },
     close: () => connection.destroy(),

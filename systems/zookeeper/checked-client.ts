@@ -1,7 +1,8 @@
 /** Describes ZooKeeper's client to the client check. The version of a znode counts its changes. */
 import type { CheckedClient, ServerView } from '../../harness/contracts/checked-client.ts'
-import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
+import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { serverLost } from '../server-lost.ts'
 import { openClient, pathOf } from './client.ts'
 import { Session } from './session.ts'
 import { create, getData, sync } from './znodes.ts'
@@ -31,7 +32,7 @@ function viewOf(target: string, path: (key: string) => string, valueIn: (read: J
   const session = new Session(target)
   const ask = <Result>(question: () => Promise<Result>) =>
     session.within(DEADLINE_MS, question).catch((error: unknown) => {
-      throw new EnvironmentError('SERVER_LOST', `the server does not answer past the proxy: ${messageOf(error)}`)
+      throw serverLost(`the server does not answer past the proxy: ${messageOf(error)}`)
     })
   let written = 0
   return {

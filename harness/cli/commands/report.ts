@@ -28,6 +28,7 @@ export async function report(
       'REPORT_NOT_WRITTEN',
       `${join(directory, first.file)} was not written: ${first.message}`,
       {
+        hint: "Check the disk's free space and the folder's permissions.",
         facts: { failed: failed.map(({ file, message }) => ({ file, message })) },
       },
     )

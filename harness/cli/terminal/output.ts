@@ -105,7 +105,9 @@ export function tolerateClosedOutput(): void {
 
 function exceptClosed(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE' || error.code === 'EIO') return
-  throw new EnvironmentError('RESULT_NOT_WRITTEN', `cannot write the result: ${error.message}`)
+  throw new EnvironmentError('RESULT_NOT_WRITTEN', `cannot write the result: ${error.message}`, {
+    hint: 'Check that the target of standard output is writable, and has free space.',
+  })
 }
 
 function ignore(): void {}

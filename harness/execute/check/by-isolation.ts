@@ -51,7 +51,11 @@ export function byIsolation(check: Check): CheckedFile {
         facts: { path },
       })
     if (cause instanceof Error && 'syscall' in cause)
-      throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, { cause, facts: { path } })
+      throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, {
+        hint: 'Check its permissions.',
+        cause,
+        facts: { path },
+      })
     throw cause
   }
 }

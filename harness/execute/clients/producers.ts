@@ -90,7 +90,9 @@ class Producer implements AsyncClient {
     const beganMs = performance.now()
     const answer = await this.#program.invoke(request, deadlineMs)
     if (!this.#hasAnswered && answer.error?.code === CLIENT_DIED)
-      throw new UsageError('CLIENT_NOT_STARTED', `before its first answer, the producer ${answer.error.message}`)
+      throw new UsageError('CLIENT_NOT_STARTED', `before its first answer, the producer ${answer.error.message}`, {
+        hint: "Check the command's spelling and PATH. The producer's stderr is in the run's folder clients/.",
+      })
     this.#hasAnswered = true
     if (answer.type !== 'ok') return answer
     // The offset is optional, and libraries report an unknown one as a negative number.

@@ -42,7 +42,10 @@ export function chooseForms(
   const chosen = asked.filter((each) => {
     const { scenario, form } = each
     const why = whyNot(tested, each)
-    if (why !== undefined) throw new UsageError('NOT_ON_SYSTEM', `${fullName(each)} cannot run on ${system}: ${why}`)
+    if (why !== undefined)
+      throw new UsageError('NOT_ON_SYSTEM', `${fullName(each)} cannot run on ${system}: ${why}`, {
+        hint: '`ordeal list scenarios` shows the other scenarios.',
+      })
     const isNamed = names.includes(fullName(each))
     const isUnasked = !isNamed && isOnRequest(scenario, form.name) && !isOnRequest(scenario)
     const misfit = misfitOf(tested, each) ?? (isUnasked ? ON_REQUEST : undefined)

@@ -67,10 +67,14 @@ export type StoredAttempt = {
 /** Reads which scenario and system a stored attempt ran. Throws UsageError NOT_A_SCRIPT, RECORD_FORMAT or NOT_JSON. */
 export function readAttemptSpec(directory: string): AttemptSpec {
   if (storedKind(directory) !== 'attempt')
-    throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, { facts: { directory } })
+    throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, {
+      hint: 'Give the folder of one attempt of a directed scenario.',
+      facts: { directory },
+    })
   const spec = readJson(directory, SCRIPT_FILE) as AttemptSpec | null
   if (spec?.format !== SCRIPT_RECORD_FORMAT)
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
+      hint: 'Open it with that version.',
       facts: { directory },
     })
   return spec

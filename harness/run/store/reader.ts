@@ -188,6 +188,7 @@ function reading<Result>(path: string, read: () => Result): Result {
     if (errno === 'ENOENT' || errno === 'ENOTDIR')
       throw new UsageError('NOT_FOUND', `there is no file ${path}`, { facts: { path }, cause })
     if (errno === 'EISDIR') throw new UsageError('NOT_A_FILE', `${path} is a folder`, { facts: { path }, cause })
-    throw new EnvironmentError('UNREADABLE', `cannot read ${path} (${errno})`, { facts: { path, errno }, cause })
+    const hint = 'Check its permissions.'
+    throw new EnvironmentError('UNREADABLE', `cannot read ${path} (${errno})`, { hint, facts: { path, errno }, cause })
   }
 }

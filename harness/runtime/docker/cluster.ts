@@ -335,6 +335,9 @@ async function featuresOf(
 
 function nodeNamed<Node extends Pick<NodeAddress, 'name'>>(nodes: readonly Node[], name: string): Node {
   const node = nodes.find((each) => each.name === name)
-  if (node === undefined) throw new UsageError('UNKNOWN_NODE', `the cluster has no node '${name}'`)
+  if (node === undefined)
+    throw new UsageError('UNKNOWN_NODE', `the cluster has no node '${name}'`, {
+      hint: `Use one of ${nodes.map((each) => each.name).join(', ')}.`,
+    })
   return node
 }

@@ -99,7 +99,8 @@ export async function replaceServer(
     await setting.followClock?.(node.name)
   } catch (cause) {
     const message = `the engine could not replace the server of ${node.name}: ${messageOf(cause)}`
-    throw new EnvironmentError('NODE_NOT_STARTED', message, { facts: { node: node.name }, cause })
+    const hint = remedyFor(cause) ?? "Check the new server's image and command."
+    throw new EnvironmentError('NODE_NOT_STARTED', message, { hint, facts: { node: node.name }, cause })
   }
 }
 

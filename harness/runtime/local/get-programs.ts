@@ -31,7 +31,8 @@ export async function getPrograms(
   } catch (cause) {
     signal?.throwIfAborted()
     const printed = `${messageOf(cause)}${(cause as { stdout?: string }).stdout ?? ''}`
-    throw new EnvironmentError('PREPARE_FAILED', `getting ${name} ${version} failed: ${printed}`, { cause })
+    const hint = 'Ordeal downloads these programs, so check the network and your proxy settings.'
+    throw new EnvironmentError('PREPARE_FAILED', `getting ${name} ${version} failed: ${printed}`, { hint, cause })
   }
   return { PATH: `${join(prefix, 'bin')}:${process.env['PATH']}` }
 }

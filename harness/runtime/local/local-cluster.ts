@@ -146,7 +146,8 @@ function processPort(servers: readonly LocalServer[]): AsyncPorts {
     async perform(step) {
       if (step.port !== 'process') throw noSuchPort(step.port)
       const { do: what } = step
-      if (what === 'power') throw new UsageError('NO_POWER', 'a local process cannot lose power')
+      if (what === 'power')
+        throw new UsageError('NO_POWER', 'a local process cannot lose power', { hint: 'Use `kill` instead.' })
       await Promise.all(step.nodes.map((name) => nodeNamed(servers, name)[what]()))
     },
     async measure(check) {

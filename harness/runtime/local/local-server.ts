@@ -160,6 +160,7 @@ function ownerNamed(user: string): Owner {
   try {
     return { uid: id('-u'), gid: id('-g') }
   } catch (cause) {
-    throw new EnvironmentError('NO_USER', `this machine has no user '${user}'`, { cause })
+    const hint = "Create the user that the system's definition names, or run the nodes in containers."
+    throw new EnvironmentError('NO_USER', `this machine has no user '${user}'`, { hint, cause })
   }
 }

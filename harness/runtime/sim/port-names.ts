@@ -25,6 +25,7 @@ export function requireNodes(nodes: readonly string[], named: readonly string[])
   const unknown = named.filter((node) => !nodes.includes(node))
   if (unknown.length > 0)
     throw new PluginError('UNKNOWN_NODE', `a fault names nodes that the cluster lacks: ${unknown.join(', ')}`, {
+      hint: `Its nodes are ${nodes.join(', ')}.`,
       facts: { unknown, nodes },
     })
 }

@@ -76,7 +76,8 @@ export class World {
   /** Returns the named node's process, or throws PluginError UNKNOWN_NODE. */
   process(node: string): Process {
     for (const process of this.#processes) if (process.name === node) return process
-    throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${node}'`, { facts: { nodes: this.nodes } })
+    const hint = `Use one of ${this.nodes.join(', ')}.`
+    throw new PluginError('UNKNOWN_NODE', `the cluster has no node '${node}'`, { hint, facts: { nodes: this.nodes } })
   }
 
   /** Returns the states of the running nodes, including paused ones, in node order. */

@@ -70,5 +70,7 @@ export class Keeper {
 }
 
 function noKeeper(why: string): EnvironmentError {
-  return new EnvironmentError('NO_KEEPER', `nothing would restore the containers if ordeal were killed: ${why}`)
+  return new EnvironmentError('NO_KEEPER', `nothing would restore the containers if ordeal were killed: ${why}`, {
+    hint: "Ordeal needs a second Node process for that. Check NODE_OPTIONS, and this machine's limits on memory and processes.",
+  })
 }

@@ -113,7 +113,7 @@ export class NodeDisk {
     )
     if (exitCode === 0) return
     const message = `the data folders of ${this.#setup.node} could not be filled: ${stderr.trim()}`
-    throw new EnvironmentError('DISK_DAEMON', message)
+    throw new EnvironmentError('DISK_DAEMON', message, { hint: "Check that the engine's disk has free space." })
   }
 }
 

@@ -218,7 +218,7 @@ async function build(
 
 function failed(tag: string, lines: readonly string[], cause?: unknown): EnvironmentError {
   return new EnvironmentError('IMAGE_BUILD_FAILED', `building ${tag} failed:\n${lines.join('\n')}`, {
-    hint: 'the lines above are the last output of the engine',
+    hint: 'The lines above are the last output of the engine. A build that downloads anything needs the network.',
     facts: { lines },
     cause,
   })

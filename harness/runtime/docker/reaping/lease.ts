@@ -155,7 +155,7 @@ function nameTaken(run: string, maker: Maker | undefined): EnvironmentError {
 
 function removedByOthers(run: string): EnvironmentError {
   return new EnvironmentError('CLUSTER_REMOVED', `somebody else removed the containers of the run '${run}'`, {
-    hint: 'on a shared engine, `ordeal clean RUN`, `ordeal clean --all` and `docker rm` also remove what is in use',
+    hint: 'Run it again. On a shared engine, `ordeal clean RUN`, `ordeal clean --all` and `docker rm` also remove what is in use.',
     facts: { run },
   })
 }
