@@ -58,10 +58,10 @@ export type SystemFacts = {
   readonly doesWhatIsAsked?: true
   /**
    * The client returns plain values, without revisions, as an ordinary client does. See
-   * docs/reference/client-programs.md.
+   * docs/reference/checking-a-client.md.
    */
   readonly plainValues?: true
-  /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/client-programs.md. */
+  /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/checking-a-client.md. */
   readonly hasClientProgram?: true
   readonly options: OptionTable
   /** Describes how the system takes settings and configuration files in the vendor's own format, if it does. */

@@ -162,7 +162,7 @@ describe('the client programs in the reference', () => {
       response.end(stored)
     }
     const operations = [null, 7, null, 8].map((value) => ({ f: value ? 'write' : 'read', value }))
-    expect(await answersOf('client-programs', serve, operations)).toMatchObject([
+    expect(await answersOf('checking-a-client', serve, operations)).toMatchObject([
       { id: 0, type: 'ok', value: null },
       { id: 1, type: 'ok', value: 7 },
       { id: 2, type: 'ok', value: 7 },

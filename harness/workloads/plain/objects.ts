@@ -1,6 +1,6 @@
 /**
  * Workloads on ordinary objects whose clients return plain values, without revisions or wrappers. They are documented
- * in docs/reference/client-programs.md. The limit on operations per object keeps each history checkable even when
+ * in docs/reference/checking-a-client.md. The limit on operations per object keeps each history checkable even when
  * outcomes are unknown.
  */
 import * as v from 'valibot'

@@ -15,7 +15,7 @@ import { etcd3Client } from './careless-clients.ts'
 function folderOfThePage(): string {
   const folder = temporaryFolder()
   const page = pages().find(({ path }) => path === 'docs/reference/checking-a-client.md')
-  const [program] = page === undefined ? [] : codeBlocks(page).filter(({ language }) => language === 'js')
+  const [program] = page === undefined ? [] : codeBlocks(page).filter(({ code }) => code.startsWith('// my-client.js'))
   writeFileSync(join(folder, 'my-client.js'), program?.code ?? '')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
