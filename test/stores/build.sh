@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds the image of one store. Usage: build.sh hashicorp|pysyncobj|seaweedfs
+# Builds the image of one store. Usage: build.sh hashicorp|uhaha|pysyncobj|seaweedfs
 # The last two images hold the released library in /fix/none, and a corrected copy for each control.
-# PYTHON_IMAGE may name another base image that has python3.
+# PYTHON_IMAGE may name another base image that has python3, and BASH_IMAGE one that has bash. UHAHA names a checkout of uhaha.
 set -euo pipefail
-name=${1:?name a store: hashicorp, pysyncobj or seaweedfs}
+name=${1:?name a store: hashicorp, uhaha, pysyncobj or seaweedfs}
 here=$(cd "$(dirname "$0")" && pwd)
 example=$here/../../docs/examples/raft
 context=$(mktemp -d)
@@ -26,6 +26,10 @@ case $name in
     cp "$here"/hashicorp/* .
     go build -o server .
     ;;
+  uhaha)
+    (cd "$OLDPWD" && cd "${UHAHA:?set UHAHA to a checkout of uhaha 0.13.2}" && go build -o "$context/kvdb" ./examples/kvdb)
+    printf 'FROM %s\nCOPY kvdb /usr/local/bin/\n' "${BASH_IMAGE:-debian:trixie-slim}" > Dockerfile
+    ;;
   pysyncobj)
     cp "$here"/pysyncobj/Dockerfile .
     python3 -m pip install --quiet --no-compile --target fix/none pysyncobj==0.3.17
@@ -46,7 +50,7 @@ case $name in
     go build -o fix/offsets/server .
     ;;
   *)
-    echo "there is no store '$name'; name hashicorp, pysyncobj or seaweedfs" >&2
+    echo "there is no store '$name'; name hashicorp, uhaha, pysyncobj or seaweedfs" >&2
     exit 2
     ;;
 esac
