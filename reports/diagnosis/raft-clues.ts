@@ -15,7 +15,7 @@ const OBSERVED: Readonly<Record<string, string>> = {
   'stale-read': 'a read was stale',
   'no-write-served': 'the healed cluster never served again',
   'majority-stalled': 'a connected majority acknowledged no write',
-  'stalled-no-leader': 'a connected majority stored no new write',
+  'stalled-no-leader': 'a connected majority showed no sign of a leader',
   'stalled-lagging': 'a connected follower did not get the new writes',
   'stalled-exit': 'a server that the majority needed exited',
   'cured-by-restart': 'the nodes had different states, and agreed after a restart',

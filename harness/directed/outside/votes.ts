@@ -76,7 +76,8 @@ export function* raceVotes(store: Store, race: Race): Step<void> {
     played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms) : hasWon || isLate })
   }
   const missed = race === 'late' && keepsSeeds(store) ? 0 : played.filter(({ isAsPlanned }) => !isAsPlanned).length
-  const misses = missed === 0 ? '' : `${missed} of them were not seen to go as planned, and `
+  const misses =
+    missed === 0 ? '' : `${missed} of them ${missed === 1 ? 'was' : 'were'} not seen to go as planned, and `
   throw outOfReach(`${played.length} rounds lost no write, but ${misses}clients cannot see how the votes fell`)
 }
 
