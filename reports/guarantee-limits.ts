@@ -25,7 +25,7 @@ export const EVIDENCE: Readonly<Record<Grade, { readonly name: string; readonly 
   cuts: {
     name: 'measured cuts alone',
     meaning:
-      'Nothing shows what a node stored. Who holds a write is deduced from the faults, which are measured, and from the ' +
+      'Nothing shows which nodes stored the tested write. That is deduced from the faults, which are measured, and from the ' +
       'clients’ answers. The guarantee is judged by what clients saw.',
   },
 }

@@ -26,7 +26,7 @@ describe.each([
   it.each([
     ['logs', /parsed logs\. .* not when it synced/i],
     ['markers', /a marker in the nodes’ files\. .* not that it was synced/i],
-    ['cuts', /measured cuts alone\. Nothing shows what a node stored/i],
+    ['cuts', /measured cuts alone\. Nothing shows which nodes stored the tested write/i],
   ])('names the evidence of %s and its limit, and speaks of logs only if they were read', (evidence, limit) => {
     for (const result of [{}, { outcome: 'held', verdict: 'valid' }]) {
       const text = render({ ...VIOLATED, ...result, evidence })

@@ -8,7 +8,7 @@ import type { Steps } from '../../contracts/script-runtime.ts'
 import { cut, kill, now, SCRIPT_KEY, sleep, start } from '../../contracts/script-steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
-import type { ScriptRecord } from '../../core/results/script-record.ts'
+import type { ScriptRecord, Stall } from '../../core/results/script-record.ts'
 import { missedBy, registerCalls } from './register-calls.ts'
 import { noteStall, problemOf, stallOf, type Watched, WRITING_SHARE } from './stall.ts'
 
@@ -24,6 +24,7 @@ export type Closing = Pick<ScriptRecord, 'divergence'> & {
   readonly problem?: string
   /** If the healed cluster did not serve, this says whether the store is to blame, and not a slow machine or a broken client. */
   readonly isUnserved?: boolean
+  readonly outage?: Stall['outage']
 }
 
 export function* closingReads(parts: Watched): Steps<Closing> {
@@ -118,5 +119,5 @@ function* awaitService(parts: Watched): Steps<Omit<Closing, 'reads'> | undefined
   if (!watch.probes) return { problem, isUnserved: true }
   const stall = yield* stallOf(parts, members, 'no-write-served')
   if (stall !== undefined) watch.keep(stall)
-  return stall && { problem: stall.sentence, isUnserved: stall.status === 'found' }
+  return stall && { problem: stall.sentence, isUnserved: stall.status === 'found', outage: stall.outage }
 }

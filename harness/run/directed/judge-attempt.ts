@@ -167,9 +167,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
 }
 
 function rechecksOf(judged: FinishedAttempt, results: readonly CheckResult[]): readonly Recheck[] {
-  const [{ history }, { terms, stall }] = [judged.evidence, judged.details]
+  const [{ history }, { terms, stall, closing }] = [judged.evidence, judged.details]
   const facts = { ...checksOf(judged).facts, terms }
-  return [...recheckResults(history, facts, results), ...recheckStall(stall, history, results)]
+  const outage = (closing?.isUnserved ? closing : stall)?.outage
+  return [...recheckResults(history, facts, results), ...recheckStall(outage, history, results)]
 }
 
 /** Log copies are cached, because each is needed once for each node, and reading it parses the files of all nodes. */

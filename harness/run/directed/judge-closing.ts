@@ -81,15 +81,15 @@ export function judgeStall(stall: Stall | undefined, plan: AttemptSpec, history:
 
 /** The watch finds a stall while the attempt runs. This reads the stored history instead: every node got writes, none succeeded, and no fault changed. */
 export function recheckStall(
-  stall: Stall | undefined,
+  outage: Stall['outage'],
   history: History,
   results: readonly CheckResult[],
 ): readonly Recheck[] {
   const reported = results.find(({ anomalies }) =>
     anomalies.some(({ name }) => STALL_NAMES.some((each) => each === name)),
   )
-  if (stall?.outage === undefined || reported === undefined) return []
-  const { nodes, seconds, untilNs } = stall.outage
+  if (outage === undefined || reported === undefined) return []
+  const { nodes, seconds, untilNs } = outage
   const during = [...history.ops()].filter(({ time }) => time > untilNs - seconds * 1e9 && time < untilNs)
   const writes = during.filter(isClientOp).filter(({ f }) => f === 'write')
   const isConfirmed =

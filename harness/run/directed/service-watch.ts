@@ -122,8 +122,14 @@ export class ServiceWatch {
     return this.#overloadedMs > OVERLOADED_SHARE * this.outageMs ? 'the machine was overloaded' : undefined
   }
 
+  hasServedSince(timeNs: number): boolean {
+    return (this.#servedNs ?? -1) > timeNs
+  }
+
+  /** If no node ever said that it leads, the store may have another word for that, so its roles show nothing. */
   rolesSince(timeNs: number): readonly TermSpan[] {
-    return (this.#runtime.cluster.terms?.() ?? []).filter(({ toNs }) => toNs >= timeNs)
+    const spans = this.#runtime.cluster.terms?.() ?? []
+    return spans.some(({ role }) => role === 'leader') ? spans.filter(({ toNs }) => toNs >= timeNs) : []
   }
 
   /** An attempt reports its first stall, unless that one is excused and this one is not. */

@@ -83,7 +83,7 @@ function* probe(parts: Watched, majority: readonly string[], name: StallName): S
     for (const operation of last) yield* finish(operation)
   }
   // Any acknowledgement ends the outage, also the late one of a write that the script has left open.
-  if (watch.outageMs < patienceMs) return undefined
+  if (watch.hasServedSince(beganNs)) return undefined
   const outage = { nodes: majority, seconds: Math.floor(watch.outageMs / 1000), untilNs: yield* now() }
   const claim = `${listed(majority)} were a connected majority, but acknowledged no write for ${outage.seconds} s`
   if (isRepeated)

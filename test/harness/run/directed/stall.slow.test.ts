@@ -102,7 +102,8 @@ describe('a connected majority that commits no write', () => {
   it.each([
     [{ n1: 'candidate', n2: 'leader', n3: 'follower' }, [], 'no-leader'],
     [{ n1: 'leader', n3: 'follower' }, undefined, undefined],
-    [{ n1: 'candidate' }, [], undefined],
+    [{ n1: 'candidate', n2: 'leader' }, [], undefined],
+    [{ n1: 'follower', n2: 'follower', n3: 'follower' }, [], undefined],
   ])('with the reported roles %j and new writes in the files of %j has the sign %s', (roles, files, sign) => {
     const { stall } = stalled({ roles, files })
     expect([stall.status, stall.sign]).toEqual(['found', sign])
@@ -117,10 +118,10 @@ describe('a connected majority that commits no write', () => {
     expect(attempt(FORM, { disguise }).violations).toEqual([STALLED])
   })
 
-  it('has not stalled if it only answers later than the short tries wait', () => {
+  it.each([[PAIR], [['n1']]])('has not stalled if %j answer, but later than the short tries wait', (serving) => {
     const disguise = (real) => ({
       invoke: (node, request, ms, done) =>
-        request.f === 'write' && ms < 4_000
+        request.f === 'write' && (ms < 4_000 || !serving.includes(node))
           ? real.wakeAt(real.nowNs() + ms * 1e6, () => done({ type: 'info', value: request.value }))
           : real.invoke(node, request, ms, done),
     })
@@ -165,6 +166,20 @@ describe('a connected majority that commits no write', () => {
       'disagrees',
       'disagrees',
     ])
+  })
+
+  it('is rechecked in the outage that the result names, if it outlasts the faults', () => {
+    let hasServed = false
+    const disguise = (real) => ({
+      invoke(node, request, ms, done) {
+        if (hasServed && request.f === 'write') return real.wakeAt(0, () => done({ type: 'fail', value: null }))
+        hasServed ||= request.value === OLD
+        real.invoke(node, request, ms, done)
+      },
+    })
+    const played = finished(FORM, { disguise, recoveryTime: '5s' })
+    played.details.stall.outage.seconds += 60
+    expect(recordOf(played).confirmation.twin).toMatchObject([{ checker: 'closing-reads', opinion: 'agrees' }])
   })
 
   it('is not accepted if a server has exited', () => {
