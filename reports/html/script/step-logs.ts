@@ -1,6 +1,8 @@
 /** Shows what the nodes logged during each step of a script, between the faults of that step. */
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import type { History } from '../../../harness/core/history/history.ts'
-import { isFaultOp } from '../../../harness/core/history/op.ts'
+import { type FaultOp, isFaultOp } from '../../../harness/core/history/op.ts'
+import { partitionText } from '../../diagnosis/partition.ts'
 import { counted, listed, seconds } from '../../format.ts'
 import type { StepLines } from '../../log-window.ts'
 import { details, note, scrollable } from '../blocks.ts'
@@ -18,7 +20,7 @@ export function stepLog(title: string, step: StepLines, history: History, isOpen
     .map((row) =>
       'op' in row
         ? html`<tr><td class="number">${(row.timeNs / 1e9).toFixed(3)}</td><td></td>\
-<th scope="row">${row.op.f} of ${listed(row.op.value.nodes)} ${row.op.value.phase}</th></tr>`
+<th scope="row">${faultText(row.op)}</th></tr>`
         : row,
     )
   const body = [
@@ -27,4 +29,13 @@ export function stepLog(title: string, step: StepLines, history: History, isOpen
   ]
   const until = toNs < Infinity ? `, until ${seconds(toNs)}` : ''
   return details(`${title} (${counted(lines.length, 'line')}${until})`, body, 'node-lines', isOpen)
+}
+
+/** A script's partition may touch every node, so only its grudge says who was cut off. */
+function faultText({ f, value: { nodes, phase, target, detail } }: FaultOp): string {
+  const grudge = (f === 'partition' && target === 'script' && detail ? detail : {}) as Grudge
+  const senders = Object.values(grudge).flat()
+  if (senders.length === 0) return `${f} of ${listed(nodes)} ${phase}`
+  const drops = (from: string, to: string) => grudge[to]?.includes(from) === true
+  return partitionText({ nodes: [...new Set([...nodes, ...senders])].sort(), drops })
 }
