@@ -64,10 +64,11 @@ export function* likelyLeader(store: Store): Step<string> {
 function* onlyWriter(store: Store): Step<string> {
   const served = yield* writeToEach(store)
   if (served.length === 1) return served[0] as string
-  const values = store.members.map((_, i) => DECOY + 1 + i)
+  // The value of an earlier probe may have been replicated since, so each probe needs new ones.
+  const values = store.members.map(() => DECOY + ++store.probes)
   const calls = store.members.map((node, i) => ({
     node,
-    request: write(DECOY + 1 + i, `probe-${i}`),
+    request: write(values[i] as number, `probe-${i}`),
     deadlineMs: 1_000,
   }))
   for (const operation of yield* cutAndSend(store, [], calls)) yield* steps.finish(operation)

@@ -47,6 +47,8 @@ export class Store {
   /** The leader, for as long as the script can be sure of it. */
   leader: string | undefined
   links: readonly Nodes[]
+  /** The number of writes that isolated nodes have got, in order to find the leader. */
+  probes = 0
   readonly #stopped = new Map<string, NodeState>()
   readonly #write: Record<string, Holding> = {}
   /** The names of the client operations whose results the next step of the report will show. */

@@ -75,18 +75,19 @@ async function* runEach(
 ): AsyncGenerator<FormResult> {
   const observer = withoutRepeatedMessages(outer)
   const waiting = new Set(forms)
+  const earlier: FormAttempts[] = []
   const simulated = () => [...waiting].filter(({ system }) => system.runtime === 'sim')
   while (simulated().length > 0)
     for await (const form of simulatedForms(simulated(), options, observer)) {
       const later = waiting.size - 1
       yield { attempts: form, json: [jsonOf(form)] }
-      strikeOff(waiting, form, options)
+      strikeOff(waiting, form, earlier, options)
       // The worker threads run queued scenarios ahead of time, so they must be restarted if the caller has cancelled some.
       if (waiting.size < later) break
     }
   for await (const form of realForms(waiting, options, observer)) {
     yield form
-    strikeOff(waiting, form.attempts, options)
+    strikeOff(waiting, form.attempts, earlier, options)
   }
 }
 
@@ -157,11 +158,17 @@ function withEarlierStalls(form: RealAttempt, ended: readonly Tries[]): RealAtte
   return earlierStalls.length === 0 ? form : { ...form, spec: { ...form.spec, earlierStalls } }
 }
 
-/** Removes from `waiting` the form that has ended, and those that its result cancels. */
-function strikeOff(waiting: Set<PreparedAttempt>, ended: FormAttempts, options: FormsOptions): void {
+/** Moves the form that has ended from `waiting` to `earlier`, and drops the forms that its result cancels. */
+function strikeOff(
+  waiting: Set<PreparedAttempt>,
+  ended: FormAttempts,
+  earlier: FormAttempts[],
+  options: FormsOptions,
+): void {
+  earlier.push(ended)
   for (const each of waiting) if (each.spec === ended.plan) waiting.delete(each)
   for (const each of waiting) {
-    const reason = whyNotAfter(ended, each, options)
+    const reason = whyNotAfter(ended, earlier, each, options)
     if (reason === undefined) continue
     waiting.delete(each)
     options.onLeftOut?.({ system: each.spec.system, name: formName(each.spec), reason })
@@ -177,10 +184,17 @@ export function reportedForm(
   return all.filter((form) => form.plan === spec).map((form) => ({ ...form, summary, guarantee: scenario.guarantee }))
 }
 
-function whyNotAfter(ended: FormAttempts, next: PreparedAttempt, options: FormsOptions): string | undefined {
+function whyNotAfter(
+  ended: FormAttempts,
+  earlier: readonly FormAttempts[],
+  next: PreparedAttempt,
+  options: FormsOptions,
+): string | undefined {
   if (options.stopOnViolation === true && foundIn([ended]).verdict === 'invalid')
     return `did not run, because testing stopped at the violation in ${formName(ended.plan)}`
-  const hasNoLeader = ended.shown?.record.isHopeless === true && countsOf(ended.results).reached === 0
+  const hasNoLeader =
+    ended.shown?.record.isHopeless === true &&
+    earlier.every(({ plan, results }) => plan.system !== ended.plan.system || countsOf(results).reached === 0)
   return hasNoLeader && isFromOutside(next) && next.spec.system === ended.plan.system
     ? `needs a leader, and ${formName(ended.plan)} found none`
     : undefined

@@ -140,7 +140,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   const look = hasReleasedSeeds(parts) ? undefined : watch && (() => watch.look(members(), conductor))
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
-  if (watch && !isScriptDone) yield* noteStall({ conductor, watch, members: members(), ops })
+  if (watch && !isScriptDone) yield* noteStall({ conductor, watch, members: members(), ops }, stops)
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()

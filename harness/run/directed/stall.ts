@@ -39,10 +39,15 @@ export function* problemOf({ conductor, watch, members }: Watched, script: Scrip
 }
 
 /** Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. */
-export function* noteStall(parts: Watched): Steps<void> {
+export function* noteStall(parts: Watched, stops: NotReached[] = []): Steps<void> {
   const { conductor, watch, members } = parts
   const majority = connectedMajority(members, conductor)
-  if (majority !== undefined && watch.isSuspicious) watch.stall ??= yield* stallOf(parts, majority, STALLED)
+  if (majority === undefined || !watch.isSuspicious) return
+  const wasDelayed = conductor.verbs.runner.faults.active.some(({ label }) => label.family === 'packet')
+  const hadOutage = watch.outageMs > LAST_WRITE_MS
+  watch.stall ??= yield* stallOf(parts, majority, STALLED)
+  if (wasDelayed && hadOutage && watch.stall === undefined)
+    stops.push(new NotReached('ordeal was delaying packets meanwhile, and a write succeeded without that delay'))
 }
 
 /** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */

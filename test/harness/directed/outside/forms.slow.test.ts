@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { likelyLeader } from '../../../../harness/directed/outside/leader.ts'
 import { DECOY, NEW } from '../../../../harness/directed/outside/markers.ts'
 import { OUTSIDE_SCENARIOS } from '../../../../harness/directed/outside/scenarios.ts'
+import { Store } from '../../../../harness/directed/outside/store.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { answering, attempt, finished, LATER, ROLLED_BACK, refutedIn, SURVIVES } from './attempts.ts'
 
@@ -140,6 +142,26 @@ describe('the forms from outside', () => {
       stopped: expect.stringContaining('no single leader'),
     })
     expect(record.isHopeless === true).toBe('leader' in more)
+  })
+
+  it('find the leader by its files more than once', () => {
+    const found = []
+    function* script(context) {
+      const store = new Store(context)
+      for (let i = 0; i < 2; i++) found.push(yield* likelyLeader(store))
+    }
+    // A file keeps the bytes of an entry, and may have got them from the leader.
+    const searched = []
+    const disguise = (real) => ({
+      leader: undefined,
+      findValues(values) {
+        const earlier = values.filter((value) => searched.includes(value))
+        searched.push(...values)
+        return [...real.findValues(values), ...real.nodes.flatMap((node) => earlier.map((value) => ({ node, value })))]
+      },
+    })
+    attempt(`${ROLLED_BACK}:leader-alone`, { scenario: { script, facts: undefined }, disguise })
+    expect(found).toHaveLength(2)
   })
 
   it.each(['L', 'F'])('are not reached if the logs show another node in the role %s', (role) => {

@@ -182,6 +182,16 @@ describe('a connected majority that commits no write', () => {
     expect(recordOf(played).confirmation.twin).toMatchObject([{ checker: 'closing-reads', opinion: 'agrees' }])
   })
 
+  it('has not stalled if a delay of packets was to blame, and the reason names that delay', () => {
+    function* script({ nodes }) {
+      yield* steps.firstToServe(nodes, write(OLD), 5_000)
+      yield* steps.delay(steps.onlyLinks(nodes, []), 3_000)
+      yield* steps.commit(nodes, 16_000)
+    }
+    const { stall, stopped } = attempt(FORM, { scenario: { script, facts: undefined } })
+    expect([stall, stopped]).toEqual([undefined, expect.stringContaining('was delaying packets')])
+  })
+
   it('is not accepted if a server has exited', () => {
     expect(isMissExcused({ plan: { accept: STALLED }, stall: { status: 'found', sign: 'exit' } })).toBe(false)
   })
