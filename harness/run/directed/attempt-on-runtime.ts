@@ -165,7 +165,7 @@ function endingOf(
 ): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall' | 'hasProbed'> {
   const [warnings, stall] = [[...ofScript, ...(watch?.warnings ?? [])], watch?.stall]
   if (stops.length === 0 && closing?.problem)
-    warnings.push(`Not every member led during the closing reads: ${closing.problem}.`)
+    warnings.push(`Not every member was seen to lead during the closing reads: ${closing.problem}.`)
   // A try on a new cluster would erase the stall.
   const retrying = { ...stops[0]?.retrying, ...(stall && { triesMax: 1 }) }
   return {
