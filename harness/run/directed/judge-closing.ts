@@ -29,7 +29,10 @@ export type JudgedClosing = {
   readonly staleReads: readonly number[]
 }
 
-export function judgeClosing({ reads = [], problem, isUnserved }: Closing, history: History): JudgedClosing {
+export function judgeClosing(
+  { reads = [], problem, isUnserved, divergence }: Closing,
+  history: History,
+): JudgedClosing {
   const anomalies: Anomaly[] = []
   const staleReads: number[] = []
   for (const calls of registerCalls(history.ops()).values()) {
@@ -40,7 +43,7 @@ export function judgeClosing({ reads = [], problem, isUnserved }: Closing, histo
       for (const { node, index } of misses) if (closing.some((read) => read.node === node)) staleReads.push(index)
       continue
     }
-    const loss = lossOf(lacking, calls)
+    const loss = lossOf(lacking, calls, divergence === 'cured-by-restart')
     // Reports quote the first anomaly under the headline of the worst.
     if (anomalies.every(({ name }) => name !== loss.name))
       anomalies[loss.name === 'lost-write' ? 'unshift' : 'push'](loss)
@@ -99,14 +102,15 @@ export function recheckStall(
   return [{ checker: reported.checker, opinion: isConfirmed ? 'agrees' : 'disagrees', steps: history.length }]
 }
 
-function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[]): Anomaly {
+function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[], isCured: boolean): Anomaly {
   const read = lacking[0] as RegisterCall
   const due = missedBy(read, calls) as RegisterCall
   const nodes = new Set(lacking.flatMap(({ node = [], value }) => (value === read.value ? node : [])))
   const promise = `${due.node} ${due.f === 'write' ? 'acknowledged the write of' : 'answered a read with'} ${due.value}`
+  const cure = isCured ? '. The nodes agreed again after a restart, so their logs may still have it' : ''
   return {
     name: due.f === 'write' ? 'lost-write' : 'vanished-effect',
-    sentence: `key '${read.key}': ${promise}, but ${listed([...nodes])} returned ${JSON.stringify(read.value)} even after a later commit`,
+    sentence: `key '${read.key}': ${promise}, but ${listed([...nodes])} returned ${JSON.stringify(read.value)} even after a later commit${cure}`,
     ops: [due.index, due.end, read.index, read.end],
     key: read.key,
   }
