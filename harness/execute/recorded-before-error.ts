@@ -63,7 +63,11 @@ function judgeRecorded(prepared: PreparedRun, directory: string, error: Environm
  */
 export function finalIfRecorded(error: unknown, directory: string | undefined): unknown {
   if (!mayRetry(error) || !hasHistory(directory)) return error
-  const why = `The history in ${displayPath(directory)} was not checked and may have a violation, so a suite does not retry this run.`
+  return withoutRetry(error, `The history in ${displayPath(directory)} was not checked and may have a violation`)
+}
+
+export function withoutRetry(error: EnvironmentError, reason: string): EnvironmentError {
+  const why = `${reason}, so a suite does not retry this run.`
   return new EnvironmentError(NOT_CHECKED, endedWith(error), { hint: [error.hint ?? [], why].flat().join('\n') })
 }
 

@@ -35,7 +35,7 @@ import { type FormsOptions, reportedForm, runForms, runsAlone } from '../execute
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
-import { executeKeepingViolation, finalIfRecorded } from '../execute/recorded-before-error.ts'
+import { executeKeepingViolation, finalIfRecorded, mayRetry, withoutRetry } from '../execute/recorded-before-error.ts'
 import { tryRisks } from '../execute/try-risks.ts'
 import { warnOfSkippedChecks, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
@@ -254,7 +254,11 @@ async function formsUntilInvalid(
         break
     }
   } catch (error) {
-    throw observer.signal?.aborted ? error : finalIfRecorded(error, unjudged)
+    if (observer.signal?.aborted || !mayRetry(error)) throw error
+    const stalled = forms.find(({ shown }) => shown?.record.stall && shown.record.verdict === 'unknown')?.shown
+    throw stalled
+      ? withoutRetry(error, `The attempt in ${stalled.folder} may have stalled`)
+      : finalIfRecorded(error, unjudged)
   }
   return forms
 }
