@@ -104,3 +104,8 @@ function backgroundOf({ load, scenario: name, settings, nodes, attached }: Attem
   }
   return { scenario: run, system, workload: workloadFor(workloadNamed(load.workload), system) }
 }
+
+/** A scenario about one system expects each node to be a server, but a compose project may have other services too. */
+export function nodesOfScript({ scenario, spec }: Attempted, nodes: readonly string[]): readonly string[] {
+  return spec.attached && scenario.systems ? nodesWithClients(nodes, spec.roles) : nodes
+}

@@ -111,12 +111,12 @@ function* awaitService(parts: Watched): Steps<Omit<Closing, 'reads'> | undefined
     yield* cut({})
     yield { do: 'delay', links: {}, ms: 0 }
     watch.beginOutage()
-    yield* commit(members, (watch.probes ? 1 - WRITING_SHARE : 1) * watch.patienceMs('no-write-served'))
+    yield* commit(members, (watch.skipsProbes ? 1 : 1 - WRITING_SHARE) * watch.patienceMs('no-write-served'))
   }
   const problem = yield* problemOf(parts, healAndCommit())
   if (problem === undefined) return undefined
-  // An attempt without probes is kept only if the same attempt with probes has confirmed its result.
-  if (!watch.probes) return { problem, isUnserved: true }
+  // This blames the store without proof, but `simulateTry` discards the attempt unless its run with probes had the same result.
+  if (watch.skipsProbes) return { problem, isUnserved: true }
   const stall = yield* stallOf(parts, members, 'no-write-served')
   if (stall !== undefined) watch.keep(stall)
   return stall && { problem: stall.sentence, isUnserved: stall.status === 'found', outage: stall.outage }

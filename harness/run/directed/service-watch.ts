@@ -63,8 +63,8 @@ export class ServiceWatch {
     return this.#servedNs !== undefined
   }
 
-  get probes(): boolean {
-    return !this.#attempt.skipsProbes
+  get skipsProbes(): boolean {
+    return this.#attempt.skipsProbes === true
   }
 
   get outageMs(): number {
@@ -74,7 +74,7 @@ export class ServiceWatch {
   /** This is true if a script that gives up now may have met a stall. */
   get isSuspicious(): boolean {
     const { system, isConvicted } = this.#attempt
-    if (!this.hasServed || !this.probes || isConvicted?.()) return false
+    if (!this.hasServed || this.skipsProbes || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
     const hasWriteFailed = this.#failures.some((op) => serviceOf(op) === 'write')
     return hasWriteFailed || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
@@ -181,7 +181,9 @@ export class ServiceWatch {
       this.#deadLooks.set(node, holds && !killed.includes(node) ? (this.#deadLooks.get(node) ?? 0) + 1 : 0)
       if (nowNs() > this.#lookedNs + SLOW_LOOK_NS) this.#overloadedMs += (nowNs() - this.#lookedNs) / 1e6
     }
-    if (this.outageMs > SUSPICIOUS_MS) this.#attempt.onStep?.('no write succeeds, so the cluster may have stalled')
+    // A script may also wait without sending anything, as it does for a node that joins late.
+    if (this.outageMs > SUSPICIOUS_MS && this.#failures.length > 0)
+      this.#attempt.onStep?.('no write succeeds, so the cluster may have stalled')
     if (this.exited.length > 0 && 2 * (this.exited.length + killed.length) >= members.length)
       throw new NotReached(`${listed(this.exited)} exited without being killed: see nodes/*/server.log`, {
         triesMax: 2,

@@ -1,6 +1,7 @@
 /** Decides whether a wait that has failed was a stall, in which a connected majority commits no write. */
 
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
+import type { ClientRequest } from '../../contracts/client.ts'
 import { onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached, type Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
@@ -38,16 +39,19 @@ export function* problemOf({ conductor, watch, members }: Watched, script: Scrip
   }
 }
 
-/** Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. */
-export function* noteStall(parts: Watched, stops: NotReached[] = []): Steps<void> {
+/**
+ * Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. If ordeal's own delay may have
+ * caused the outage, it returns that as a further reason for giving up.
+ */
+export function* noteStall(parts: Watched): Steps<readonly NotReached[]> {
   const { conductor, watch, members } = parts
   const majority = connectedMajority(members, conductor)
-  if (majority === undefined || !watch.isSuspicious) return
+  if (majority === undefined || !watch.isSuspicious) return []
   const wasDelayed = conductor.verbs.runner.faults.active.some(({ label }) => label.family === 'packet')
   const hadOutage = watch.outageMs > LAST_WRITE_MS
   watch.stall ??= yield* stallOf(parts, majority, STALLED)
-  if (wasDelayed && hadOutage && watch.stall === undefined)
-    stops.push(new NotReached('ordeal was delaying packets meanwhile, and a write succeeded without that delay'))
+  if (!wasDelayed || !hadOutage || watch.stall !== undefined) return []
+  return [new NotReached('ordeal was delaying packets meanwhile, and a write succeeded without that delay')]
 }
 
 /** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */
@@ -72,21 +76,17 @@ function* probe(parts: Watched, majority: readonly string[], name: StallName): S
   const { conductor, watch, members, ops } = parts
   const marker = MARKER + ops.length
   yield { do: 'delay', links: {}, ms: 0 }
-  // A node that no client calls may be a voter, and must then be no bridge to the minority.
+  // A node that no client calls may still vote. It is cut off from the minority, whose elections could otherwise disturb the majority through it.
   const { members: nodes } = conductor.verbs.commands
   const bystanders = nodes.filter((node) => !members.includes(node))
   if (bystanders.length > 0 && majority.length + conductor.verbs.commands.waitingFor('start').length < members.length)
     yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
   const [beganNs, patienceMs] = [yield* now(), watch.patienceMs(name)]
   const write = (id: number | string) => ({ f: 'write', key: `stall-${beganNs}-${id}`, value: marker })
-  const answers = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
-  if (typeof answers !== 'string') return undefined
+  const tried = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
+  if (typeof tried !== 'string') return undefined
   const isRepeated = watch.isRepeated(name)
-  if (!isRepeated) {
-    const last: number[] = []
-    for (const node of majority) last.push(yield* begin(node, write(node), LAST_WRITE_MS, ANY_CLIENT))
-    for (const operation of last) yield* finish(operation)
-  }
+  const answers = isRepeated ? tried : yield* writeOnceMore(majority, write)
   // Any acknowledgement ends the outage, also the late one of a write that the script has left open.
   if (watch.hasServedSince(beganNs)) return undefined
   const outage = { nodes: majority, seconds: Math.floor(watch.outageMs / 1000), untilNs: yield* now() }
@@ -98,6 +98,16 @@ function* probe(parts: Watched, majority: readonly string[], name: StallName): S
   const seen = yield* signOfStall(majority, marker, ops, watch.rolesSince(beganNs))
   const sentence = [claim, seen?.sentence ?? [], `The last answers were ${answers}`].flat().join('. ')
   return { status: 'found', ...seen, sentence, outage }
+}
+
+/** Sends one patient write to all nodes at once, and returns their errors as text. */
+function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<string> {
+  const open = new Map<string, number>()
+  for (const node of nodes) open.set(node, yield* begin(node, write(node), LAST_WRITE_MS, ANY_CLIENT))
+  const answers: string[] = []
+  for (const [node, operation] of open)
+    answers.push(`${node}: ${(yield* finish(operation)).error?.message || 'no answer'}`)
+  return answers.join('; ')
 }
 
 export function doubted(claim: string, reason: string): Stall {

@@ -210,6 +210,39 @@ describe('a connected majority that commits no write', () => {
     expect(watch.doubtAbout(PAIR)).toBe(excuse)
   })
 
+  it('is announced only once a request has failed', () => {
+    const said = []
+    let timeNs = 0
+    const cluster = { ports: { names: ['process'], measure: () => ({ holds: false }) } }
+    const watch = new ServiceWatch({ nowNs: () => timeNs, cluster }, { onStep: (text) => said.push(text) })
+    const lookLater = () => {
+      timeNs += 20e9
+      watch.look(PAIR, { verbs: { commands: { waitingFor: () => [] } } }).next()
+    }
+    lookLater()
+    expect(said).toEqual([])
+    watch.note({ ...write(OLD), type: 'fail', process: 0, node: 'n1', time: timeNs })
+    lookLater()
+    expect(said).toEqual([expect.stringContaining('may have stalled')])
+  })
+
+  it('is described by the answers to the last, patient writes', () => {
+    const refusal = { type: 'fail', value: null, error: { code: 'refused', message: 'gave up after 8 s' } }
+    const disguise = (real) => ({
+      invoke: (node, request, ms, done) =>
+        request.f === 'write' && request.value !== OLD
+          ? real.wakeAt(real.nowNs() + Math.min(ms, 8_000) * 1e6, () =>
+              done(ms > 8_000 ? refusal : { type: 'info', value: request.value }),
+            )
+          : real.invoke(node, request, ms, done),
+    })
+    function* script() {
+      yield* steps.firstToServe(PAIR, write(OLD), 5_000)
+    }
+    const { stall } = attempt(FORM, { scenario: { script, facts: undefined }, disguise, recoveryTime: '5s' })
+    expect(stall.sentence).toContain('The last answers were n1: gave up after 8 s; n2: gave up')
+  })
+
   it('is named in the table of results if it ended in time, and another try held', () => {
     const tries = [stalled({ isRefused: (_, seconds) => seconds < 100 }), attempt(FORM)].map((record) => ({ record }))
     expect(formsTable([{ ...formOf(tries[1].record.plan, [tries]), summary: 'a form' }], false)).toContain(
