@@ -13,7 +13,7 @@ export type Cause = {
   readonly contradicts?: readonly string[]
 }
 
-/** A node may halt when it is told to drop a committed entry, so a loss can also end the service in its form. */
+/** These clues show a lost entry. A stopped cluster is among them, since a node may halt when its leader tells it to drop a committed entry. */
 const LOSS = ['lost', 'no-write-served', 'stalled-exit']
 const RESTARTS = [
   'write-survives-restart',

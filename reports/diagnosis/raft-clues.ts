@@ -3,7 +3,13 @@
  * the closing reads found, or a key of OBSERVED. Monitors and parsed logs are left out, since a user's store has neither.
  */
 import type { Fact } from '../../harness/core/fact.ts'
-import { type ScriptRecord, STALLED, TERM_VIOLATIONS } from '../../harness/core/results/script-record.ts'
+import {
+  type ScriptRecord,
+  STALL_NAMES,
+  STALL_SIGNS,
+  STALLED,
+  TERM_VIOLATIONS,
+} from '../../harness/core/results/script-record.ts'
 import { formName } from '../guarantee-cases.ts'
 
 const OBSERVED: Readonly<Record<string, string>> = {
@@ -71,11 +77,13 @@ function cluesOfViolation(record: ScriptRecord): readonly Clue[] {
   ]
 }
 
+const STALLS: readonly string[] = [...STALL_NAMES, ...STALL_SIGNS.map((sign) => `stalled-${sign}`)]
+
 function kindOf(failure: string, refuted: readonly Fact[]): (typeof FAILURES)[number] {
   const symptom = refuted.find(({ name }) => name === failure)?.symptom ?? generalName(failure)
   if (['old-value', 'lost', 'missing'].includes(symptom)) return 'loss'
   if (TERM_VIOLATIONS.some((name) => name === symptom)) return 'term'
-  if (symptom === 'no-write-served' || symptom.includes('stalled')) return 'stall'
+  if (STALLS.includes(symptom)) return 'stall'
   return ['stale', 'stale-read'].includes(symptom) ? 'staleness' : 'other'
 }
 

@@ -101,13 +101,14 @@ export const STALLED = 'majority-stalled'
 /** A majority may stall under the script's faults, or even after all of them have healed. */
 export const STALL_NAMES = [STALLED, 'no-write-served'] as const
 export type StallName = (typeof STALL_NAMES)[number]
+export const STALL_SIGNS = ['no-leader', 'lagging', 'exit'] as const
 
 export type Stall = {
   /** A stall is 'doubted' if the machine or the client may be to blame, and 'repeated' if it was not waited out. */
   readonly status: 'found' | 'doubted' | 'repeated'
-  readonly sign?: 'no-leader' | 'lagging' | 'exit'
+  readonly sign?: (typeof STALL_SIGNS)[number]
   readonly sentence: string
-  /** The majority and the time of a stall that was waited out. */
+  /** If the stall was waited out, these nodes acknowledged no write in the `seconds` before `untilNs`. */
   readonly outage?: { readonly nodes: readonly string[]; readonly seconds: number; readonly untilNs: number }
 }
 

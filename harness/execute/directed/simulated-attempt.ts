@@ -18,6 +18,7 @@ import { keepSigned } from '../../plugins/signature.ts'
 import { hasClosingReads } from '../../run/directed/attempt-clients.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
 import {
+  hasResult,
   runSimulatedAttempt,
   type SimulatedAttempt,
   type SimulatedAttemptParts,
@@ -118,11 +119,10 @@ export function simulateTry(
 ): SimulatedAttempt {
   const probed = simulateOnce(prepared, { startedAt, versions })
   if (!probed.hasNewProbes) return probed
-  const { verdict, violations } = judgeAttempt(probed)
-  if (verdict !== 'invalid' && probed.details.stall) return probed
+  const result = judgeAttempt(probed)
+  if (result.verdict !== 'invalid' && probed.details.stall) return probed
   const unprobed = simulateOnce(prepared, { startedAt, versions, skipsProbes: true })
-  const without = judgeAttempt(unprobed)
-  return without.verdict === verdict && String(without.violations) === String(violations) ? unprobed : probed
+  return hasResult(unprobed, result) ? unprobed : probed
 }
 
 function simulateOnce(

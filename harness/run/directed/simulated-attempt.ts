@@ -109,8 +109,12 @@ function shortened(whole: SimulatedAttempt, history: History): SimulatedAttempt 
   if (details.stall !== undefined) return whole
   const judged = judgeAttempt(whole)
   if (judged.verdict !== 'invalid') return short
-  const without = judgeAttempt(short)
-  return without.verdict === 'invalid' && String(without.violations) === String(judged.violations) ? short : whole
+  return hasResult(short, judged) ? short : whole
+}
+
+export function hasResult(attempt: FinishedAttempt, result: ReturnType<typeof judgeAttempt>): boolean {
+  const { verdict, violations } = judgeAttempt(attempt)
+  return verdict === result.verdict && String(violations) === String(result.violations)
 }
 
 /** Writes an attempt to its files: script.json, history.jsonl, play.json and evidence/. */
