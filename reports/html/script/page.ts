@@ -54,7 +54,7 @@ const SCRIPT_STYLE = constantMarkup(`
 export function scriptReport(record: ScriptRecord, history: History, logs: readonly StepLines[] = []): string {
   // Steps that are drawn from the Raft logs have no times, so only the section of all lines has theirs.
   const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
-  const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, history, true))
+  const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, record.plan, history, true))
   return htmlDocument({
     title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
     brand: ['directed scenario', `${record.plan.scenario} · ${dateText(record.startedAt)}`],
@@ -76,7 +76,13 @@ ${files(record)}`,
 function logSection(record: ScriptRecord, history: History, logs: readonly StepLines[]): Content {
   // If the script stopped early, the reason is in the lines after its last step.
   const steps = logs.map((step) =>
-    stepLog(withNodeNames(record, clipped(step.title, 300)), step, history, !!record.stopped && step === logs.at(-1)),
+    stepLog(
+      withNodeNames(record, clipped(step.title, 300)),
+      step,
+      record.plan,
+      history,
+      !!record.stopped && step === logs.at(-1),
+    ),
   )
   return logs.length > 0 && card('logged', 'What the nodes logged', [note(`Time 0 is ${record.zeroAt}.`), steps])
 }

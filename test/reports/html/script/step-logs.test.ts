@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { writeScriptReports } from '../../../../reports/write.ts'
 import { finished } from '../../../harness/directed/outside/attempts.ts'
@@ -11,12 +12,12 @@ const LOSS = finished('committed-write-not-overwritten:longer-older-log', { set:
 const RECORD = { ...recordOf(LOSS), zeroAt: ZERO }
 const END_MS = RECORD.story.moments.map(({ timeNs }) => Math.floor(timeNs / 1e6))
 
-function pageWith(lines, record = RECORD) {
+function pageWith(lines, record = RECORD, history = LOSS.evidence.history) {
   const folder = temporaryFolder()
   mkdirSync(join(folder, 'nodes/n1'), { recursive: true })
   const stamped = lines.map(([ms, text]) => `${new Date(Date.parse(ZERO) + ms).toISOString()} ${text}\n`)
   writeFileSync(join(folder, 'nodes/n1/server.log'), stamped.join(''))
-  expect(writeScriptReports(folder, record, LOSS.evidence.history)).toEqual([])
+  expect(writeScriptReports(folder, record, history)).toEqual([])
   return readFileSync(join(folder, 'report.html'), 'utf8')
 }
 
@@ -34,6 +35,22 @@ it('each step has its own lines, as text', () => {
   ])
   const steps = page.split('id="logged"')[0].split('Evidence for step').slice(1, 4)
   expect(steps.map((step) => step.match(/(?<=won &lt;term&gt; )\d/g))).toEqual([['1'], ['2'], null])
+})
+
+it('a cut names the nodes that it left connected', () => {
+  const withFourth = { ...RECORD, plan: { ...RECORD.plan, nodes: 4 } }
+  expect(
+    [RECORD, withFourth].map((record) => pageWith([[1, 'started']], record).includes(', but not from n4')),
+  ).toEqual([false, true])
+})
+
+it('a cut that its measurement did not confirm is marked', () => {
+  const builder = new HistoryBuilder()
+  for (const op of LOSS.evidence.history.ops())
+    builder.add(op.value?.phase === 'verified' ? { ...op, value: { ...op.value, phase: 'impugned' } } : op)
+  const mark = /partition of [^<]* not confirmed<\/th>/
+  expect(pageWith([[1, 'started']])).not.toMatch(mark)
+  expect(pageWith([[1, 'started']], RECORD, builder.finish())).toMatch(mark)
 })
 
 it('heartbeats do not crowd out a rare line', () => {
