@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { judgeClosing } from '../../harness/run/directed/judge-closing.ts'
 import { cellRunner } from '../../harness/suite/cell-runner.ts'
 import { diagnosisOfForms } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { formOf } from '../../reports/form-attempts.ts'
-import { answering, attempt, finished, ROLLED_BACK, SURVIVES } from '../harness/directed/outside/attempts.ts'
+import { answering, attempt, ROLLED_BACK, SURVIVES } from '../harness/directed/outside/attempts.ts'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 
 const FAILOVERS = [`${SURVIVES}:first-read`, `${SURVIVES}:holders-crash`]
@@ -93,15 +92,6 @@ it('a circumstance does not name a cause that explains no failure', () => {
   const { causes, paragraphs } = diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv')
   expect(causes).toEqual([])
   expect(paragraphs.at(-1)).toMatch(/a write was lost .* No cause is known/)
-})
-
-it('a loss says so if a restart made the nodes agree again', () => {
-  const { details, evidence } = finished(LONGER, TWO_BUGS)
-  const saysSo = (divergence) =>
-    judgeClosing({ ...details.closing, divergence }, evidence.history).result.anomalies[0].sentence.includes(
-      'agreed again',
-    )
-  expect(['cured-by-restart', 'survives-restart'].map(saysSo)).toEqual([true, false])
 })
 
 it('with weak reads, a form that held says how many writes were read back', async () => {

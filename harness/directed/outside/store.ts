@@ -47,7 +47,7 @@ export class Store {
   /** The leader, for as long as the script can be sure of it. */
   leader: string | undefined
   links: readonly Nodes[]
-  /** The number of writes that isolated nodes have got, in order to find the leader. */
+  /** Counts the writes that were sent to find the leader, so that each has a new value. */
   probes = 0
   readonly #stopped = new Map<string, NodeState>()
   readonly #write: Record<string, Holding> = {}

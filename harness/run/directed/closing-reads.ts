@@ -20,10 +20,13 @@ const KEYS_OF_EACH_KIND = 10
 export type Closing = Pick<ScriptRecord, 'divergence'> & {
   /** The indexes of the reads that count. They are absent if a simulated history leaves them out. */
   readonly reads?: readonly number[]
+  /** If those reads disagreed, all nodes were restarted, and these reads followed. */
+  readonly readsAfterRestart?: readonly number[]
   /** Why the reads ended before every member had led. */
   readonly problem?: string
   /** If the healed cluster did not serve, this says whether the store is to blame, and not a slow machine or a broken client. */
   readonly isUnserved?: boolean
+  /** The period without service, which the recheck compares with the history. */
   readonly outage?: Stall['outage']
 }
 
@@ -32,8 +35,8 @@ export function* closingReads(parts: Watched): Steps<Closing> {
   const keys = sampleOf(parts.ops)
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
   parts.conductor.phase('final')
-  const outage = yield* awaitService(parts)
-  if (outage !== undefined) return { reads, ...outage }
+  const unserved = yield* awaitService(parts)
+  if (unserved !== undefined) return { reads, ...unserved }
   const problem = yield* problemOf(parts, readUnderEachLeader(parts, keys, reads))
   if (problem !== undefined) {
     yield* noteStall(parts)
@@ -43,7 +46,11 @@ export function* closingReads(parts: Watched): Steps<Closing> {
   // A restart rebuilds the state from the log, so it tells a wrong log from an entry that was applied too early.
   const again: number[] = []
   if ((yield* problemOf(parts, readAfterRestart(parts, keys, again))) !== undefined) return { reads }
-  return { reads, divergence: disagree(parts.ops, again) ? 'survives-restart' : 'cured-by-restart' }
+  return {
+    reads,
+    readsAfterRestart: again,
+    divergence: disagree(parts.ops, again) ? 'survives-restart' : 'cured-by-restart',
+  }
 }
 
 function disagree(ops: readonly Op[], reads: readonly number[]): boolean {

@@ -30,7 +30,7 @@ export type JudgedClosing = {
 }
 
 export function judgeClosing(
-  { reads = [], problem, isUnserved, divergence }: Closing,
+  { reads = [], readsAfterRestart = [], problem, isUnserved }: Closing,
   history: History,
 ): JudgedClosing {
   const anomalies: Anomaly[] = []
@@ -43,7 +43,8 @@ export function judgeClosing(
       for (const { node, index } of misses) if (closing.some((read) => read.node === node)) staleReads.push(index)
       continue
     }
-    const loss = lossOf(lacking, calls, divergence === 'cured-by-restart')
+    const again = calls.filter(({ index }) => readsAfterRestart.includes(index))
+    const loss = lossOf(lacking, calls, again.length > 0 && !again.some((read) => misses.includes(read)))
     // Reports quote the first anomaly under the headline of the worst.
     if (anomalies.every(({ name }) => name !== loss.name))
       anomalies[loss.name === 'lost-write' ? 'unshift' : 'push'](loss)
@@ -107,7 +108,7 @@ function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[]
   const due = missedBy(read, calls) as RegisterCall
   const nodes = new Set(lacking.flatMap(({ node = [], value }) => (value === read.value ? node : [])))
   const promise = `${due.node} ${due.f === 'write' ? 'acknowledged the write of' : 'answered a read with'} ${due.value}`
-  const cure = isCured ? '. The nodes agreed again after a restart, so their logs may still have it' : ''
+  const cure = isCured ? '. No read missed it after a restart of all nodes, so their logs may still have it' : ''
   return {
     name: due.f === 'write' ? 'lost-write' : 'vanished-effect',
     sentence: `key '${read.key}': ${promise}, but ${listed([...nodes])} returned ${JSON.stringify(read.value)} even after a later commit${cure}`,

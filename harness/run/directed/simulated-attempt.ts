@@ -103,7 +103,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
 
 /** A seed keeps the history that it had in earlier releases. So the closing reads are stored only if they change the result. */
 function shortened(whole: SimulatedAttempt, history: History): SimulatedAttempt {
-  const { reads: _, ...closing } = whole.details.closing ?? {}
+  const { reads, readsAfterRestart, ...closing } = whole.details.closing ?? {}
   const details = { ...whole.details, closing }
   const short = { ...whole, details, evidence: { ...whole.evidence, history }, longerHistory: whole.evidence.history }
   if (details.stall !== undefined) return whole

@@ -40,7 +40,7 @@ export function* problemOf({ conductor, watch, members }: Watched, script: Scrip
 }
 
 /**
- * Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. If ordeal's own delay may have
+ * Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. If an injected packet delay may have
  * caused the outage, it returns that as a further reason for giving up.
  */
 export function* noteStall(parts: Watched): Steps<readonly NotReached[]> {
@@ -100,7 +100,7 @@ function* probe(parts: Watched, majority: readonly string[], name: StallName): S
   return { status: 'found', ...seen, sentence, outage }
 }
 
-/** Sends one patient write to all nodes at once, and returns their errors as text. */
+/** Sends each node one write with a long timeout, and returns their errors as text. */
 function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<string> {
   const open = new Map<string, number>()
   for (const node of nodes) open.set(node, yield* begin(node, write(node), LAST_WRITE_MS, ANY_CLIENT))

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { kindsOf } from '../../../../harness/core/results/expectation.ts'
+import { CLOSING_READS } from '../../../../harness/core/results/script-record.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { answering, attempt, finished, refutedIn, SURVIVES } from '../../directed/outside/attempts.ts'
@@ -33,6 +34,29 @@ describe('the closing reads', () => {
       expect(record.results.find(({ checker }) => checker === 'linearizability').verdict).toBe('invalid')
     },
   )
+
+  it.each([
+    ['brings it back', true],
+    ['makes all nodes lack it', false],
+  ])('suggest that the logs have a write that one node lacks, if a restart %s: %s', (_, comesBack) => {
+    const disguise = (real) => {
+      let [wasMissed, isRestarted] = [false, false]
+      const perform = (step) => {
+        isRestarted ||= wasMissed && step.do === 'start'
+        return real.ports.perform(step)
+      }
+      const forgetting = answering((answer, { f, key }) => {
+        const forgets = isRestarted ? !comesBack : real.leader() === 'n2'
+        if (f !== 'read' || !key.startsWith('filler') || !forgets) return answer
+        wasMissed = true
+        return { ...answer, value: [0, null] }
+      })
+      return { ...forgetting(real), ports: { ...real.ports, perform } }
+    }
+    const { divergence, results } = attempt(FORM, { disguise })
+    const [{ sentence }] = results.find(({ checker }) => checker === CLOSING_READS).anomalies
+    expect([divergence, sentence.includes('logs may still have it')]).toEqual(['cured-by-restart', comesBack])
+  })
 
   it('show that a read was only stale, so that no fact claims a loss', () => {
     const record = attempt(FORM, LOCAL_READS)

@@ -226,7 +226,7 @@ describe('a connected majority that commits no write', () => {
     expect(said).toEqual([expect.stringContaining('may have stalled')])
   })
 
-  it('is described by the answers to the last, patient writes', () => {
+  it('is described by the answers to the writes with a long timeout', () => {
     const refusal = { type: 'fail', value: null, error: { code: 'refused', message: 'gave up after 8 s' } }
     const disguise = (real) => ({
       invoke: (node, request, ms, done) =>
