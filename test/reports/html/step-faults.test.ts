@@ -7,5 +7,5 @@ it.each([
 ])('the lines of a step say whom the grudge %j cut off', (detail, text) => {
   const value = { phase: 'applied', target: 'script', nodes: Object.keys(detail), detail }
   const history = { ops: () => [{ process: 'nemesis', type: 'info', f: 'partition', time: 1, value }] }
-  expect(stepLog('Step 1', { fromNs: 0, toNs: 2, lines: [] }, history).text).toContain(text)
+  expect(stepLog('Step 1', { fromNs: 0, toNs: 2, lines: [] }, { nodes: 3 }, history).text).toContain(text)
 })
