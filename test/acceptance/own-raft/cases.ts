@@ -8,7 +8,7 @@ import { besideBusyLoops } from '../support/busy-loops.ts'
 import { anomalyNames, recorded } from '../support/records.ts'
 import { HAND_WRITTEN_CASES } from './hand-written.ts'
 import { MISTAKE_CASES } from './mistakes.ts'
-import { figuresOf, guarantees, STORES, storeArgs, summaryOf } from './stores.ts'
+import { figuresOf, guarantees, STORES, storeArgs, summaryOf, TWO_GUARANTEES } from './stores.ts'
 
 const EVERY_FORM = '--by outside --power-loss'
 const DEPOSED_LEADER = 'committed-write-survives:deposed-leader-reads'
@@ -18,7 +18,7 @@ const allHold = ({ attempts, held }) => attempts > 0 && held === attempts
 const isClean = (figures) => allHold(figures) && figures.reached >= 0.9 * figures.tries
 const isConfirmedByLogs = (figures) => isClean(figures) && figures.logsAgree > 0 && figures.logsContradict === 0
 
-/** Returns three cases that each run every form once, the last beside two busy loops. */
+/** Returns three cases that each run the forms once, the last beside two busy loops. */
 function threeTimes(name, systemArgs, isMet) {
   const caseOf = (around) => async (out) => {
     const args = `${systemArgs()} ${EVERY_FORM}`
@@ -78,7 +78,7 @@ function droppedJournal(out) {
 export const CASES = {
   ...MISTAKE_CASES,
   ...HAND_WRITTEN_CASES,
-  ...threeTimes('outside-hashicorp', () => storeArgs('hashicorp'), isClean),
+  ...threeTimes('outside-hashicorp', () => `${TWO_GUARANTEES} ${storeArgs('hashicorp')}`, isClean),
   ...threeTimes('outside-etcd', () => '--system etcd', isConfirmedByLogs),
   'outside-raft-kv': simulated,
   'outside-consul': surveys('consul', DEPOSED_LEADER),

@@ -6,7 +6,7 @@ import { unpackCommit } from '../support/earlier-commit.ts'
 import { ROOT } from '../support/ordeal.ts'
 import { anomalyNames } from '../support/records.ts'
 import { RESULTS, readSuite } from '../support/results.ts'
-import { guarantees, storeArgs } from './stores.ts'
+import { guarantees, storeArgs, TWO_GUARANTEES } from './stores.ts'
 
 /** At this commit, random runs neither read old keys after a fault nor restarted all nodes by default. */
 const EARLIER = '2fd3d661'
@@ -32,12 +32,17 @@ const EXPECTED = {
 const FOR_RANDOM_FAULTS = MISTAKES.filter((mistake) => mistake !== 'no-sync')
 const WORKLOADS = { 'live-snapshot': 'list', 'restore-merges': 'plain-set --set unwritten=empty' }
 
-/** All mistakes get the same options, and all forms, since the diagnosis rests on them. The first form that catches one must then do so twice more. */
+/** A stall alone catches no mistake, because the library can stall by itself. */
+const showsDamage = ({ verdict, fact, anomalies }) =>
+  verdict === 'invalid' && (fact !== undefined || anomalies.length > 0)
+
+/** All mistakes get the same options and forms, since the diagnosis rests on them. The first form that catches one must then do so twice more. */
 const catches = (mistake) => (out) => {
   const args = `${storeArgs('hashicorp')} --set mistake=${mistake} --power-loss`
-  const { notHeld, tries, reached, seconds } = guarantees(args, out)
-  const { form, fact, cause, anomalies } = notHeld.find(({ verdict }) => verdict === 'invalid') ?? {}
-  const again = form === undefined ? 0 : guarantees(`${form} ${args} --repeat 2`, out).violated
+  const { notHeld, tries, reached, seconds } = guarantees(`${TWO_GUARANTEES} ${args}`, out)
+  const { form, fact, cause, anomalies } = notHeld.find(showsDamage) ?? {}
+  const repeats = form === undefined ? [] : guarantees(`${form} ${args} --repeat 2`, out).notHeld
+  const again = repeats.filter(showsDamage).length
   const isCauseRight = cause === EXPECTED[mistake][0]
   return { figures: { form, fact, anomalies, cause, isCauseRight, again, tries, reached, seconds }, met: again === 2 }
 }

@@ -7,6 +7,12 @@ import { anomalyNames, recorded } from '../support/records.ts'
 
 export const STORES = join(ROOT, 'test/stores')
 
+/**
+ * These scenarios test what the user of a Raft library can get wrong. The others test the library's own rules, and with frequent
+ * snapshots they make hashicorp/raft stall whether or not a mistake is planted (docs/findings/hashicorp-snapshots.md).
+ */
+export const TWO_GUARANTEES = 'committed-write-survives uncommitted-write-rolled-back uncommitted-write-committed-later'
+
 /** Patroni's image has Python, and can be built without a registry. */
 function pythonImage() {
   const tags = execFileSync(process.execPath, [SHIM, 'images', 'build', 'patroni'], { encoding: 'utf8' })
