@@ -14,17 +14,17 @@ const found = ([{ bug, control }]) =>
 
 export const OWN_RAFT = [
   [
-    'mistakes in a store on hashicorp/raft with frequent snapshots; the forms were written knowing them',
+    'mistakes in a store on hashicorp/raft with frequent snapshots, under the forms of the two guarantees, which were written knowing them',
     'mistake-total',
     ([run]) =>
-      `${run.convicted} of ${run.of} caught, ${run.repeated} of them in both repeats too; the right cause named for ${run.rightCauses}; at most ${n(run.maxSeconds)} s`,
+      `${run.convicted} of ${run.of} caught, ${run.repeated} of them in both repeats too; the right cause and no other named for ${run.rightCauses}; at most ${n(run.maxSeconds)} s`,
   ],
   [
     'the same mistakes under the default random faults, 60 s, one seed',
     'at-random-total',
     ([run]) => `${run.now} of ${run.of} found`,
   ],
-  ['that store without a mistake', 'outside-hashicorp-*', held],
+  ['that store without a mistake, under the same forms', 'outside-hashicorp-*', held],
   ['etcd, on a busy machine', 'outside-etcd-1 outside-etcd-2', held],
   [
     'all forms on the example store',
