@@ -25,7 +25,7 @@ export const OWN_RAFT = [
     ([run]) => `${run.now} of ${run.of} found`,
   ],
   ['that store without a mistake, under the same forms', 'outside-hashicorp-*', held],
-  ['etcd, on a busy machine', 'outside-etcd-1 outside-etcd-2', held],
+  ['etcd', 'outside-etcd-1 outside-etcd-2', held],
   [
     'all forms on the example store',
     'jobs-example-store',
