@@ -1,6 +1,7 @@
 /** The forms from outside and the default faults each meet the eleven mistakes of the store on hashicorp/raft. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { STALL_NAMES } from '../../../harness/core/results/script-record.ts'
 import { MISTAKES } from '../../stores/hashicorp-definition.ts'
 import { unpackCommit } from '../support/earlier-commit.ts'
 import { ROOT } from '../support/ordeal.ts'
@@ -34,7 +35,7 @@ const WORKLOADS = { 'live-snapshot': 'list', 'restore-merges': 'plain-set --set 
 
 /** A stall alone catches no mistake, because the library can stall by itself. */
 const showsDamage = ({ verdict, fact, anomalies }) =>
-  verdict === 'invalid' && (fact !== undefined || anomalies.length > 0)
+  verdict === 'invalid' && (fact !== undefined || anomalies.some((name) => !STALL_NAMES.includes(name)))
 
 /** All mistakes get the same options and forms, since the diagnosis rests on them. The first form that catches one must then do so twice more. */
 const catches = (mistake) => (out) => {
