@@ -10,7 +10,7 @@ import { HAND_WRITTEN_CASES } from './hand-written.ts'
 import { MISTAKE_CASES } from './mistakes.ts'
 import { figuresOf, guarantees, STORES, storeArgs, summaryOf, TWO_GUARANTEES } from './stores.ts'
 
-const EVERY_FORM = '--by outside --power-loss'
+const FROM_OUTSIDE = '--by outside --power-loss'
 const DEPOSED_LEADER = 'committed-write-survives:deposed-leader-reads'
 const SEEDS = 1_000
 
@@ -18,10 +18,10 @@ const allHold = ({ attempts, held }) => attempts > 0 && held === attempts
 const isClean = (figures) => allHold(figures) && figures.reached >= 0.9 * figures.tries
 const isConfirmedByLogs = (figures) => isClean(figures) && figures.logsAgree > 0 && figures.logsContradict === 0
 
-/** Returns three cases that each run the forms once, the last beside two busy loops. */
+/** Returns three cases that each run `ordeal guarantees` once. The last case runs beside two busy loops. */
 function threeTimes(name, systemArgs, isMet) {
   const caseOf = (around) => async (out) => {
-    const args = `${systemArgs()} ${EVERY_FORM}`
+    const args = `${systemArgs()} ${FROM_OUTSIDE}`
     const figures = await around(() => guarantees(args, out))
     return { figures, met: isMet(figures) }
   }

@@ -1,13 +1,12 @@
 /** The forms from outside and the default faults each meet the eleven mistakes of the store on hashicorp/raft. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { STALL_NAMES } from '../../../harness/core/results/script-record.ts'
 import { MISTAKES } from '../../stores/hashicorp-definition.ts'
 import { unpackCommit } from '../support/earlier-commit.ts'
 import { ROOT } from '../support/ordeal.ts'
 import { anomalyNames } from '../support/records.ts'
 import { RESULTS, readSuite } from '../support/results.ts'
-import { guarantees, storeArgs, TWO_GUARANTEES } from './stores.ts'
+import { guarantees, showsDamage, storeArgs, TWO_GUARANTEES } from './stores.ts'
 
 /** At this commit, random runs neither read old keys after a fault nor restarted all nodes by default. */
 const EARLIER = '2fd3d661'
@@ -33,11 +32,10 @@ const EXPECTED = {
 const FOR_RANDOM_FAULTS = MISTAKES.filter((mistake) => mistake !== 'no-sync')
 const WORKLOADS = { 'live-snapshot': 'list', 'restore-merges': 'plain-set --set unwritten=empty' }
 
-/** A stall alone catches no mistake, because the library can stall by itself. */
-const showsDamage = ({ verdict, fact, anomalies }) =>
-  verdict === 'invalid' && (fact !== undefined || anomalies.some((name) => !STALL_NAMES.includes(name)))
-
-/** All mistakes get the same options and forms, since the diagnosis rests on them. The first form that catches one must then do so twice more. */
+/**
+ * Every planted mistake meets the same forms, because the diagnosis combines their results. The first form that catches the
+ * mistake must then catch it twice more.
+ */
 const catches = (mistake) => (out) => {
   const args = `${storeArgs('hashicorp')} --set mistake=${mistake} --power-loss`
   const { notHeld, tries, reached, seconds } = guarantees(`${TWO_GUARANTEES} ${args}`, out)

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { LOGS_FACT } from '../../../harness/core/fact.ts'
+import { STALL_NAMES } from '../../../harness/core/results/script-record.ts'
 import { ROOT, SHIM } from '../support/ordeal.ts'
 import { anomalyNames, recorded } from '../support/records.ts'
 
@@ -9,7 +10,7 @@ export const STORES = join(ROOT, 'test/stores')
 
 /**
  * These scenarios test what the user of a Raft library can get wrong. The others test the library's own rules, and with frequent
- * snapshots they make hashicorp/raft stall whether or not a mistake is planted (docs/findings/hashicorp-snapshots.md).
+ * snapshots they can make hashicorp/raft stall whether or not a mistake is planted (docs/findings/hashicorp-snapshots.md).
  */
 export const TWO_GUARANTEES = 'committed-write-survives uncommitted-write-rolled-back uncommitted-write-committed-later'
 
@@ -40,6 +41,10 @@ export function summaryOf(record) {
     logs: facts.find(({ name }) => name === LOGS_FACT)?.status,
   }
 }
+
+/** Returns true if a try found more than a stall. hashicorp/raft can stall by itself, so a stall does not show a planted mistake. */
+export const showsDamage = ({ verdict, fact, anomalies }) =>
+  verdict === 'invalid' && (fact !== undefined || anomalies.some((name) => !STALL_NAMES.includes(name)))
 
 /** Each attempt is a list of the summaries of its tries, and its last try decides it. */
 export function figuresOf(attempts) {
