@@ -18,6 +18,7 @@ import { clipped } from '../../reports/visible.ts'
 import { type Doubt, doubtsOf, isFinding } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
+import { type Grouped, groupingIn } from '../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn, expectableIn, isExpected } from '../core/results/expectation.ts'
 import { consequencesOfLoss } from '../core/results/lead-anomaly.ts'
@@ -119,22 +120,25 @@ function whatIsUndecided(
 /** The run's own report lacks the hidden anomalies, and any of them may be the one that a baseline does not excuse. */
 function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: string): readonly string[] {
   return records
-    .flatMap(({ results }) => results.flatMap(({ anomalies }) => anomalies))
+    .flatMap((record) => record.results.flatMap(({ anomalies }) => anomalies).map(groupingIn(record)))
     .filter((each) => each.wasHidden && !isKnown(each, known) && !shown.includes(each.sentence))
     .map(({ name, sentence, ops }) =>
       clipped(`Also ${name}: ${sentence} (ops ${ops.join(', ')} of the history)`, WITNESS_LENGTH),
     )
 }
 
-type Named = Pick<Anomaly, 'name' | 'formerName'>
+type Named = Grouped<Pick<Anomaly, 'name' | 'formerName'>>
 
 /** Release 0.4 called some stale reads `nonlinearizable`. Other former names excuse nothing, because they are those of lesser anomalies. */
 function releasedName({ name, formerName = name }: Named): string {
   return name === 'stale-read' ? formerName : name
 }
 
+/** A result keeps only names, so an anomaly that `known` accepts under another name is stored under that one. */
 function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
-  return !(anomaly.name in known) && releasedName(anomaly) in known ? releasedName(anomaly) : anomaly.name
+  const { name, group = name } = anomaly
+  if (isCovered(name, Object.keys(known))) return name
+  return [releasedName(anomaly), group].find((other) => other in known) ?? name
 }
 
 export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
@@ -143,9 +147,10 @@ export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
 
 /** Describes a failed run. It prefers an anomaly that is not listed as known. */
 export function failureOfRun(record: RunRecord, history: History, known?: KnownAnomalies): Failure {
+  const grouped = groupingIn(record)
   const results = record.results.map((result) => ({
     ...result,
-    anomalies: result.anomalies.filter((each) => !isKnown(each, known)),
+    anomalies: result.anomalies.filter((each) => !isKnown(grouped(each), known)),
   }))
   const ofRun = diagnosisOf(record, history)
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun

@@ -133,6 +133,36 @@ describe('the name of a group of anomalies', () => {
       expect(judgedRun(given, asked, () => ({ cause: '', witness: '' })).status).toBe(status)
   })
 
+  const anomalies = (...all) => ({
+    results: [{ ...found(), anomalies: all.map(([name, key]) => ({ name, key })) }],
+  })
+  const refuted = (symptom) => [{ name: 'write-survives', kind: 'held', status: 'refuted', symptom }]
+  const staleRead = anomalies(['stale-read', 'a'])
+  const reusedOffset = anomalies(['inconsistent-offsets', 'a'])
+  it.each([
+    ['a stale read of the key that lost a write', anomalies(['lost-write', 'a'], ['stale-read', 'a']), true, true],
+    ['a stale read of another key', anomalies(['lost-write', 'a'], ['stale-read', 'b']), true, false],
+    ['a broken rule of Raft', anomalies(['lost-write', 'a'], ['committed-entries-differ']), true, false],
+    ['a reused offset', reusedOffset, false, false],
+    ['a reused offset with counted losses', { results: [{ ...reusedOffset.results[0], lostAtMs: {} }] }, true, true],
+    ['a fact that shows a lost write', { ...staleRead, facts: refuted('old-value') }, true, true],
+    ['a fact that shows a stale read', { ...staleRead, facts: refuted('stale') }, false, false],
+    ['a loss that only the logs prove', { ...staleRead, totals: { lost: { count: 1 } } }, true, true],
+    ["a plugin's loss", { results: [found({ name: 'order-gone', damage: 'lost' })] }, true, true],
+    ["a plugin's duplicate", { results: [found({ name: 'paid-twice', damage: 'duplicated' })] }, false, false],
+  ])('judges %s by what the run lost', (_, record, isExpected, isKnown) => {
+    const given = { verdict: 'invalid', figures: {}, records: [{ verdict: 'invalid', ...record }] }
+    const passes = (asked) => judgedRun(given, asked, () => ({ cause: '', witness: '' })).status === 'passed'
+    expect(passes({ expected: expectationOf('invalid:any-loss') })).toBe(isExpected)
+    expect(passes({ known: listing('any-loss') })).toBe(isKnown)
+  })
+
+  it('keeps what follows from a known loss out of the comparison with a baseline', () => {
+    const result = combine([journal('lost stale', listing('any-loss'))])
+    expect([result.status, result.cells[0].runs[0].found]).toEqual(['passed', ['lost-write', 'any-loss']])
+    expect(changesSince(baselineOf('valid'), result)).toEqual([])
+  })
+
   it('is counted in the summary, while the result and a baseline keep the exact names', () => {
     const result = combine([journal('lost message', listing('any-loss'))])
     expect(suiteSummary(result)).toContain('any-loss in 1 of 1 run')
