@@ -11,27 +11,33 @@ const OPERATIONS_MIN = 100
 
 /**
  * Returns a warning if the clients started clearly fewer operations per second than requested. That happens with a slow
- * system or few clients, because each client waits for its answer.
+ * system or few clients, because each client waits for its answer. This cause is named only if it explains most of what is missing.
  */
 export function missedRate({ rate, concurrency, workload }: Scenario, history: History): readonly string[] {
   const { process, type, time } = history.columns
   let begun = 0
+  let open = 0
+  let allBusyNs = 0
   let index = 0
   for (; index < history.length; index++) {
-    if (process[index] !== NEMESIS) begun += type[index] === 0 && !isProbe(process[index] as number) ? 1 : 0
-    else if (isEndOfMain(history, index)) break
+    if (open >= concurrency) allBusyNs += (time[index] as number) - (time[index - 1] as number)
+    if (process[index] === NEMESIS) {
+      if (isEndOfMain(history, index)) break
+    } else if (!isProbe(process[index] as number)) {
+      begun += type[index] === 0 ? 1 : 0
+      open += type[index] === 0 ? 1 : -1
+    }
   }
   const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9
   const wanted = rate * seconds
   if (wanted < OPERATIONS_MIN || begun >= ENOUGH * wanted) return []
   const reached = Number((begun / seconds).toPrecision(3))
   const share = Math.floor(100 * (1 - begun / wanted))
+  const missed = `${share}% of the load: --rate asks for ${rate} operations a second, but only ${reached} were sent`
+  if ((rate * allBusyNs) / 1e9 < (wanted - begun) / 2) return [missed]
   const clients = concurrency === 1 ? 'the client was' : `all ${concurrency} clients were`
   const awaited = workload === EVENTUALLY ? 'answers or effects' : 'answers'
-  return [
-    `${share}% of the load: --rate asks for ${rate} operations a second, but only ${reached} were sent, ` +
-      `because ${clients} still waiting for ${awaited}`,
-  ]
+  return [`${missed}, because ${clients} still waiting for ${awaited}`]
 }
 
 function isEndOfMain(history: History, index: number): boolean {
