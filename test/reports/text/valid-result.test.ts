@@ -7,7 +7,7 @@ const PATHS = { colour: false, reportPath: 'runs/1/report.html', planPath: 'runs
 const labelsOf = (text) => text.match(/(?<=^ {2})\S.{9}/gm).map((label) => label.trim())
 
 describe('a valid result on a terminal', () => {
-  it('fits ten lines, and grows by what was left out, asked for or not expected', async () => {
+  it('fits ten lines, and grows by frequent errors and by what was left out, asked for or not expected', async () => {
     const { record, history } = await run({
       nemesis: 'kill:leader',
       time: '10s',
@@ -20,6 +20,10 @@ describe('a valid result on a terminal', () => {
     expect(text().trimEnd().split('\n').length).toBeLessThanOrEqual(10)
 
     expect(labelsOf(text({ leftOut: ['half of the load'] }))).toContain('left out')
+    const { ok, fail, info } = record.counts.all
+    const errorsIn = (share) => [{ code: 'BUSY', type: 'fail', count: share * (ok + fail + info), example: {} }]
+    expect(labelsOf(text({ errors: errorsIn(0.3) }))).not.toContain('errors')
+    expect(labelsOf(text({ errors: errorsIn(0.4) }))).toEqual(expect.arrayContaining(['operations', 'errors']))
     for (const asked of [{ maxOutageMs: 5_000 }, { probes: true }])
       expect(labelsOf(text({ scenario: { ...record.scenario, ...asked } }))).toContain('outage')
     for (const long of [text({}, { verbose: true }), text({ expectationMet: false })])
