@@ -4,6 +4,7 @@
  */
 import { FINDING_CODES } from '../core/doubts/doubt.ts'
 import { LONG_OUTAGE } from '../core/outages/outage.ts'
+import { ANOMALY_GROUPS } from '../core/results/anomaly-groups.ts'
 import { severityOf } from '../core/results/anomaly-kinds.ts'
 import {
   type CellResult,
@@ -172,7 +173,9 @@ function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   const found = kindsIn(now.runs).map((kind) => nameInBaseline(kind, now.runs, past))
   const failing = compareFailures(now, now.runs, past)
   // A baseline failure counts as gone only if nothing could hide it: a new failure, or a run that is missing or undecided.
-  const isComparable = isWhole(now) && failing.every(({ change }) => change === 'still fails')
+  // An anomaly that is stored under the name of its group could be any of the baseline's.
+  const hasExactNames = found.every((name) => !ANOMALY_GROUPS.has(name))
+  const isComparable = isWhole(now) && hasExactNames && failing.every(({ change }) => change === 'still fails')
   const gone = past.kinds.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))
   const changes = [...failing, ...gone.map((kind): Change => ({ cell, kind, change: 'no longer fails' }))]
   if (changes.length > 0) return changes

@@ -1,4 +1,5 @@
 import { EnvironmentError, UsageError } from '../core/errors.ts'
+import { isExpected } from '../core/results/expectation.ts'
 import type { Verdict } from '../core/verdict.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { errorForReport } from '../execute/error-text.ts'
@@ -80,7 +81,7 @@ export async function searchBranch(
         folder = '',
       } = await run((firstSeed + earlier) % SEED_COUNT, { ...prefixed(observer, () => `${label}: `), out })
       if (failure === undefined) return 'valid'
-      if (verdict === 'invalid' && (anomaly === undefined || kinds.includes(anomaly))) {
+      if (isExpected({ verdict: 'invalid', anomaly }, verdict, kinds)) {
         failures.set(version, { ...failure, folder: displayPath(folder) })
         return 'invalid'
       }

@@ -7,7 +7,7 @@ import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { whyUnknown } from '../../reports/doubt-sentences.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
-import { capitalized } from '../../reports/format.ts'
+import { capitalized, listed } from '../../reports/format.ts'
 import type { ReportedForm } from '../../reports/guarantee-cases.ts'
 import { LONGEST_ROW } from '../../reports/labelled-rows.ts'
 import { conditionRows } from '../../reports/service-conditions.ts'
@@ -18,7 +18,7 @@ import { clipped } from '../../reports/visible.ts'
 import { type Doubt, doubtsOf, isFinding } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
-import { type Grouped, groupingIn } from '../core/results/anomaly-groups.ts'
+import { ANY_LOSS, type Grouped, groupedAnomaly } from '../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn, expectableIn, isExpected } from '../core/results/expectation.ts'
 import { consequencesOfLoss } from '../core/results/lead-anomaly.ts'
@@ -76,11 +76,14 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const { cause, witness, ...rest } = explain()
   const kind = (others.length === 0 && unlisted[0]?.code) || rest.kind
   const notListed = [...names(others), ...codesOf(unlisted)]
-  const explained = [rest.kind, ...records.flatMap(({ results }) => consequencesOfLoss(results))]
-  const further = names(others).filter((name) => !isCovered(name, explained))
+  const ofLoss = records.flatMap(({ results }) => consequencesOfLoss(results))
+  const further = names(others).filter((name) => !isCovered(name, [rest.kind, ...ofLoss]))
+  // A second bug could hide behind these anomalies, so `any-loss` does not accept them.
+  const besideLoss = known?.[ANY_LOSS] === undefined ? [] : names(others).filter((name) => ofLoss.includes(name))
   const sentences = [
     expected && `Expected ${expectedText(expected)}, but the verdict is ${verdict}.`,
     known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
+    besideLoss.length > 0 && `A loss can cause ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,
     // The cause of an invalid run describes only its anomaly.
     ...(worst ? unlisted : []).map(({ code, sentence }) => `${capitalized(clipped(sentence, LONGEST_ROW))} (${code}).`),
     clipped(cause, LONGEST_ROW),
@@ -120,7 +123,8 @@ function whatIsUndecided(
 /** The run's own report lacks the hidden anomalies, and any of them may be the one that a baseline does not excuse. */
 function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: string): readonly string[] {
   return records
-    .flatMap((record) => record.results.flatMap(({ anomalies }) => anomalies).map(groupingIn(record)))
+    .flatMap(({ results }) => results)
+    .flatMap((result) => result.anomalies.map((each) => groupedAnomaly(each, result)))
     .filter((each) => each.wasHidden && !isKnown(each, known) && !shown.includes(each.sentence))
     .map(({ name, sentence, ops }) =>
       clipped(`Also ${name}: ${sentence} (ops ${ops.join(', ')} of the history)`, WITNESS_LENGTH),
@@ -147,10 +151,9 @@ export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
 
 /** Describes a failed run. It prefers an anomaly that is not listed as known. */
 export function failureOfRun(record: RunRecord, history: History, known?: KnownAnomalies): Failure {
-  const grouped = groupingIn(record)
   const results = record.results.map((result) => ({
     ...result,
-    anomalies: result.anomalies.filter((each) => !isKnown(grouped(each), known)),
+    anomalies: result.anomalies.filter((each) => !isKnown(groupedAnomaly(each, result), known)),
   }))
   const ofRun = diagnosisOf(record, history)
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun

@@ -121,7 +121,7 @@ function checkersPage(): string {
       ANOMALY_KINDS.map(({ headline, names }) => [plain(headline), codes(names)]),
     ),
     '\n### Any loss or any duplicate\n\n`expect` and `known` also take these names, as in `--expect invalid:any-loss`. ',
-    "A baseline compares exact names. A plugin's anomaly belongs to a group if it declares that `damage`.\n\n",
+    "A baseline compares exact names. A plugin's anomaly belongs to a group if it declares that `damage`, except in `ordeal explore`.\n\n",
     markdownTable(
       ['name', 'stands for'],
       [...ANOMALY_GROUPS].map(([name, members]) => [code(name), codes(members)]),

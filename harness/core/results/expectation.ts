@@ -3,7 +3,10 @@ import { doubtsOf } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
-import { type Checked, type Grouped, groupingIn, standsFor } from './anomaly-groups.ts'
+import { ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
+import type { ScriptRecord } from './script-record.ts'
+
+type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals'>>
 
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
   const { anomaly } = expected
@@ -19,20 +22,21 @@ export function kindsOf(record: Checked): readonly string[] {
 export function expectableIn(record: Checked): readonly string[] {
   const broken = brokenIn(record)
   if (broken.length === 0) return doubtsOf(record).map(({ code }) => code)
-  const kinds = broken.flatMap(namesOf)
-  // These names are shown to the user, so a group is added only if none of them belongs to it.
   const groups = new Set(broken.flatMap(({ group }) => group ?? []))
-  return [...kinds, ...[...groups].filter((group) => !kinds.some((kind) => standsFor(group, kind)))]
+  // A directed scenario may prove a loss from the nodes' logs, and then only its totals have it.
+  if (record.totals?.lost?.count) groups.add(ANY_LOSS)
+  return [...broken.flatMap(namesOf), ...groups]
 }
 
 /**
  * Returns a directed scenario's violated assertions (`facts`), followed by the checkers' anomalies. The assertions
  * count only if the scenario reached the situation that it is meant to test.
  */
-export function brokenIn(record: Checked): readonly Grouped<Fact | Anomaly>[] {
-  const { results, facts = [] } = record
+export function brokenIn({ results, facts = [] }: Checked): readonly Grouped<Fact | Anomaly>[] {
   const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
   // Leave out the check that only says "a history checker failed", and list the anomalies that those checkers found instead.
-  const own = violated.filter(({ name }) => name !== CHECKERS_FACT)
-  return [...own, ...results.flatMap(({ anomalies }) => anomalies)].map(groupingIn(record))
+  return [
+    ...violated.filter(({ name }) => name !== CHECKERS_FACT).map(groupedFact),
+    ...results.flatMap((result) => result.anomalies.map((anomaly) => groupedAnomaly(anomaly, result))),
+  ]
 }

@@ -51,26 +51,18 @@ const AFTER_LOSS = [
 /** The nodes' logs show the same loss under these names. */
 const LOSS_INSIDE = ['committed-entry-lost', 'acknowledged-entry-lost', 'states-differ', 'received-but-gone']
 
-type OnKey = Pick<Anomaly, 'key'>
-
-export function lossesIn(results: readonly CheckResult[]): readonly OnKey[] {
-  return results.flatMap(({ anomalies, lostAtMs }) =>
-    anomalies.filter(({ name }) => PROOFS.lost.includes(name) || (lostAtMs && name === 'inconsistent-offsets')),
-  )
-}
-
-/** Returns true if the anomaly is another view of one of these losses. A loss without a key may concern any key. */
-export function followsFromLoss({ name, key }: Pick<Anomaly, 'name' | 'key'>, losses: readonly OnKey[]): boolean {
-  if (LOSS_INSIDE.includes(name)) return losses.length > 0
-  return AFTER_LOSS.includes(name) && losses.some((loss) => (loss.key ?? key) === key)
+/** Records that consumers saw before they were lost show only as inconsistent offsets, and their checker counts them as lost. */
+export function showsLoss({ name }: Anomaly, { lostAtMs }: CheckResult): boolean {
+  return PROOFS.lost.includes(name) || (lostAtMs !== undefined && name === 'inconsistent-offsets')
 }
 
 /** Returns the anomalies that come with the loss that this run found. Reports do not present them as further findings. */
 export function consequencesOfLoss(results: readonly CheckResult[]): readonly string[] {
-  const losses = lossesIn(results)
+  const losses = results.flatMap((result) => result.anomalies.filter((anomaly) => showsLoss(anomaly, result)))
   if (losses.length === 0) return []
-  const following = results.flatMap(({ isMonitor, anomalies }) =>
-    anomalies.filter((each) => isMonitor || followsFromLoss(each, losses)),
-  )
-  return [...PROOFS.lost, ...LOSS_INSIDE, ...following.map(({ name }) => name)]
+  const onSameKeys = results
+    .flatMap(({ anomalies }) => anomalies)
+    .filter(({ name, key }) => AFTER_LOSS.includes(name) && losses.some((loss) => (loss.key ?? key) === key))
+  const ofMonitors = results.flatMap(({ isMonitor, anomalies }) => (isMonitor ? anomalies : []))
+  return [...PROOFS.lost, ...LOSS_INSIDE, ...[...onSameKeys, ...ofMonitors].map(({ name }) => name)]
 }

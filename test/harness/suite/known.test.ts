@@ -26,6 +26,7 @@ const RESULTS = {
   hidden: found({ name: 'lost-update', sentence: 'both won', ops: [3, 4], wasHidden: true }),
   lost: found({ name: 'lost-write', formerName: 'stale-read' }),
   message: found({ name: 'lost-message' }),
+  ofPlugin: found({ name: 'order-gone', damage: 'lost' }),
   twice: found({ name: 'duplicate-effect' }),
   outage: found({ name: 'long-outage' }),
   staleOrLost: { ...found({ name: 'stale-read' }), ...doubting(LOSS_UNDECIDED) },
@@ -136,18 +137,21 @@ describe('the name of a group of anomalies', () => {
   const anomalies = (...all) => ({
     results: [{ ...found(), anomalies: all.map(([name, key]) => ({ name, key })) }],
   })
-  const refuted = (symptom) => [{ name: 'write-survives', kind: 'held', status: 'refuted', symptom }]
+  const refuted = (symptom) => [
+    { name: 'leader-killed', kind: 'reached', status: 'proved' },
+    { name: 'write-survives', kind: 'held', status: 'refuted', symptom },
+  ]
   const staleRead = anomalies(['stale-read', 'a'])
   const reusedOffset = anomalies(['inconsistent-offsets', 'a'])
   it.each([
-    ['a stale read of the key that lost a write', anomalies(['lost-write', 'a'], ['stale-read', 'a']), true, true],
-    ['a stale read of another key', anomalies(['lost-write', 'a'], ['stale-read', 'b']), true, false],
+    ['a stale read beside a loss', anomalies(['lost-write', 'a'], ['stale-read', 'a']), true, false],
+    ['a stale read beside a loss without a key', anomalies(['lost-write'], ['stale-read', 'b']), true, false],
     ['a broken rule of Raft', anomalies(['lost-write', 'a'], ['committed-entries-differ']), true, false],
     ['a reused offset', reusedOffset, false, false],
     ['a reused offset with counted losses', { results: [{ ...reusedOffset.results[0], lostAtMs: {} }] }, true, true],
-    ['a fact that shows a lost write', { ...staleRead, facts: refuted('old-value') }, true, true],
-    ['a fact that shows a stale read', { ...staleRead, facts: refuted('stale') }, false, false],
-    ['a loss that only the logs prove', { ...staleRead, totals: { lost: { count: 1 } } }, true, true],
+    ['a fact that shows a lost write', { results: [], facts: refuted('old-value') }, true, true],
+    ['a fact that shows a stale read', { results: [], facts: refuted('stale') }, false, false],
+    ['a loss that only the logs prove', { ...staleRead, totals: { lost: { count: 1 } } }, true, false],
     ["a plugin's loss", { results: [found({ name: 'order-gone', damage: 'lost' })] }, true, true],
     ["a plugin's duplicate", { results: [found({ name: 'paid-twice', damage: 'duplicated' })] }, false, false],
   ])('judges %s by what the run lost', (_, record, isExpected, isKnown) => {
@@ -157,11 +161,19 @@ describe('the name of a group of anomalies', () => {
     expect(passes({ known: listing('any-loss') })).toBe(isKnown)
   })
 
-  it('keeps what follows from a known loss out of the comparison with a baseline', () => {
-    const result = combine([journal('lost stale', listing('any-loss'))])
-    expect([result.status, result.cells[0].runs[0].found]).toEqual(['passed', ['lost-write', 'any-loss']])
-    expect(changesSince(baselineOf('valid'), result)).toEqual([])
+  it('says that it does not accept what a loss causes', () => {
+    const causeWith = (known) => journal('lost stale', listing(known)).attempts[0].failure.cause
+    expect(causeWith('any-loss')).toContain('A loss can cause stale-read, but any-loss accepts only the loss itself.')
+    expect(causeWith('lost-write')).not.toContain('any-loss')
   })
+
+  it.each(['valid', 'ofPlugin'])(
+    "makes a plugin's known loss neither new nor gone against the baseline %s",
+    (before) => {
+      const result = combine([journal('ofPlugin', listing('any-loss'))])
+      expect([result.status, changesSince(baselineOf(before), result)]).toEqual(['passed', []])
+    },
+  )
 
   it('is counted in the summary, while the result and a baseline keep the exact names', () => {
     const result = combine([journal('lost message', listing('any-loss'))])
