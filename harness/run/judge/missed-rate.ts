@@ -16,16 +16,22 @@ const OPERATIONS_MIN = 100
 export function missedRate({ rate, concurrency, workload }: Scenario, history: History): readonly string[] {
   const { process, type, time } = history.columns
   let begun = 0
-  let open = 0
+  // With --in-flight, one client has several open operations.
+  const open = new Int32Array(concurrency)
+  let busy = 0
   let allBusyNs = 0
   let index = 0
   for (; index < history.length; index++) {
-    if (open >= concurrency) allBusyNs += (time[index] as number) - (time[index - 1] as number)
+    if (busy === concurrency) allBusyNs += (time[index] as number) - (time[index - 1] as number)
     if (process[index] === NEMESIS) {
       if (isEndOfMain(history, index)) break
     } else if (!isProbe(process[index] as number)) {
-      begun += type[index] === 0 ? 1 : 0
-      open += type[index] === 0 ? 1 : -1
+      const client = (process[index] as number) % concurrency
+      const before = open[client] as number
+      const after = type[index] === 0 ? before + 1 : before - 1
+      open[client] = after
+      begun += after > before ? 1 : 0
+      busy += Math.sign(after) - Math.sign(before)
     }
   }
   const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9
