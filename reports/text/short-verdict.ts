@@ -4,7 +4,6 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
-import { sum } from '../../harness/core/results/earlier-totals.ts'
 import { brokenIn } from '../../harness/core/results/expectation.ts'
 import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -41,8 +40,6 @@ import { witnessLabel } from './witness.ts'
 /** If a run has more kinds of fault than this, only their totals are shown. */
 const MOST_KINDS = 4
 const MOST_OPERATIONS = 3
-/** Faults always cause some errors. If a larger share of the operations got one, even a valid result says so. */
-const USUAL_ERROR_SHARE = 1 / 3
 
 /** Returns the rows that appear between the headline and the paths. */
 export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
@@ -107,7 +104,7 @@ export function otherAnomalyRows(record: RunRecord, named: readonly string[]): r
 
 function figureRows(record: RunRecord): readonly Row[] {
   const {
-    counts: { all },
+    counts: { all, byFunction },
     durationNs,
     leftOut,
   } = record
@@ -120,20 +117,20 @@ function figureRows(record: RunRecord): readonly Row[] {
       { label: 'left out', text: leftOut.join('; ') },
     ]
   const leadership = leadershipRows(record)
-  const operations = all.ok + all.fail + all.info
-  const hasFewErrors = sum((record.errors ?? []).map((each) => each.count)) <= USUAL_ERROR_SHARE * operations
+  // Faults always cause some errors. But if most requests of one kind did not succeed, even a valid result must say so.
+  const hasFewErrors = Object.values(byFunction).every(({ ok, fail, info }) => ok >= fail + info)
   return [
     { label: 'checked', text: checkedText(record) },
     { label: 'isolation', text: levelSentences(record).join(' ') },
     {
       label: 'operations',
-      text: `${count(operations)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
+      text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
       isDetail: hasFewErrors,
     },
     ...leadership,
     ofFaults,
     { label: 'coverage', text: effortText(record) ?? '' },
-    { label: 'errors', text: errorRow(record) ?? '', isOptional: true, isDetail: hasFewErrors },
+    { label: 'errors', text: errorRow(record) ?? '', isOptional: hasFewErrors, isDetail: hasFewErrors },
     {
       label: 'leader',
       text: leadership.length > 0 ? '' : (leaderChangesText(record) ?? ''),

@@ -20,10 +20,13 @@ describe('a valid result on a terminal', () => {
     expect(text().trimEnd().split('\n').length).toBeLessThanOrEqual(10)
 
     expect(labelsOf(text({ leftOut: ['half of the load'] }))).toContain('left out')
-    const { ok, fail, info } = record.counts.all
-    const errorsIn = (share) => [{ code: 'BUSY', type: 'fail', count: share * (ok + fail + info), example: {} }]
-    expect(labelsOf(text({ errors: errorsIn(0.3) }))).not.toContain('errors')
-    expect(labelsOf(text({ errors: errorsIn(0.4) }))).toEqual(expect.arrayContaining(['operations', 'errors']))
+    const labelsIfWritesFail = (fail) => {
+      const byFunction = { read: { ok: 1000, fail: 0, info: 0 }, write: { ok: 10, fail, info: 0 } }
+      const errors = [{ code: 'BUSY', type: 'fail', count: fail, example: {} }]
+      return labelsOf(text({ errors, counts: { ...record.counts, byFunction } }))
+    }
+    expect(labelsIfWritesFail(10)).not.toContain('errors')
+    expect(labelsIfWritesFail(11)).toEqual(expect.arrayContaining(['operations', 'errors']))
     for (const asked of [{ maxOutageMs: 5_000 }, { probes: true }])
       expect(labelsOf(text({ scenario: { ...record.scenario, ...asked } }))).toContain('outage')
     for (const long of [text({}, { verbose: true }), text({ expectationMet: false })])
