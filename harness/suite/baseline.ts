@@ -173,7 +173,7 @@ function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   const found = kindsIn(now.runs).map((kind) => nameInBaseline(kind, now.runs, past))
   const failing = compareFailures(now, now.runs, past)
   // A baseline failure counts as gone only if nothing could hide it: a new failure, or a run that is missing or undecided.
-  // An anomaly that is stored under the name of its group could be any of the baseline's.
+  // So could an anomaly that is stored under the name of its group.
   const hasExactNames = found.every((name) => !ANOMALY_GROUPS.has(name))
   const isComparable = isWhole(now) && hasExactNames && failing.every(({ change }) => change === 'still fails')
   const gone = past.kinds.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))

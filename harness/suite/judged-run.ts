@@ -83,7 +83,8 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const sentences = [
     expected && `Expected ${expectedText(expected)}, but the verdict is ${verdict}.`,
     known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
-    besideLoss.length > 0 && `A loss can cause ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,
+    besideLoss.length > 0 &&
+      `A loss can come with ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,
     // The cause of an invalid run describes only its anomaly.
     ...(worst ? unlisted : []).map(({ code, sentence }) => `${capitalized(clipped(sentence, LONGEST_ROW))} (${code}).`),
     clipped(cause, LONGEST_ROW),

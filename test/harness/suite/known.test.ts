@@ -161,9 +161,11 @@ describe('the name of a group of anomalies', () => {
     expect(passes({ known: listing('any-loss') })).toBe(isKnown)
   })
 
-  it('says that it does not accept what a loss causes', () => {
+  it('says that it does not accept what comes with a loss', () => {
     const causeWith = (known) => journal('lost stale', listing(known)).attempts[0].failure.cause
-    expect(causeWith('any-loss')).toContain('A loss can cause stale-read, but any-loss accepts only the loss itself.')
+    expect(causeWith('any-loss')).toContain(
+      'A loss can come with stale-read, but any-loss accepts only the loss itself.',
+    )
     expect(causeWith('lost-write')).not.toContain('any-loss')
   })
 
