@@ -32,8 +32,8 @@ type OfRunAndCell = {
   readonly encode?: string
   /** `--decode`: turns a result's body from bytes into text */
   readonly decode?: string
-  /** `--nemesis`: kill:leader,pause or ./plan.yaml, risks, all, none; see `ordeal list nemeses` (default: kill,partition, and from 30s on
-   * kill:all if real nodes keep data; one node: kill,pause) */
+  /** `--nemesis`: kill:leader,pause or ./plan.yaml, risks, all, none; see `ordeal list nemeses` (default: kill,partition, from 30s also kill:all
+   * if servers keep data; one node: kill,pause) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
   /** `--intensity`: calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal) */
   readonly intensity?: 'calm' | 'normal' | 'harsh' | (string & {})
