@@ -16,23 +16,10 @@ const OPERATIONS_MIN = 100
 export function missedRate({ rate, concurrency, workload }: Scenario, history: History): readonly string[] {
   const { process, type, time } = history.columns
   let begun = 0
-  // With --in-flight, one client has several open operations.
-  const open = new Int32Array(concurrency)
-  let busy = 0
-  let allBusyNs = 0
   let index = 0
   for (; index < history.length; index++) {
-    if (busy === concurrency) allBusyNs += (time[index] as number) - (time[index - 1] as number)
-    if (process[index] === NEMESIS) {
-      if (isEndOfMain(history, index)) break
-    } else if (!isProbe(process[index] as number)) {
-      const client = (process[index] as number) % concurrency
-      const before = open[client] as number
-      const after = type[index] === 0 ? before + 1 : before - 1
-      open[client] = after
-      begun += after > before ? 1 : 0
-      busy += Math.sign(after) - Math.sign(before)
-    }
+    if (process[index] !== NEMESIS) begun += type[index] === 0 && !isProbe(process[index] as number) ? 1 : 0
+    else if (isEndOfMain(history, index)) break
   }
   const seconds = (time[Math.min(index, history.length - 1)] ?? 0) / 1e9
   const wanted = rate * seconds
@@ -40,10 +27,28 @@ export function missedRate({ rate, concurrency, workload }: Scenario, history: H
   const reached = Number((begun / seconds).toPrecision(3))
   const share = Math.floor(100 * (1 - begun / wanted))
   const missed = `${share}% of the load: --rate asks for ${rate} operations a second, but only ${reached} were sent`
-  if ((rate * allBusyNs) / 1e9 < (wanted - begun) / 2) return [missed]
+  if (rate * secondsAllWaited(history, index, concurrency) < (wanted - begun) / 2) return [missed]
   const clients = concurrency === 1 ? 'the client was' : `all ${concurrency} clients were`
   const awaited = workload === EVENTUALLY ? 'answers or effects' : 'answers'
   return [`${missed}, because ${clients} still waiting for ${awaited}`]
+}
+
+/** Returns for how long every client was waiting for an answer at once, up to the op at the index `end`. */
+function secondsAllWaited({ columns: { process, type, time }, length }: History, end: number, clients: number): number {
+  // With --in-flight, one client has several open operations.
+  const open = new Int32Array(clients)
+  let waiting = 0
+  let waitedNs = 0
+  for (let index = 0; index <= end && index < length; index++) {
+    if (waiting === clients) waitedNs += (time[index] as number) - (time[index - 1] as number)
+    const caller = process[index] as number
+    if (caller === NEMESIS || isProbe(caller)) continue
+    const before = open[caller % clients] as number
+    const after = type[index] === 0 ? before + 1 : before - 1
+    open[caller % clients] = after
+    waiting += Math.sign(after) - Math.sign(before)
+  }
+  return waitedNs / 1e9
 }
 
 function isEndOfMain(history: History, index: number): boolean {
