@@ -172,9 +172,9 @@ function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   const cell = now.name
   const found = kindsIn(now.runs).map((kind) => nameInBaseline(kind, now.runs, past))
   const failing = compareFailures(now, now.runs, past)
-  // A baseline failure counts as gone only if nothing could hide it: a new failure, or a run that is missing or undecided.
-  // So could an anomaly that is stored under the name of its group.
+  // An anomaly that is stored as `any-loss` or `any-duplicate` could be one of the baseline's failures.
   const hasExactNames = found.every((name) => !ANOMALY_GROUPS.has(name))
+  // A baseline failure counts as gone only if nothing could hide it, such as a new failure or a run that is missing or undecided.
   const isComparable = isWhole(now) && hasExactNames && failing.every(({ change }) => change === 'still fails')
   const gone = past.kinds.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))
   const changes = [...failing, ...gone.map((kind): Change => ({ cell, kind, change: 'no longer fails' }))]

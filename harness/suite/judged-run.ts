@@ -78,7 +78,7 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const notListed = [...names(others), ...codesOf(unlisted)]
   const ofLoss = records.flatMap(({ results }) => consequencesOfLoss(results))
   const further = names(others).filter((name) => !isCovered(name, [rest.kind, ...ofLoss]))
-  // A second bug could hide behind these anomalies, so `any-loss` does not accept them.
+  // A second bug could hide behind what comes with a loss, such as a stale read, so `any-loss` does not accept that.
   const besideLoss = known?.[ANY_LOSS] === undefined ? [] : names(others).filter((name) => ofLoss.includes(name))
   const sentences = [
     expected && `Expected ${expectedText(expected)}, but the verdict is ${verdict}.`,

@@ -13,7 +13,7 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return verdict === expected.verdict && (anomaly === undefined || kinds.some((kind) => standsFor(anomaly, kind)))
 }
 
-/** Returns the present and former names of everything that is broken. */
+/** Returns the names of a run's anomalies and refuted facts, including those that earlier releases gave them. */
 export function kindsOf(record: Checked): readonly string[] {
   return brokenIn(record).flatMap(namesOf)
 }
