@@ -22,6 +22,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\b(Date\.now|new Date\(\)|performance\.now|hrtime)\b/,
     but: [
       'harness/cli/',
+      'harness/contracts/until.ts',
       'harness/execute/',
       'harness/fixture/recorders/journal.ts',
       'harness/suite/run-suite.ts',
@@ -46,6 +47,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/fixture/recorders/attempt.ts',
       'harness/service/calm-phase.ts',
       'harness/cli/job-main.ts',
+      'harness/contracts/until.ts',
       'harness/contracts/within.ts',
       'harness/run/drive/async-host.ts',
       'harness/run/drive/clients.ts',

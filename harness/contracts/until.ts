@@ -1,0 +1,54 @@
+/** Every asynchronous loop that polls is a call of `until`, so that each has a deadline, can be aborted, and can say what it waits for. */
+
+export type Wait = {
+  /** The condition is tested at least once, and for the last time when this much time has passed. It may be Infinity. */
+  readonly withinMs: number
+  /** The pause between two tests. The default is 100 ms. */
+  readonly everyMs?: number | undefined
+  /** Once it has aborted, the wait rejects with its reason. */
+  readonly signal?: AbortSignal | undefined
+  /** If the wait lasts longer than two seconds, `show` is called once with `text`. */
+  readonly progress?: { readonly text: string; readonly show: (text: string) => void } | undefined
+}
+
+const EVERY_MS = 100
+const SILENT_MS = 2_000
+
+/**
+ * Calls `look` until it returns a truthy value or the time is up, and returns its last value. An error of `look` ends the wait.
+ * A call that is under way is not interrupted, so `look` receives the time that is left.
+ *
+ * @example
+ * const leader = await until({ withinMs: 5_000, signal }, () => cluster.leader())
+ */
+export async function until<Value>(wait: Wait, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
+  const { withinMs, everyMs = EVERY_MS, signal, progress } = wait
+  const endMs = performance.now() + withinMs
+  const leftMs = () => Math.max(0, endMs - performance.now())
+  const announcement = progress && setTimeout(() => progress.show(progress.text), SILENT_MS)
+  try {
+    for (;;) {
+      signal?.throwIfAborted()
+      const value = await look(leftMs())
+      if (value || leftMs() === 0) return value
+      await sleep(Math.min(everyMs, leftMs()), signal)
+    }
+  } finally {
+    clearTimeout(announcement)
+  }
+}
+
+/** Waits for this long. It rejects with the signal's own reason, where Node's version would wrap that in an AbortError. */
+export async function sleep(timeMs: number, signal?: AbortSignal): Promise<void> {
+  signal?.throwIfAborted()
+  const { promise, resolve, reject } = Promise.withResolvers<void>()
+  const timer = setTimeout(resolve, Math.max(0, timeMs))
+  const abort = () => reject(signal?.reason)
+  signal?.addEventListener('abort', abort)
+  try {
+    await promise
+  } finally {
+    clearTimeout(timer)
+    signal?.removeEventListener('abort', abort)
+  }
+}
