@@ -3,8 +3,8 @@ import type { History } from '../core/history/history.ts'
 import { withDamage } from '../core/results/crash-points.ts'
 import type { RunCircumstances } from '../core/results/record.ts'
 import type { ActorParts, Actors } from './drive/actors.ts'
-import { serverFindings } from './exits/server-findings.ts'
 import type { SeenLive } from './judge-history.ts'
+import { serverFindings } from './servers/server-findings.ts'
 import type { RunStore } from './store/store.ts'
 
 /** Collects for the judge what the actors of a finished run saw, and adds it to the circumstances that the caller knows. */

@@ -1,6 +1,8 @@
 /** Resolves and checks the options that put the user's service under test. */
 
 import { faultFamily } from '../../nemesis/index.ts'
+import { brokerPlaceholders, placeholdersIn, relayedBy } from '../app/commands.ts'
+import { readTemplate } from '../app/template.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import type { System } from '../contracts/system.ts'
 import { canHitInstances, FOR_INSTANCES } from '../contracts/takes-out.ts'
@@ -11,8 +13,6 @@ import type { Scenario } from '../core/scenario.ts'
 import { LOOPBACK } from '../core/server-address.ts'
 import { instancesNamed, instancesOf, SERVICE_STEPS, STEP_TITLES, type StepName } from '../core/service.ts'
 import { commandWithoutSecrets } from '../plugins/attached-system.ts'
-import { brokerPlaceholders, placeholdersIn, relayedBy } from '../service/commands.ts'
-import { readTemplate } from '../service/template.ts'
 import { ownService } from '../workloads/own-service.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 

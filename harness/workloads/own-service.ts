@@ -1,4 +1,4 @@
-/** Describes the history of a run with `--app`. Its operations follow the running service, so harness/service/load.ts supplies them. */
+/** Describes the history of a run with `--app`. Its operations follow the running service, so harness/app/load.ts supplies them. */
 import * as v from 'valibot'
 import type { Workload } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'

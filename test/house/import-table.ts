@@ -96,7 +96,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'node:worker_threads',
     ...harness('conductor/', 'generator/', 'run/', 'runtime/sim/', 'trace/'),
   ],
-  'harness/service/': [
+  'harness/app/': [
     ...BASE,
     'checkers/eventually/',
     'node:',
@@ -107,7 +107,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'nemesis/',
     'checkers/',
     'node:',
-    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'service/', 'workloads/'),
+    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'app/', 'workloads/'),
   ],
   'harness/execute/': [
     ...BASE,
@@ -116,7 +116,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'isolation-ts',
     'node:',
     ...harness('campaign/', 'client-check/', 'directed/', 'observers/', 'plugins/', 'run/', 'runtime/'),
-    ...harness('command-client/', 'scenario/', 'service/', 'trace/', 'workloads/'),
+    ...harness('command-client/', 'scenario/', 'app/', 'trace/', 'workloads/'),
   ],
   'harness/suite/': [
     ...BASE,

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { filledIn } from '../../../harness/app/commands.ts'
+import { idsIn, readTemplate } from '../../../harness/app/template.ts'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
-import { filledIn } from '../../../harness/service/commands.ts'
-import { idsIn, readTemplate } from '../../../harness/service/template.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const USUAL = { system: 'kafka', app: './billing {brokers}', from: 'orders', to: 'invoices' }

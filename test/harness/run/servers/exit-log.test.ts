@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isApplication } from '../../../../harness/run/exits/applications.ts'
-import { ExitLog } from '../../../../harness/run/exits/exit-log.ts'
-import { serverFindings } from '../../../../harness/run/exits/server-findings.ts'
+import { isApplication } from '../../../../harness/run/servers/applications.ts'
+import { ExitLog } from '../../../../harness/run/servers/exit-log.ts'
+import { serverFindings } from '../../../../harness/run/servers/server-findings.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const on = (port, what, more = {}) => ({ port, do: what, nodes: ['n1'], ...more })

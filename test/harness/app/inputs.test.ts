@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { tryWithoutFaults } from '../../../harness/service/calm-phase.ts'
-import { endService } from '../../../harness/service/ending.ts'
-import { Feed } from '../../../harness/service/feed.ts'
-import { Ledger } from '../../../harness/service/ledger.ts'
-import { readTemplate } from '../../../harness/service/template.ts'
+import { tryWithoutFaults } from '../../../harness/app/calm-phase.ts'
+import { endService } from '../../../harness/app/ending.ts'
+import { Feed } from '../../../harness/app/feed.ts'
+import { Ledger } from '../../../harness/app/ledger.ts'
+import { readTemplate } from '../../../harness/app/template.ts'
 
 /** Returns a service without instances, whose feed runs. The broker keeps every input that it accepts. */
 function fed({ accepts = true, message = undefined, encode = undefined }) {

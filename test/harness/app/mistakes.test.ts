@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { mistakeOf } from '../../../harness/app/mistakes.ts'
 import { STEP_TITLES } from '../../../harness/core/service.ts'
-import { mistakeOf } from '../../../harness/service/mistakes.ts'
 
 const FIRST_OF_SPARE = 7
 

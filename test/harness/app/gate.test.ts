@@ -1,8 +1,8 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { databaseReader } from '../../../harness/service/database.ts'
-import { Gate } from '../../../harness/service/gate.ts'
+import { databaseReader } from '../../../harness/app/database.ts'
+import { Gate } from '../../../harness/app/gate.ts'
 
 /** Each letter is a frame: an output, the rest of an output, a commit, a commit that may overtake, and another request. */
 const REQUESTS = {
