@@ -19,7 +19,7 @@ export function findingsIn(record: Parameters<typeof doubtsOf>[0]): readonly Dou
 }
 
 /** Returns the finding whose sentence is the headline of the run. An invalid run has its anomaly there. */
-export function leadFinding(record: Judged): Doubt | undefined {
+export function leadFinding(record: Omit<Judged, 'reasons'>): Doubt | undefined {
   return record.verdict === 'unknown' ? findingsIn(record)[0] : undefined
 }
 

@@ -1,5 +1,6 @@
 /** Collects and counts the attempts of one variant (form) of a directed scenario. */
 
+import { FINDING_CODES } from '../harness/core/doubts/doubt.ts'
 import { expectedText } from '../harness/core/option-values.ts'
 import { ANOMALY_GROUPS } from '../harness/core/results/anomaly-groups.ts'
 import { expectableIn, isExpected } from '../harness/core/results/expectation.ts'
@@ -21,7 +22,7 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violatio
   readonly seconds: number
   /** For each try that had to be repeated, the reason why it did not reach the scenario's intended situation. */
   readonly missed?: readonly string[]
-  /** For an invalid run of the scenario, the names of the checks that failed and of the anomalies found. */
+  /** For an invalid attempt, the names of the checks that failed and of the anomalies found. For an unknown one, the codes of its doubts. */
   readonly kinds?: readonly string[]
   /** Set if only the checks of Raft's internal rules found a violation, which may be unrelated to the guarantee under test. */
   readonly isByMonitors?: true
@@ -66,9 +67,16 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
   }
 }
 
-/** Returns the first invalid try, or else the first unknown one. */
+/** A violation is graver than a finding, such as an exit, and that is graver than an attempt that only proved nothing. */
+export function gravityOf({ verdict, kinds = [] }: Pick<AttemptResult, 'verdict' | 'kinds'>): number {
+  if (verdict !== 'unknown') return verdict === 'invalid' ? 3 : 0
+  return kinds.some((kind) => FINDING_CODES.includes(kind)) ? 2 : 1
+}
+
+/** Returns the first of the gravest tries, unless all are valid. */
 export function firstOfWorst(tries: readonly KeptTry[]): KeptTry | undefined {
-  return ['invalid', 'unknown'].flatMap((verdict) => tries.filter(({ record }) => record.verdict === verdict))[0]
+  const gravity = ({ record }: KeptTry) => gravityOf({ verdict: record.verdict, kinds: expectableIn(record) })
+  return tries.filter(gravity).sort((a, b) => gravity(b) - gravity(a))[0]
 }
 
 /** Returns the worst verdict of all attempts, and the names of everything that they found. */

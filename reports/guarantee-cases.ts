@@ -1,8 +1,9 @@
 /** Describes the tested Raft guarantees and the result of each scenario variant (form), for the terminal and the page. */
 import { concludeFacts, type Fact } from '../harness/core/fact.ts'
-import type { AttemptSpec, ScriptRecord, Violation } from '../harness/core/results/script-record.ts'
+import { type AttemptSpec, EXITED, type ScriptRecord, type Violation } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
+import { findingsIn } from './doubt-sentences.ts'
 import { countsOf, type FormAttempts } from './form-attempts.ts'
 
 /** The attempts of one scenario variant on one system, with a summary and the guarantee that the scenario tests. */
@@ -109,6 +110,9 @@ export function resultOf({ results }: FormAttempts): FormResult {
   if (invalid > 0 && violated > 0) return result('invalid', 'violated', violated, 'guarantee violated')
   if (invalid > 0) return result('invalid', 'invalid', invalid)
   if (held === total) return result('valid', 'held', held, 'guarantee held')
+  const having = (code: string) => results.filter(({ kinds }) => kinds?.includes(code)).length
+  if (having(EXITED) > 0) return result('unknown', 'exited', having(EXITED), 'server exited')
+  if (having('replica-behind') > 0) return result('unknown', 'behind', having('replica-behind'), 'replica behind')
   if (reached < total) return result('unknown', 'reached', reached, 'situation reached')
   return result('unknown', 'held', held, 'guarantee confirmed')
 }
@@ -137,6 +141,7 @@ export function findingOf({ shown }: FormAttempts): string | undefined {
     return violation && sentence ? `${VIOLATIONS[violation]}: ${sentence}` : sentence
   }
   return (
+    findingsIn(shown.record)[0]?.sentence ??
     shown.record.stall?.sentence ??
     stopped ??
     facts.find(({ status }) => status !== 'proved')?.sentence ??

@@ -1,10 +1,12 @@
 /** Renders directed scenarios as JUnit XML, with a test case for each configuration of a scenario. junit.ts explains the conventions. */
-import { isMissExcused, isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
+import { hasServerFinding, isMissExcused, isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { diagnosisOfForms } from './diagnosis/raft-diagnosis.ts'
+import { findingLines, leadFinding } from './doubt-sentences.ts'
 import { type Compared, type FormAttempts, formOf, foundIn, totalsLines } from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
 import { evidenceLine } from './guarantee-limits.ts'
 import { type Case, caseLines, countAttributes } from './junit.ts'
+import { LOG_LINES } from './server-log.ts'
 
 /** If the overall result matches `--expect`, every scenario that ran is reported as passed, whatever its own verdict. */
 export function guaranteesJunit(
@@ -33,7 +35,7 @@ export function guaranteesJunit(
 export function tryJunit(record: ScriptRecord): string {
   const { plan } = record
   const only = caseOf(formOf(plan, [[{ record, folder: '.' }]]))
-  const isExcused = isMissExcused(record) && record.verdict === 'unknown'
+  const isExcused = isMissExcused(record) && record.verdict === 'unknown' && !hasServerFinding(record)
   const result = isExcused || isRetried(record, plan.attempt) ? 'skipped' : only.result
   return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
 }
@@ -52,6 +54,7 @@ function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): Ca
   const text = [
     totals,
     message,
+    shown && findingLines(shown.record, LOG_LINES.full, leadFinding(shown.record)),
     diagnosis,
     shown && firstGuess(shown.record),
     evidence,

@@ -3,13 +3,11 @@
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { nodesHit } from '../contracts/nodes-hit.ts'
 import { takesOut } from '../contracts/takes-out.ts'
-import { RECOVERY_MS } from '../core/defaults.ts'
 import { InternalError } from '../core/errors.ts'
 import { dependsOnLeader, type Fault, type PlannedFault } from '../core/faults/fault.ts'
 import { plainFault } from '../core/plain-words.ts'
 import type { Liveness } from '../core/results/liveness.ts'
 import type { Task } from './ask.ts'
-import { type CaughtUp, catchUp } from './catch-up.ts'
 import {
   appliedDetail,
   type FaultLabel,
@@ -49,8 +47,8 @@ export type NemesisOptions = {
   readonly isCase?: true
   /** The user's limit on each wait after the last fault. */
   readonly recoveryMs?: number | undefined
-  /** Returns the nodes whose replicas must catch up. The default is all nodes. */
-  readonly members?: () => readonly string[]
+  /** Returns the task of the action `catch-up`. */
+  readonly awaitReplicas?: () => Task
 }
 
 type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched: readonly string[]; isHealing?: true }
@@ -58,8 +56,6 @@ type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched:
 export class Nemesis {
   /** Every fault of the schedule that has been applied, also if it is healed. */
   readonly injected: Holder[] = []
-  /** The result of the action `catch-up`. */
-  caughtUp: CaughtUp = {}
   readonly #schedule: ReadonlyMap<number, PlannedFault>
   readonly #families: ReadonlyMap<string, FaultFamily>
   readonly #nodes: readonly string[]
@@ -116,13 +112,12 @@ export class Nemesis {
   }
 
   *run(action: NemesisAction): Task {
-    const { recoveryMs, members } = this.#options
+    const { recoveryMs, awaitReplicas } = this.#options
     if (action.do === 'apply') yield* this.#apply(action.fault)
     else if (action.do === 'heal') yield* this.#heal(action.fault)
     else if (action.do === 'heal-all') yield* this.#healAll()
     else if (action.do === 'recover') this.#recovered = yield* recoverySteps(recoveryMs)
-    else if (this.notRecovered === undefined)
-      this.caughtUp = yield* catchUp(members?.() ?? this.#nodes, recoveryMs ?? RECOVERY_MS)
+    else if (this.notRecovered === undefined && awaitReplicas !== undefined) yield* awaitReplicas()
   }
 
   #allInForce(): readonly InForce[] {

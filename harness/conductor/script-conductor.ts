@@ -14,7 +14,7 @@ import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
 import { type Load, ScriptLoad } from './script-load.ts'
 import { ScriptVerbs, type VerbSetting } from './script-verbs.ts'
-import type { RecordFault } from './sim-host.ts'
+import type { Performed, RecordFault } from './sim-host.ts'
 
 /** The default probe: a node is ready when it answers this request. */
 const READY_REQUEST: ClientRequest = { f: 'read', key: 'ready', value: null }
@@ -22,13 +22,14 @@ const READY_REQUEST: ClientRequest = { f: 'read', key: 'ready', value: null }
 /** With a background workload, a script's process ids start at this number, which the workload's ids never reach. */
 const FIRST_PROCESS_BESIDE_LOAD = 1_000_000
 
-export type HostingRuntime = ScriptRuntime & { host(record: RecordFault): Host }
+export type HostingRuntime = ScriptRuntime & { host(record: RecordFault, performed?: Performed): Host }
 
 export type ScriptSetting = VerbSetting & {
   readonly runtime: HostingRuntime
   readonly load?: Load | undefined
   readonly schema: OpSchema
   readonly record: (op: Op) => void
+  readonly performed?: Performed
   /** The total time for all scripts of this conductor, so that no script can block an attempt forever. */
   readonly deadlineMs: number
   /** The request that a node must answer to count as ready. The default is a read of a register. */
@@ -45,6 +46,7 @@ type Operation = Call & {
 export class ScriptConductor {
   readonly #setting: ScriptSetting
   readonly #endNs: number
+  readonly host: Host
   readonly verbs: ScriptVerbs
   readonly load: ScriptLoad | undefined
   /** The operations, keyed by the index of their invocation. */
@@ -57,7 +59,9 @@ export class ScriptConductor {
     const { runtime, deadlineMs, load } = setting
     this.#setting = setting
     this.#endNs = runtime.nowNs() + deadlineMs * 1e6
-    const host = runtime.host((f, value) => this.#write<FaultOp>({ process: 'nemesis', type: 'info', f, value }))
+    const record: RecordFault = (f, value) => this.#write<FaultOp>({ process: 'nemesis', type: 'info', f, value })
+    const host = runtime.host(record, setting.performed)
+    this.host = host
     this.verbs = new ScriptVerbs(runtime, host, this.#endNs, setting)
     this.load =
       load && new ScriptLoad(load, runtime, host, ({ index: _, time: __, ...op }) => this.#write<ClientOp>(op))

@@ -100,18 +100,19 @@ export class ScriptVerbs {
 
   /** Runs a task and waits for its result, while the fault plan's background steps continue. */
   *complete<Result>(task: Task<Result>): Steps<Result> {
-    const ended = yield* this.#spawned(task, () => false)
+    const ended = yield* this.completeUnless(task, () => false)
     invariant(ended !== undefined, 'a runtime waits until the task has ended')
     return ended.result
   }
 
   *#unlessDoubted<Result>(task: Task<Result>): Steps<Result | undefined> {
-    const ended = yield* this.#spawned(task, () => this.#host.nowNs() >= this.#endNs)
+    const ended = yield* this.completeUnless(task, () => this.#host.nowNs() >= this.#endNs)
     this.assertNoDoubt()
     return ended?.result
   }
 
-  *#spawned<Result>(task: Task<Result>, givesUp: () => boolean): Steps<{ readonly result: Result } | undefined> {
+  /** Like `complete`, but returns undefined once `givesUp` returns true. The task then goes on in the background. */
+  *completeUnless<Result>(task: Task<Result>, givesUp: () => boolean): Steps<{ readonly result: Result } | undefined> {
     let ended: { readonly result: Result } | undefined
     this.#host.spawn(
       (function* () {

@@ -28,18 +28,21 @@ export type HostedCluster = Pick<
 
 export type RecordFault = (family: string, value: FaultPhaseValue) => void
 
+/** Receives each action on the cluster, once it has returned. */
+export type Performed = (step: PortStep, beganNs: number, doneNs: number) => void
+
 export class SimHost implements Host {
   readonly nodes: readonly string[]
   readonly leaderPollNs: number = LEADER_POLL_NS
   readonly watch: Host['watch']
   readonly #cluster: HostedCluster
   readonly #record: RecordFault
-  readonly #performed: ((step: PortStep) => void) | undefined
+  readonly #performed: Performed | undefined
   /** True while handling a fault plan's timer that runs ahead of all other events due at the same simulated time. */
   #isFirst = false
   #lastTurnNs = -1
 
-  constructor(cluster: HostedCluster, record: RecordFault, performed?: (step: PortStep) => void) {
+  constructor(cluster: HostedCluster, record: RecordFault, performed?: Performed) {
     this.nodes = cluster.nodes
     this.watch = cluster.watch
     this.#cluster = cluster
@@ -84,7 +87,7 @@ export class SimHost implements Host {
       }
       case 'perform':
         cluster.ports.perform(ask.step)
-        this.#performed?.(ask.step)
+        this.#performed?.(ask.step, cluster.nowNs(), cluster.nowNs())
         return {}
       case 'measure':
         return { measurement: cluster.ports.measure(ask.check) }

@@ -91,7 +91,7 @@ export type SystemFacts = {
   readonly followsLeader?: true
   /** If set, the client of a real system answers the request `status` with its node's term and role. */
   readonly reportsStatus?: true
-  /** If set, a server may exit on purpose when a partition cuts one of its links. Ordeal excuses that, and starts it after the heal. */
+  /** If set, a server may exit on purpose when it was paused, or a partition cuts one of its links. Ordeal excuses that, and starts it after the heal. */
   readonly exitsWhenCutOff?: true
   /** Returns whether this node is a replica that refuses writes. Transactional workloads only read from such a node. */
   readonly onlyReads?: (node: string) => boolean

@@ -87,7 +87,7 @@ export type SystemDefinition = {
   readonly leaderSeenBy?: (node: NodeAddress & ServerAddress, deadlineMs: number) => Promise<string | undefined>
   /** True if another node takes over when the leader fails. The default is true for clusters of three or more nodes. */
   readonly failsOver?: boolean
-  /** Set this if a server may exit on purpose when a partition cuts one of its links. Ordeal excuses that, and starts it after the heal. */
+  /** Set this if a server may exit on purpose when it was paused, or a partition cuts one of its links. Ordeal excuses that, and starts it after the heal. */
   readonly exitsWhenCutOff?: boolean
   /** The length of each random fault, unless `--fault-time` gives one. By default a fault on the leader lasts until another node leads. */
   readonly faultMs?: number

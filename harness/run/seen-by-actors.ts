@@ -4,7 +4,6 @@ import { withDamage } from '../core/results/crash-points.ts'
 import type { RunCircumstances } from '../core/results/record.ts'
 import type { ActorParts, Actors } from './drive/actors.ts'
 import type { SeenLive } from './judge-history.ts'
-import { serverFindings } from './servers/server-findings.ts'
 import type { RunStore } from './store/store.ts'
 
 /** Collects for the judge what the actors of a finished run saw, and adds it to the circumstances that the caller knows. */
@@ -14,10 +13,10 @@ export function seenByActors(
   history: History,
   known: RunCircumstances,
 ): SeenLive {
-  const { nemesis, plans, leaders, restarts, early } = actors
+  const { nemesis, plans, leaders, early } = actors
   const { liveness, notRecovered } = nemesis
   const ownFamilies = ownFamiliesOf([...nemesis.injected, ...(plans?.faults.injected ?? [])])
-  const servers = serverFindings(actors.exits, nemesis, parts.store?.path('nodes'))
+  const servers = actors.servers.findings(parts.store?.path('nodes'), liveness)
   // A node with a failing disk, or a removed one, already counts as down. Any other exit excuses no outage.
   const charged = servers.exits.filter(({ excuse }) => excuse !== 'disk' && excuse !== 'membership')
   const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0, charged)
@@ -29,7 +28,7 @@ export function seenByActors(
     isSimulated: parts.runtime.kind === 'sim',
     reportsLeader: parts.runtime.hasLeader,
     leaders: leaders.with(plans?.leaders ?? []),
-    restarts,
+    restarts: actors.servers.restarts,
     early,
     servers,
     planLog: plans?.log,

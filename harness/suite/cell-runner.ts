@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type FormAttempts, foundIn, totalsOfForms } from '../../reports/form-attempts.ts'
+import { type FormAttempts, firstOfWorst, foundIn, totalsOfForms } from '../../reports/form-attempts.ts'
 import { counted } from '../../reports/format.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
@@ -16,6 +16,7 @@ import { expectationOf, integer } from '../core/option-values.ts'
 import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
 import type { RunRecord } from '../core/results/record.ts'
+import { hasServerFinding } from '../core/results/script-record.ts'
 import type { CellIdentity, JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
 import { totalsOf } from '../core/results/totals.ts'
 import type { Scenario } from '../core/scenario.ts'
@@ -196,8 +197,9 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
       const onUntested = (form: FormAttempts) => untested.push(form)
       const forms = await formsUntilInvalid(plans, { expected, known }, { repeat: 1, out, onUntested }, observer)
       const { verdict } = foundIn(forms)
+      const gravest = firstOfWorst(forms.flatMap(({ shown }) => shown ?? []))
       const worst =
-        forms.find((form) => hasOtherThan(known, form)) ?? forms.find(({ shown }) => shown?.record.verdict === verdict)
+        forms.find((form) => hasOtherThan(known, form)) ?? forms.find(({ shown }) => shown === gravest) ?? forms[0]
       invariant(worst?.shown !== undefined, 'the first attempt of a form is kept')
       const { record, folder } = worst.shown
       const folders = forms.flatMap(({ shown }) => shown?.folder ?? [])
@@ -256,9 +258,10 @@ async function formsUntilInvalid(
   } catch (error) {
     if (observer.signal?.aborted || !mayRetry(error)) throw error
     const stalled = forms.find(({ shown }) => shown?.record.stall && shown.record.verdict === 'unknown')?.shown
-    throw stalled
-      ? withoutRetry(error, `The attempt in ${stalled.folder} may have stalled`)
-      : finalIfRecorded(error, unjudged)
+    if (stalled) throw withoutRetry(error, `The attempt in ${stalled.folder} may have stalled`)
+    const ill = forms.find(({ shown }) => shown && hasServerFinding(shown.record))?.shown
+    if (ill) throw withoutRetry(error, `In the attempt in ${ill.folder}, a server exited or stayed behind`)
+    throw finalIfRecorded(error, unjudged)
   }
   return forms
 }

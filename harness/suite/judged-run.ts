@@ -5,7 +5,7 @@
 
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
-import { whyUnknown } from '../../reports/doubt-sentences.ts'
+import { leadFinding, whyUnknown } from '../../reports/doubt-sentences.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
 import { capitalized, listed } from '../../reports/format.ts'
 import type { ReportedForm } from '../../reports/guarantee-cases.ts'
@@ -179,7 +179,8 @@ export function failureOfScript(
   all: readonly FormAttempts[] = [attempts],
 ): Failure {
   const [broken] = record.verdict === 'invalid' ? brokenIn(record).filter((each) => !isKnown(each, known)) : []
-  const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
+  const open =
+    leadFinding(record)?.sentence ?? record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
   return {
     kind: broken?.name ?? record.verdict,
     cause: broken?.sentence ?? [outcomeWord(record), open ?? []].flat().join(': '),

@@ -149,8 +149,8 @@ type OfCellAndGuarantee = {
   readonly by?: 'messages' | 'packets' | 'clients' | 'outside' | (string & {})
   /** `--power-loss`: in containers, also run the forms with disk faults, whose helper needs more rights */
   readonly powerLoss?: boolean
-  /** `--accept`: majority-stalled: only warn if a majority commits nothing under a fault */
-  readonly accept?: 'majority-stalled' | (string & {})
+  /** `--accept`: only warn of majority-stalled, of unexpected-exit, or of both with a comma */
+  readonly accept?: 'majority-stalled' | 'unexpected-exit' | 'majority-stalled,unexpected-exit' | (string & {})
 }
 
 type OfGuarantee = {

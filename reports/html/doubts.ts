@@ -9,7 +9,7 @@ import { clipped } from '../visible.ts'
 import { details } from './blocks.ts'
 import { type Content, html } from './markup.ts'
 
-export function findingBlocks(record: RunRecord): Content {
+export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results'>): Content {
   return findingGroups(record, leadFinding(record)).map(({ code, rest, errors, logs, remedy }) => [
     html`<p class="lead"><b>Finding</b> <code>${code}</code>${clipped(rest, LONGEST_ROW)}</p>`,
     errors.map((error) => quotation("A client's last error", clipped(error, LONGEST_ROW))),

@@ -2,11 +2,14 @@
  * Renders the results of directed scenarios for a terminal, with a summary and the facts for each form of a scenario.
  */
 
+import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
+import { SERVERS } from '../../harness/core/results/exits.ts'
 import { type AttemptSpec, STALLED } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
+import { findingLines, leadFinding } from '../doubt-sentences.ts'
 import {
   type AttemptResult,
   countsOf,
@@ -30,6 +33,7 @@ import {
 } from '../guarantee-cases.ts'
 import { evidenceLine, evidenceOfForms, notTested } from '../guarantee-limits.ts'
 import { VERDICT_SYMBOL, withMonitorsCounted } from '../run-sentences.ts'
+import { LOG_LINES } from '../server-log.ts'
 import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
@@ -64,6 +68,7 @@ export function formsTable(
     return [
       `${result}  ${system}${formName(plan)}  took ${countsOf(results).medianSeconds.toFixed(1)} s`,
       ...paragraph(sentence),
+      ...serverLines(shown, shown && leadFinding(shown.record)).flatMap(folded),
       ...paragraph(shown && firstGuess(shown.record)),
       ...warningLines(shown).flatMap(folded),
       // An outage that was too short for a stall shows only as the reason for another try.
@@ -110,6 +115,7 @@ export function formText(
       ? []
       : [`  ${reached} of ${n} attempts reached the situation to test, ${firstTry} at the first try.`]),
     ...totalsLines([attempts]).flatMap(paragraph),
+    ...serverLines(shown),
     ...warningLines(shown),
     ...unreachedViolations(results),
     ...retryLines(results),
@@ -128,6 +134,12 @@ export function formText(
     ...(shown !== undefined && namesReport ? [`  report   ${shown.folder}/report.html`] : []),
   ]
   return `${lines.join('\n')}\n`
+}
+
+/** Names the servers that exited or stayed behind, and quotes their last lines. `headline` has been printed already. */
+function serverLines(shown: KeptTry | undefined, headline?: Doubt): readonly string[] {
+  const lines = shown === undefined ? [] : findingLines(shown.record, LOG_LINES.short, headline)
+  return lines.map((line) => `  ${clipped(visibleLine(line), LONGEST_SENTENCE)}`)
 }
 
 function warningLines(shown: KeptTry | undefined): readonly string[] {
@@ -167,7 +179,8 @@ function attemptLines(
   mostLines: number,
 ): readonly string[] {
   const stopped = record.stopped === undefined ? [] : [`  ${paint('1;33', 'stopped')}  ${visibleLine(record.stopped)}`]
-  const clients = withMonitorsCounted(record.results).flatMap(({ checker, verdict, reason, anomalies, isMonitor }) => {
+  const checks = withMonitorsCounted(record.results).filter(({ checker }) => checker !== SERVERS)
+  const clients = checks.flatMap(({ checker, verdict, reason, anomalies, isMonitor }) => {
     const symbol = verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'
     const source = isMonitor ? "nodes' steps" : checker === 'raft-log' ? "members' logs" : "clients' history"
     return [

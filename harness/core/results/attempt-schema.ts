@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import { parseFile } from '../file-schema.ts'
 import { scenarioSchema } from '../scenario.ts'
-import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALL_NAMES, STALLED } from './script-record.ts'
+import { ACCEPTABLE, type AttemptSpec, SCRIPT_RECORD_FORMAT, STALL_NAMES } from './script-record.ts'
 
 export const attemptSchema = v.strictObject({
   format: v.literal(SCRIPT_RECORD_FORMAT),
@@ -16,7 +16,7 @@ export const attemptSchema = v.strictObject({
   monitors: scenarioSchema.entries.monitors,
   weakReads: v.optional(v.literal(true)),
   recoveryMs: v.optional(v.pipe(v.number(), v.minValue(0))),
-  accept: v.optional(v.literal(STALLED)),
+  accept: v.optional(v.picklist(ACCEPTABLE)),
   earlierStalls: v.optional(v.array(v.picklist(STALL_NAMES))),
   attempt: v.pipe(v.number(), v.integer(), v.minValue(1)),
   isOptional: v.optional(v.literal(true)),

@@ -4,7 +4,7 @@ export const EXCUSES = {
   data: 'after damage to its data',
   clock: 'after a fault of its monotonic clock',
   membership: 'after a change of its membership',
-  partition: 'after a partition, which the system allows',
+  partition: 'after a partition or a pause, which the system allows',
   command: 'under a fault that runs a command, and heals by starting the server',
   application: 'as an application with a restart policy',
   starting: 'while starting, with a restart policy',

@@ -16,6 +16,7 @@ import type { Sequence } from '../sequence.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { Declared } from './declared.ts'
+import { type ExitRecord, SERVERS } from './exits.ts'
 import type { Totals } from './totals.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
@@ -53,8 +54,8 @@ export type AttemptSpec = {
   readonly weakReads?: true
   /** How long a connected majority may commit no write, if the user has chosen that. */
   readonly recoveryMs?: number
-  /** If set, the user accepts a stall, which is then only a warning. */
-  readonly accept?: typeof STALLED
+  /** What the user accepts, which is then only a warning. */
+  readonly accept?: (typeof ACCEPTABLE)[number]
   /** The stalls that earlier attempts of the same command have found. This attempt does not wait them out again. */
   readonly earlierStalls?: readonly StallName[]
   /** If set, the form is optional and the user did not name it. A miss is then listed as not tested, and fails nothing. */
@@ -101,6 +102,9 @@ export const STALLED = 'majority-stalled'
 /** A majority may stall under the script's faults, or even after all of them have healed. */
 export const STALL_NAMES = [STALLED, 'no-write-served'] as const
 export type StallName = (typeof STALL_NAMES)[number]
+export const EXITED = 'unexpected-exit'
+/** The values of `--accept`. */
+export const ACCEPTABLE = [STALLED, EXITED, `${STALLED},${EXITED}`] as const
 export const STALL_SIGNS = ['no-leader', 'lagging', 'exit'] as const
 
 export type Stall = {
@@ -148,6 +152,10 @@ export type ScriptRecord = Retrying & {
   readonly stall?: Stall
   /** If the closing reads got different values under different leaders, this says what a restart of all nodes did to that. */
   readonly divergence?: 'cured-by-restart' | 'survives-restart'
+  /** The exits of servers that ordeal did not kill. */
+  readonly exits?: readonly ExitRecord[]
+  /** A sentence for each check of the servers that was not possible. */
+  readonly notChecked?: readonly string[]
   readonly facts: readonly Fact[]
   readonly story: ScriptNotes
   /** The checkers' results, which are based on the clients' history. `raft-log` is added if the members' logs contradict Raft. */
@@ -178,19 +186,31 @@ export type ScriptRecord = Retrying & {
 /** The script of a directed scenario is executed at most this many times per attempt, each time on a fresh cluster. */
 const TRIES_MAX = 5
 
-/** Returns true if the scenario is tried again: it missed its intended situation, found no violation, and has tries left. */
+export function accepts({ accept }: AttemptSpec, name: typeof STALLED | typeof EXITED): boolean {
+  return accept?.split(',').includes(name) === true
+}
+
+/** Returns true if a server exited without a cause, or stayed behind. Neither another try nor an optional form may hide that. */
+export function hasServerFinding({ results = [] }: Partial<Pick<ScriptRecord, 'results'>>): boolean {
+  return results.some(({ checker }) => checker === SERVERS)
+}
+
+/** Returns true if the scenario is tried again: it missed its intended situation, found nothing wrong, and has tries left. */
 export function isRetried(
-  { outcome, verdict, triesMax = TRIES_MAX }: Pick<ScriptRecord, 'outcome' | 'verdict' | 'triesMax'>,
+  tried: Pick<ScriptRecord, 'outcome' | 'verdict' | 'results' | 'triesMax'>,
   attempt: number,
 ): boolean {
-  return outcome === 'not reached' && verdict !== 'invalid' && attempt < Math.min(triesMax, TRIES_MAX)
+  const { outcome, verdict, triesMax = TRIES_MAX } = tried
+  if (verdict === 'invalid' || hasServerFinding(tried)) return false
+  return outcome === 'not reached' && attempt < Math.min(triesMax, TRIES_MAX)
 }
 
 /** Returns true if an unknown verdict is only listed as not tested: the form is optional, or met a stall that the user knows of. */
 export function isMissExcused({ plan, stall }: Pick<ScriptRecord, 'plan' | 'stall'>): boolean {
   if (stall === undefined) return plan.isOptional === true
   // A user who accepts stalls has not accepted a server that crashes.
-  return stall.status === 'repeated' || (stall.status === 'found' && stall.sign !== 'exit' && plan.accept === STALLED)
+  const isAccepted = accepts(plan, STALLED) && (stall.sign !== 'exit' || accepts(plan, EXITED))
+  return stall.status === 'repeated' || (stall.status === 'found' && isAccepted)
 }
 
 /** Returns why the scenario failed to set up the situation that it tests, or undefined if it succeeded. */

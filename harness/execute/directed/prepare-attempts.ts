@@ -14,7 +14,7 @@ import { nodeNames } from '../../core/node-names.ts'
 import { readOption } from '../../core/option-rows.ts'
 import { USERS_CLUSTER } from '../../core/options.ts'
 import { flagsText, quoted, storedOptions } from '../../core/replay-command.ts'
-import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../core/results/script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALLED } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
@@ -94,7 +94,7 @@ export function prepareAttempts(
 
 /** Takes all forms of a command or test, and returns them. Throws UsageError if `--accept` applies to none. */
 export function checkAccept(forms: readonly PreparedAttempt[]): readonly PreparedAttempt[] {
-  if (forms[0]?.spec.accept === undefined || forms.some(hasClosingReads)) return forms
+  if (forms[0]?.spec.accept !== STALLED || forms.some(hasClosingReads)) return forms
   const hint = 'Leave out --accept, or choose a form from outside, such as committed-write-survives.'
   throw new UsageError('NOT_TOGETHER', '--accept has no effect, because no chosen form looks for a stall', { hint })
 }

@@ -3,6 +3,7 @@ import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { whyUntested } from '../../../reports/guarantee-limits.ts'
 import {
+  hasServerFinding,
   isMissExcused,
   type ScriptRecord,
   STALL_NAMES,
@@ -55,6 +56,7 @@ export async function* runForms(
     if (
       isMissExcused({ ...form.attempts.shown?.record, plan }) &&
       foundIn([form.attempts]).verdict === 'unknown' &&
+      !hasServerFinding(form.attempts.shown?.record ?? {}) &&
       !isLastChance
     ) {
       const [name, reason] = [formName(plan), whyUntested(form.attempts)]

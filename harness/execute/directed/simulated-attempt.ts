@@ -67,20 +67,20 @@ export function simulate(
   const form = prepared.scenario.forms.find(({ name }) => name === prepared.spec.form)
   for (let attempt = 1; ; attempt++) {
     const judged = judgeTry({ ...prepared, spec: { ...prepared.spec, attempt } })
-    const { outcome, verdict, totals, timings } = judged
+    const { outcome, verdict, results, totals, timings } = judged
     const missed = attempt === 1 ? {} : { missed: [...reasons] }
     reasons.push(whyNotReached(judged) ?? '')
     // Simulated tries are cheap, so only a stall, or an optional form that may miss every time, can limit them.
-    if (isRetried(form?.isOptional || judged.stall ? judged : { outcome, verdict }, attempt)) continue
+    if (isRetried(form?.isOptional || judged.stall ? judged : { outcome, verdict, results }, attempt)) continue
     const isByMonitors =
       concludeFacts(judged.facts) !== 'violated' &&
-      judged.results.every((each) => each.isMonitor || each.verdict !== 'invalid')
+      results.every((each) => each.isMonitor || each.verdict !== 'invalid')
     const found = verdict === 'invalid' && {
-      kinds: expectableIn(judged),
       ...(judged.violations && { violations: judged.violations }),
       ...(isByMonitors && { isByMonitors }),
     }
-    return { outcome, verdict, totals, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...found }
+    const kinds = verdict !== 'valid' && { kinds: expectableIn(judged) }
+    return { outcome, verdict, totals, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...kinds, ...found }
   }
 }
 

@@ -5,7 +5,13 @@
 
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
-import { type AttemptResult, type FormAttempts, firstOfWorst, type Tries } from '../../../reports/form-attempts.ts'
+import {
+  type AttemptResult,
+  type FormAttempts,
+  firstOfWorst,
+  gravityOf,
+  type Tries,
+} from '../../../reports/form-attempts.ts'
 import { inOrder } from '../../campaign/pool.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import type { Observer } from '../observer.ts'
@@ -57,7 +63,9 @@ export async function* simulatedForms(
       while (results.length < repeat) {
         const { done, value: result } = await later.next()
         if (done === true) return
-        if ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX)
+        // Misses must not crowd out the attempt that the report has to show.
+        const isWorst = result.verdict !== 'valid' && results.every((earlier) => gravityOf(earlier) < gravityOf(result))
+        if (isWorst || ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX))
           kept.push(keepAttempt({ ...each, spec: nthAttempt(each.spec, results.length) }, out, observer).tries)
         results.push(result)
         observer.onProgress?.(() => `${each.spec.scenario}:${each.spec.form} ${results.length}/${repeat}`)

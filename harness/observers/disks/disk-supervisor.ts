@@ -1,6 +1,6 @@
 /**
  * Starts the servers again that a disk fault has made exit, as an operator would after repairing the disk. Exiting is the right answer to a
- * failed sync or a full disk, so it must not count against the system. The same holds for a partition, if the system declares
+ * failed sync or a full disk, so it must not count against the system. The same holds for a partition or a pause, if the system declares
  * `exitsWhenCutOff`. The simulator has a supervisor of its own.
  */
 
@@ -15,6 +15,9 @@ import type { StuckNode } from '../../core/results/liveness.ts'
 /** The disk faults after which an exited server is restarted. Corruption is not one, because the server would only exit again. */
 const EXIT_CAUSES: readonly string[] = ['slow', 'fail-sync', 'fail-read', 'fail-write', 'fill']
 
+/** A pause has no number of its own, so all pauses share this one. */
+const PAUSE = -1
+
 export class DiskSupervisor {
   /** A wrapper of the cluster. The run must use it, so that the supervisor sees every fault action. */
   readonly cluster: AsyncCluster
@@ -22,7 +25,7 @@ export class DiskSupervisor {
   readonly #nowNs: () => number
   readonly #exitsWhenCutOff: boolean
   readonly #exits: DiskExit[] = []
-  readonly #partitions = new Set<number>()
+  readonly #partitions = new Set([PAUSE])
   /** The nodes that a fault has stopped on purpose, and that only its own heal may start. */
   readonly #stopped = new Set<string>()
   readonly #inForce = new Map<number, readonly string[]>()
@@ -78,10 +81,19 @@ export class DiskSupervisor {
   async #perform(step: PortStep): Promise<void> {
     this.#note(step)
     await this.#inner.ports.perform(step)
+    if (step.do === 'resume' && this.#exitsWhenCutOff) return this.#owe(step.nodes, PAUSE)
     if (!('fault' in step) || (step.do !== 'reset' && step.do !== 'restore') || !this.#inForce.has(step.fault)) return
     const nodes = this.#inForce.get(step.fault) ?? []
     this.#inForce.delete(step.fault)
-    for (const node of nodes) this.#owed.set(node, { fault: step.fault, untilNs: this.#nowNs() + AFTERMATH_NS })
+    await this.#owe(nodes, step.fault)
+  }
+
+  /** The fault has ended, so each of its nodes gets one start, now or at its next exit. */
+  async #owe(nodes: readonly string[], fault: number): Promise<void> {
+    for (const node of nodes) this.#owed.set(node, { fault, untilNs: this.#nowNs() + AFTERMATH_NS })
+    // A start that fails here leaves its node down, which the end of the run reports.
+    this.#isWatching ||=
+      this.#inner.watch?.({ on: 'exit' }, ({ node }) => void this.#revive([node]).catch(() => {})) === true
     await this.#revive(nodes)
   }
 
@@ -97,9 +109,6 @@ export class DiskSupervisor {
     if (hit.length === 0 || !('fault' in step) || step.fault === undefined) return
     if (cut.length > 0) this.#partitions.add(step.fault)
     this.#inForce.set(step.fault, [...new Set([...(this.#inForce.get(step.fault) ?? []), ...hit])])
-    // A start that fails here leaves its node down, which the end of the run reports.
-    this.#isWatching ||=
-      this.#inner.watch?.({ on: 'exit' }, ({ node }) => void this.#revive([node]).catch(() => {})) === true
   }
 
   /** Restarts are serialised, so that a call does not return while an earlier call is still starting the same node. */

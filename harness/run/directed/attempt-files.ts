@@ -18,6 +18,7 @@ import {
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { CheckResult } from '../../core/verdict.ts'
+import type { ServerFindings } from '../servers/server-findings.ts'
 import { type RunStore, SCRIPT_FILE, storedKind } from '../store/store.ts'
 import type { Closing } from './closing-reads.ts'
 
@@ -45,6 +46,8 @@ export type AttemptFacts = Retrying & {
   readonly warnings?: readonly string[]
   readonly closing?: Closing
   readonly stall?: Stall
+  /** What the watch on the servers found. The attempts of earlier releases lack it. */
+  readonly servers?: ServerFindings
   /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
   /** The results of the monitors of a simulated Raft system. */

@@ -5,11 +5,12 @@
  *    continues.
  * 2. The recovery phase heals all faults.
  * 3. The final phase makes the commit index durable, and reads from every node. A form from outside ends with closing-reads.ts.
+ * 4. If nothing stopped early, the replicas must catch up.
  */
 
 import { faultFamily, knownFamily, PLAN_FAMILIES } from '../../../nemesis/index.ts'
 import { withParametersChecked } from '../../../nemesis/own-parameters.ts'
-import { ScriptConductor } from '../../conductor/script-conductor.ts'
+import { ScriptConductor, type ScriptSetting } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { verbsFor } from '../../contracts/plan.ts'
 import {
@@ -22,13 +23,15 @@ import {
 import { notingUnused, type UnusedSteps, unusedWarnings } from '../../contracts/script-calls.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import { acceptsAnyFunction } from '../../contracts/workload.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Op } from '../../core/history/op.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
 import { overdueWarnings } from '../../core/results/overdue-steps.ts'
-import type { Retrying, Stall } from '../../core/results/script-record.ts'
+import { type Retrying, STALLED, type Stall } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
+import { ServerWatch } from '../servers/server-watch.ts'
 import {
   ATTEMPT_DEADLINE_MS,
   checksOf,
@@ -40,7 +43,7 @@ import {
 } from './attempt-clients.ts'
 import { type Closing, closingReads } from './closing-reads.ts'
 import { type EndingParts, healAndRead, runPhase } from './heal-and-read.ts'
-import { ServiceWatch } from './service-watch.ts'
+import { EVENTS_PER_SECOND_MAX, ServiceWatch } from './service-watch.ts'
 import { noteStall } from './stall.ts'
 
 /** A black-box scenario may need ten elections, and each may take 20 s. Every one of its waits has a limit of its own. */
@@ -68,36 +71,33 @@ export type AttemptTrace = {
   readonly retrying: Retrying
   readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
+  /** The caller must end this watch before it stops the servers. */
+  readonly servers: ServerWatch
   readonly closing: Closing | undefined
   readonly stall: Stall | undefined
   readonly hasProbed: boolean
 }
 
 export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
-  const { scenario, spec, seed, runtime, record, onStep } = parts
-  const { object } = scenario
+  const { scenario, system, spec, runtime, record, onStep } = parts
   const nodes = nodesOfScript(parts, runtime.cluster.nodes)
-  const { schema } = checksOf(parts).facts
   // A family such as `lag` has a verb of its own, which a family of that name in this list would replace.
   const families = familiesOf(scenario, spec.form).filter((family) => !PLAN_FAMILIES.includes(family))
   const ops: Op[] = []
   const watch = hasClosingReads(parts) ? new ServiceWatch(runtime, parts) : undefined
+  const servers = new ServerWatch({ scenario: spec, system }, runtime.cluster.nodes, system.runtime !== 'sim')
   const conductor = new ScriptConductor({
-    runtime,
-    schema,
+    ...settingOf(parts, families),
     record(op) {
       if (watch !== undefined) ops.push(op)
       watch?.note(op)
+      servers.noteOp(op)
       record(op)
     },
-    deadlineMs: (isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS) + 3 * (spec.recoveryMs ?? 0),
+    performed: (...action) => servers.note(...action),
     patience: watch?.patience,
-    ...(object === undefined ? {} : { ready: object.ready }),
-    load: loadOf(parts, seed),
-    seed,
-    roles: parts.system.roles,
-    family: (type) => families.map(withParametersChecked).find((family) => family.type === type) ?? knownFamily(type),
   })
+  servers.begin(conductor.host)
   const { verbs, load } = conductor
   const { notes, tell } = newNotes(onStep)
   const context = contextOf({ nodes, form: spec.form, tell, cluster: abilitiesOf(parts) }, conductor, families)
@@ -107,7 +107,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   load?.start()
   const unused: UnusedSteps = new Map()
   const script = checkedScript(() => scenario.script(context))
-  const members = () => nodesWithClients(verbs.commands.members, parts.system.roles)
+  const members = () => nodesWithClients(verbs.commands.members, system.roles)
   const look = hasReleasedSeeds(parts) ? undefined : watch && (() => watch.look(members(), conductor))
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
@@ -123,9 +123,44 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     if (closing.reads?.length === 0 || closing.isUnserved !== undefined)
       stops.push(new NotReached(`the closing reads: ${closing.problem}`, { triesMax: 2 }))
   }
+  if (stops.length === 0 && !parts.isConvicted?.()) {
+    const withinMs = watch?.patienceMs(STALLED) ?? spec.recoveryMs ?? RECOVERY_MS
+    yield* runPhase('the replicas', awaitReplicas(parts, conductor, servers, withinMs), stops)
+  }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
-  return { notes, isScriptDone, conductor, closing, ...endingOf(stops, warnings, closing, watch) }
+  return { notes, isScriptDone, conductor, servers, closing, ...endingOf(stops, warnings, closing, watch) }
+}
+
+function settingOf(parts: AttemptParts, families: readonly FaultFamily[]): Omit<ScriptSetting, 'record'> {
+  const { scenario, system, spec, seed, runtime } = parts
+  return {
+    runtime,
+    schema: checksOf(parts).facts.schema,
+    deadlineMs: (isFromOutside(parts) ? OUTSIDE_DEADLINE_MS : ATTEMPT_DEADLINE_MS) + 3 * (spec.recoveryMs ?? 0),
+    ...(scenario.object && { ready: scenario.object.ready }),
+    load: loadOf(parts, seed),
+    seed,
+    roles: system.roles,
+    family: (type) => families.map(withParametersChecked).find((family) => family.type === type) ?? knownFamily(type),
+  }
+}
+
+/** Throws NotReached if simulated nodes flood each other meanwhile. */
+function* awaitReplicas(
+  { system, spec, runtime, onStep }: AttemptParts,
+  { verbs }: ScriptConductor,
+  servers: ServerWatch,
+  withinMs: number,
+): Steps<void> {
+  onStep?.('the replicas')
+  const seconds = Math.ceil(withinMs / 1000)
+  const members = nodesWithClients(runtime.cluster.nodes, spec.roles ?? system.roles)
+  const remaining = members.filter((node) => verbs.commands.members.includes(node))
+  const lastEvent = (runtime.events ?? 0) + seconds * EVENTS_PER_SECOND_MAX
+  const isFlooded = () => (runtime.events ?? 0) > lastEvent
+  if (!(yield* verbs.completeUnless(servers.awaitReplicas(remaining, seconds * 1000), isFlooded)))
+    throw new NotReached('the nodes flood each other with messages, and one stays behind', { triesMax: 1 })
 }
 
 function endingOf(

@@ -50,7 +50,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const stopwatch = new Stopwatch(['script', 'evidence'], () => nowNs() / 1e6)
   const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs)
   await termWatch?.begin(0)
-  const faults = observeFaults(termWatch?.cluster ?? cluster, { store, monotonicNs: nowNs })
+  const faults = observeFaults(termWatch?.cluster ?? cluster, { store, system: parts.system, monotonicNs: nowNs })
   const runtime = new ContainerRuntime(faults.cluster, nowNs, signal, Number(startNs), copyLogs)
   const onStep = (text: string) => {
     store.flush()
@@ -59,7 +59,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   // An attempt in containers cannot be reproduced from a seed, so the seed only has to differ between attempts.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const running = runAttemptOnRuntime({ ...parts, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, isScriptDone, conductor, closing, stall, ...script } = await runtime
+  const { notes, reasons, isScriptDone, conductor, servers, closing, stall, ...script } = await runtime
     .run(running)
     .finally(() => {
       faults.stop()
@@ -73,7 +73,11 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const stopped = [...reasons, ...excuses].join('; ')
   stopwatch.begin('evidence')
   onStep('collecting evidence')
+  // Ordeal kills the servers to copy their Raft logs.
+  servers.end()
   const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
+  // The findings quote these logs, and stand without them if they cannot be saved.
+  await cluster.saveLogs(store.path('nodes')).catch(() => {})
   conductor.assertNoBreach()
   const warnings = [...script.warnings, ...(parts.warnings ?? []), ...(parts.clientWarnings?.() ?? [])]
   const facts: AttemptFacts = {
@@ -89,6 +93,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(closing && { closing: excuses.length === 0 ? closing : { ...closing, isUnserved: false } }),
     ...(stall && { stall: excuses.length === 0 ? stall : doubted(stall.sentence, excuses.join('; ')) }),
+    servers: servers.findings(store.path('nodes')),
     ...script.retrying,
   }
   writeAttempt(store, facts, notes)

@@ -3,7 +3,7 @@
 import { setTimeout } from 'node:timers/promises'
 import type { Host } from '../../conductor/ask.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
-import type { RecordFault } from '../../conductor/sim-host.ts'
+import type { Performed, RecordFault } from '../../conductor/sim-host.ts'
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'
@@ -84,9 +84,9 @@ export class ContainerRuntime implements ScriptRuntime {
     return this.sleep(POLL_MS)
   }
 
-  host(record: RecordFault): Host {
+  host(record: RecordFault, performed?: Performed): Host {
     const fail = (error: unknown) => void this.#track(Promise.reject(error))
-    const host = new AsyncHost({ cluster: this.cluster, nowNs: this.nowNs, record, fail })
+    const host = new AsyncHost({ cluster: this.cluster, nowNs: this.nowNs, record, performed, fail })
     this.#closed.signal.addEventListener('abort', () => host.close())
     return {
       nodes: host.nodes,

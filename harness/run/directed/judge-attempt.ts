@@ -14,12 +14,20 @@ import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
+import type { Declared } from '../../core/results/declared.ts'
+import { SERVERS } from '../../core/results/exits.ts'
 import { riskSentence, risksIn } from '../../core/results/risks.ts'
-import { isMissExcused, SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../core/results/script-record.ts'
+import {
+  accepts,
+  EXITED,
+  isMissExcused,
+  SCRIPT_RECORD_FORMAT,
+  type ScriptRecord,
+} from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
-import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
+import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
@@ -73,6 +81,8 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const outcome = verdictOf(ofFacts, results) === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
   // A stall breaks neither guarantee, so it leaves the outcome alone. If it outlasts the faults, the closing reads report it.
   if (!details.closing?.isUnserved) results.push(...judgeStall(details.stall, spec, evidence.history))
+  const { counted = [] } = serverDoubts(judged)
+  if (counted.length > 0) results.push(undecided(SERVERS, ...counted))
   const verdict = verdictOf(ofFacts, results)
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
@@ -87,6 +97,11 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
     results: [...results, ...silent],
     ...(triesMax && { triesMax }),
   }
+}
+
+function serverDoubts({ spec, details }: FinishedAttempt): Partial<Record<'counted' | 'accepted', readonly Doubt[]>> {
+  const doubts = doubtsOf(details.servers ?? { results: [] })
+  return Object.groupBy(doubts, ({ code }) => (code === EXITED && accepts(spec, EXITED) ? 'accepted' : 'counted'))
 }
 
 function statedFacts({ scenario, spec, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
@@ -121,15 +136,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { messages, leftOut: messagesLeftOut } = messageExcerpt({ ...notes, numbers }, evidence.raft.trace, facts)
   const copyAt = logCopies(judged)
   const { sequence, problem } = statedSequence(judged, { notes, evidence, facts, stopped, copyAt })
+  const { exits = [], notChecked = [] } = details.servers ?? {}
   const workload = spec.load && workloadNamed(spec.load.workload)
   const declared = declaredBy({ system: judged.system, workload }, { ...spec, readBack: details.readBack })
-  const risks = risksIn(declared).map((risk) => `${riskSentence(risk)} A run with --nemesis risks tries it.`)
-  const warnings = [
-    ...(details.warnings ?? []),
-    ...stallWarnings(judged),
-    ...risks,
-    ...(problem === undefined ? [] : [problem]),
-  ]
+  const warnings = [...warningsOf(judged, declared), ...(problem === undefined ? [] : [problem])]
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan: spec,
@@ -150,6 +160,8 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(violations && { violations }),
     ...(details.stall && { stall: details.stall }),
     ...(details.closing?.divergence && { divergence: details.closing.divergence }),
+    ...(exits.length > 0 && { exits }),
+    ...(notChecked.length > 0 && { notChecked }),
     facts,
     story: notes,
     results,
@@ -181,6 +193,15 @@ function logCopies({ scenario, spec, evidence }: FinishedAttempt): SequenceParts
     if (log !== undefined && !copies.has(name)) copies.set(name, evidence.logOf?.(log, name))
     return copies.get(name)
   }
+}
+
+function warningsOf(judged: FinishedAttempt, declared: Declared): readonly string[] {
+  return [
+    ...(judged.details.warnings ?? []),
+    ...stallWarnings(judged),
+    ...(serverDoubts(judged).accepted ?? []).map(({ sentence }) => `An exit was accepted: ${sentence}.`),
+    ...risksIn(declared).map((risk) => `${riskSentence(risk)} A run with --nemesis risks tries it.`),
+  ]
 }
 
 function stallWarnings({ spec, details: { stall, closing } }: FinishedAttempt): readonly string[] {

@@ -30,7 +30,7 @@ const NO_NO_OP =
   'because it appends no entry of its own (Raft paper, section 8), or the client takes a missing key for an error.'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
-const EVENTS_PER_SECOND_MAX = 5_000
+export const EVENTS_PER_SECOND_MAX = 5_000
 
 type Attempt = Attempted & { readonly onStep?: (text: string) => void; readonly isConvicted?: () => boolean }
 

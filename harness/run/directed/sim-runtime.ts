@@ -3,7 +3,7 @@
  * condition holds. Throws InternalError SIM_STUCK if the simulation runs out of events.
  */
 
-import { type RecordFault, SimHost } from '../../conductor/sim-host.ts'
+import { type Performed, type RecordFault, SimHost } from '../../conductor/sim-host.ts'
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
@@ -50,8 +50,8 @@ export class SimRuntime implements ScriptRuntime {
     this.#advance()
   }
 
-  host(record: RecordFault): SimHost {
-    return new SimHost(this.cluster, record)
+  host(record: RecordFault, performed?: Performed): SimHost {
+    return new SimHost(this.cluster, record, performed)
   }
 
   invoke({ node, request, deadlineMs }: Call, done: (completion: Completion) => void): () => void {

@@ -11,12 +11,13 @@ import type { History } from '../../core/history/history.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { Random } from '../../core/random.ts'
+import { hasServerFinding } from '../../core/results/script-record.ts'
 import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import { type Attempted, hasReleasedSeeds } from './attempt-clients.ts'
 import { writeAttempt, writeSpec } from './attempt-files.ts'
 import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
-import { type FinishedAttempt, judgeAttempt } from './judge-attempt.ts'
+import { type FinishedAttempt, type Judgement, judgeAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
 export type SimulatedAttemptParts = Attempted & {
@@ -53,7 +54,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const beganUnready = !cluster.ready()
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, retrying, isScriptDone, warnings, conductor, closing, stall, hasProbed } = runtime.run(
+  const { notes, reasons, isScriptDone, warnings, conductor, servers, closing, stall, ...script } = runtime.run(
     runAttemptOnRuntime({
       ...parts,
       seed,
@@ -92,11 +93,12 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
       ...(warnings.length === 0 ? {} : { warnings }),
       ...(closing && { closing }),
       ...(stall && { stall }),
-      ...retrying,
+      servers: servers.findings(),
+      ...script.retrying,
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
-    hasNewProbes: hasProbed && !beganUnready,
+    hasNewProbes: script.hasProbed && !beganUnready,
   }
   return closing && hasReleasedSeeds({ ...parts, beganUnready }) ? shortened(whole, shorter.finish()) : whole
 }
@@ -112,9 +114,9 @@ function shortened(whole: SimulatedAttempt, history: History): SimulatedAttempt 
   return hasResult(short, judged) ? short : whole
 }
 
-export function hasResult(attempt: FinishedAttempt, result: ReturnType<typeof judgeAttempt>): boolean {
-  const { verdict, violations } = judgeAttempt(attempt)
-  return verdict === result.verdict && String(violations) === String(result.violations)
+export function hasResult(attempt: FinishedAttempt, result: Judgement): boolean {
+  const gistOf = (judged: Judgement) => String([judged.verdict, judged.violations, hasServerFinding(judged)])
+  return gistOf(judgeAttempt(attempt)) === gistOf(result)
 }
 
 /** Writes an attempt to its files: script.json, history.jsonl, play.json and evidence/. */

@@ -18,8 +18,7 @@ import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { instancesOf } from '../../core/service.ts'
 import { Closing, type ClosingParts } from '../closing/closing.ts'
-import { Restarts } from '../judge/effort.ts'
-import { ExitLog } from '../servers/exit-log.ts'
+import { ServerWatch } from '../servers/server-watch.ts'
 import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
 import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
@@ -45,9 +44,8 @@ export type Actors = {
   readonly nemesis: Nemesis
   readonly plans: PlanRunner | undefined
   readonly leaders: LeaderLog
-  readonly restarts: Restarts
   readonly conditions: ConditionLog
-  readonly exits: ExitLog
+  readonly servers: ServerWatch
   readonly progress: Progress
   readonly early: EarlyEnd
   readonly closing: Closing
@@ -70,10 +68,11 @@ export function createActors(
   const { scenario, workload, families, runtime } = parts
   const host = new LaterHost(nodes)
   const { schedule, waits, plans, startPlans, plannedEndNs, overtime } = faultsOf(parts, drawn, host)
+  const servers = new ServerWatch(parts, nodes, runtime.kind !== 'sim')
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
     plans,
     recoveryMs: scenario.recoveryMs,
-    members: () => conditions.members,
+    awaitReplicas: () => servers.awaitReplicas(conditions.members, scenario.recoveryMs),
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(
@@ -100,13 +99,12 @@ export function createActors(
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
-  const exits = new ExitLog(parts, nodes, runtime.kind !== 'sim')
   const listeners = [progress, early, closing, plans, overtime, work]
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {
       append(op)
       if (isFaultChange(op)) [changes, changedNs] = [changes + 1, op.time]
-      exits.noteOp(op)
+      servers.noteOp(op)
       for (const listener of listeners) listener?.note(op)
     }
   }
@@ -115,8 +113,7 @@ export function createActors(
     if (plans !== undefined) host.driver = ofDriver
     startPlans()
   }
-  const restarts = new Restarts()
-  return { conductor, nemesis, plans, leaders, restarts, conditions, exits, progress, early, closing, record, begin }
+  return { conductor, nemesis, plans, leaders, conditions, servers, progress, early, closing, record, begin }
 }
 
 /** Divides the run's faults between the schedule of the nemesis and the runner of plans. */

@@ -1,9 +1,8 @@
 /** Executes the tasks of the nemesis and of plans on a real cluster, with promises and timers. */
 
 import type { Answer, Ask, Host, Task } from '../../conductor/ask.ts'
-import type { RecordFault } from '../../conductor/sim-host.ts'
+import type { Performed, RecordFault } from '../../conductor/sim-host.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import type { PortStep } from '../../contracts/ports.ts'
 import { messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { DROPPED_NOTHING } from '../../core/results/idle-cuts.ts'
@@ -31,7 +30,7 @@ export type AsyncHosting = {
   >
   nowNs(): number
   readonly record: RecordFault
-  performed?(step: PortStep, beganNs: number): void
+  readonly performed?: Performed | undefined
   /** Receives the error of a task that failed. */
   fail(error: unknown): void
 }
@@ -111,7 +110,7 @@ export class AsyncHost implements Host {
       case 'perform': {
         const beganNs = this.#hosting.nowNs()
         await cluster.ports.perform(ask.step)
-        this.#hosting.performed?.(ask.step, beganNs)
+        this.#hosting.performed?.(ask.step, beganNs, this.nowNs())
         return {}
       }
       case 'record': {

@@ -10,8 +10,7 @@ import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { MessageWindow } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { Op } from '../../core/history/op.ts'
-import type { Restarts } from '../judge/effort.ts'
-import type { ExitLog } from '../servers/exit-log.ts'
+import type { ServerWatch } from '../servers/server-watch.ts'
 import { AsyncHost } from './async-host.ts'
 import { ClientStarts } from './client-starts.ts'
 import { Clients } from './clients.ts'
@@ -33,9 +32,8 @@ export type AsyncDrive = {
   readonly nemesis: Nemesis
   /** The log in which the driver records each leader. The nemesis reads it while waiting for a failover. */
   readonly leaders?: LeaderLog
-  readonly restarts?: Restarts
   readonly conditions?: ConditionLog
-  readonly exits?: ExitLog
+  readonly servers?: ServerWatch
   readonly deadlineMs: number
   readonly keepsClients?: true | undefined
   readonly record: (ops: readonly Op[]) => void
@@ -93,10 +91,9 @@ class AsyncDriver {
       cluster: drive.cluster,
       nowNs: drive.nowNs,
       record: (family, value) => this.#dispatch({ type: 'fault', family, value }),
-      performed: (step, beganNs) => {
-        drive.restarts?.note(step, beganNs)
-        drive.exits?.note(step, beganNs, drive.nowNs())
-        drive.conditions?.note(step, beganNs, drive.nowNs())
+      performed: (...action) => {
+        drive.servers?.note(...action)
+        drive.conditions?.note(...action)
       },
       fail: (error) => this.#end(error),
     })
@@ -105,7 +102,7 @@ class AsyncDriver {
     this.#settle = { resolve, reject }
     drive.signal?.addEventListener('abort', () => this.#end(drive.signal?.reason), { once: true })
     if (drive.signal?.aborted === true) this.#end(drive.signal.reason)
-    drive.exits?.begin(this.#host)
+    drive.servers?.begin(this.#host)
     if (drive.cluster.leader !== undefined) void this.#sampleLeader()
     this.#dispatch({ type: 'tick' })
     if (!this.#over) drive.begin?.(this.#host)
@@ -116,7 +113,7 @@ class AsyncDriver {
     clearTimeout(this.#wakeTimer)
     clearTimeout(this.#leaderTimer)
     await this.#clients.close()
-    this.#drive.exits?.end()
+    this.#drive.servers?.end()
   }
 
   #end(error?: unknown): void {

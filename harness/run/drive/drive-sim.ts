@@ -12,8 +12,7 @@ import { SimHost } from '../../conductor/sim-host.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
 import { isPhaseOp, type Op } from '../../core/history/op.ts'
-import type { Restarts } from '../judge/effort.ts'
-import type { ExitLog } from '../servers/exit-log.ts'
+import type { ServerWatch } from '../servers/server-watch.ts'
 import type { ConditionLog } from './conditions.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
@@ -26,9 +25,8 @@ export type SimDrive = {
   readonly nemesis: Nemesis
   /** The log in which the driver records each leader. The nemesis reads it while waiting for a failover. */
   readonly leaders?: LeaderLog
-  readonly restarts?: Restarts
   readonly conditions?: ConditionLog
-  readonly exits?: ExitLog
+  readonly servers?: ServerWatch
   readonly deadlineMs: number
   readonly record: (ops: readonly Op[]) => void
   /** Starts the scripted faults. It is called once the workload's main phase has begun. */
@@ -66,13 +64,12 @@ class SimDriver {
     this.host = new SimHost(
       cluster,
       (family, value) => this.dispatch({ type: 'fault', timeNs: cluster.nowNs(), family, value }),
-      (step) => {
-        drive.restarts?.note(step, cluster.nowNs())
-        drive.exits?.note(step, cluster.nowNs(), cluster.nowNs())
-        drive.conditions?.note(step, cluster.nowNs(), cluster.nowNs())
+      (...action) => {
+        drive.servers?.note(...action)
+        drive.conditions?.note(...action)
       },
     )
-    drive.exits?.begin(this.host)
+    drive.servers?.begin(this.host)
     if (cluster.leader !== undefined) this.#sampleLeader()
   }
 

@@ -7,51 +7,23 @@ import { cut } from '../../../nemesis/families/cut.ts'
 import { silencesLeader } from '../../../nemesis/silences.ts'
 import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import type { PortStep } from '../../contracts/ports.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { isRole } from '../../core/faults/fault.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
-import { lowerBound } from '../../core/lower-bound.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import { isProbe } from '../../core/probes.ts'
 import { type Effort, type FaultSummary, type LeaderSeen, NEMESIS_CHECKER } from '../../core/results/record.ts'
 import { mayBeUnrelated, quorumGroups } from '../../core/roles.ts'
 import { type CheckResult, undecided } from '../../core/verdict.ts'
+import type { Restarts } from '../servers/restarts.ts'
 import { drawnFaults, missedFaults, type Requested } from './missed-faults.ts'
 import { faultSummaries } from './summary.ts'
 
 /** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
 const LATE_FAILOVER_NS = 5_000_000_000
-
-/** Records which servers were restarted after a kill. A start of a server that is already running does nothing, and is ignored. */
-export class Restarts {
-  count = 0
-  readonly #dead = new Set<string>()
-  readonly #times = new Map<string, number[]>()
-
-  /** `beganNs` is the time at which the action on the cluster, such as a kill or a start, began. */
-  note(step: PortStep, beganNs: number): void {
-    if (step.port !== 'process') return
-    for (const node of step.nodes) {
-      if (step.do === 'kill' || step.do === 'power') this.#dead.add(node)
-      else if (step.do === 'start' && this.#dead.delete(node)) {
-        this.count += 1
-        const times = this.#times.get(node) ?? []
-        times.push(beganNs)
-        this.#times.set(node, times)
-      }
-    }
-  }
-
-  /** Returns the time at which the last of these nodes was started again after `timeNs`, or infinity if one never was. */
-  allStartedNs(nodes: readonly string[], timeNs: number): number {
-    const firstAfter = (times: readonly number[] = []) => times[lowerBound(times, timeNs + 1)]
-    return nodes.reduce((last, node) => Math.max(last, firstAfter(this.#times.get(node)) ?? Infinity), 0)
-  }
-}
 
 export type Tried = Requested & {
   readonly history: History

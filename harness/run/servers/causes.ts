@@ -76,7 +76,8 @@ export class Causes {
 
   #excuseOf(step: PortStep, isHit: boolean): Strain['excuse'] | undefined {
     if (step.do === 'members') return isHit ? undefined : 'membership'
-    if (this.#rules.exitsWhenCutOff && nodesCutBy(step).includes(this.#node)) return 'partition'
+    const isCutOff = step.do === 'pause' ? isHit : nodesCutBy(step).includes(this.#node)
+    if (this.#rules.exitsWhenCutOff && isCutOff) return 'partition'
     if (!isHit || ['reset', 'trap', 'release', 'backup'].includes(step.do)) return undefined
     if (step.do === 'kill-named') return 'kill'
     if (step.port === 'data' || ['flip', 'truncate', 'lie'].includes(step.do)) return 'data'

@@ -1,13 +1,24 @@
 /** Turns what became of the servers into a result: exits without a cause, restarts by ordeal, and replicas that stayed behind. */
-import type { CaughtUp } from '../../conductor/catch-up.ts'
+import type { WatchedEvent } from '../../contracts/watch.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
-import { type ExitRecord, SERVERS } from '../../core/results/exits.ts'
+import { type Excuse, type ExitRecord, SERVERS } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
 import { type CheckResult, undecided } from '../../core/verdict.ts'
 import { linesOfLife } from '../../observers/disks/last-lines.ts'
-import type { Exit, ExitLog } from './exit-log.ts'
+import type { CaughtUp } from './catch-up.ts'
+import type { Life } from './causes.ts'
 
 const UNWATCHED = 'Ordeal cannot see the processes of these servers, so it did not check whether one exited.'
+
+/** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
+export type Exit = Life & WatchedEvent & { readonly cause: Excuse | 'kill' | undefined }
+
+type Seen = {
+  readonly exits: readonly Exit[]
+  readonly isWatching: boolean
+  readonly caughtUp: CaughtUp
+  readonly liveness: Liveness | undefined
+}
 
 export type ServerFindings = {
   readonly results: readonly CheckResult[]
@@ -15,26 +26,20 @@ export type ServerFindings = {
   readonly notChecked: readonly string[]
 }
 
-/** `logs` is the folder in which the nodes' logs have been saved. */
-export function serverFindings(
-  log: ExitLog,
-  { liveness, caughtUp }: { readonly liveness?: Liveness | undefined; readonly caughtUp?: CaughtUp },
-  logs?: string,
-): ServerFindings {
-  const all = log.end()
+export function serverFindings({ exits: all, isWatching, caughtUp, liveness }: Seen, logs?: string): ServerFindings {
   // An exception in a simulated node is already a violation.
   const unexplained = all.filter(({ cause, ending }) => cause === undefined && ending?.hasThrown !== true)
   const doubts = [
     ...[...Map.groupBy(unexplained, ({ node }) => node).values()].map((exits) => exitDoubt(exits, logs)),
     ...(liveness === undefined ? [] : restartDoubts(liveness, all, logs)),
-    ...(caughtUp?.doubts ?? []),
+    ...(caughtUp.doubts ?? []),
   ]
   return {
     results: doubts.length === 0 ? [] : [undecided(SERVERS, ...doubts)],
     exits: all.flatMap(({ node, exitNs: timeNs, cause }) =>
       cause === 'kill' ? [] : { node, timeNs, ...(cause && { excuse: cause }) },
     ),
-    notChecked: [log.isWatching ? [] : UNWATCHED, caughtUp?.notChecked ?? []].flat(),
+    notChecked: [isWatching ? [] : UNWATCHED, caughtUp.notChecked ?? []].flat(),
   }
 }
 

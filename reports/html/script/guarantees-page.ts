@@ -26,6 +26,7 @@ import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, definition, details, note, scrollable, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
+import { findingBlocks } from '../doubts.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
 import { STYLE } from '../style.ts'
@@ -189,13 +190,17 @@ function column(forms: readonly ReportedForm[], isInCase: boolean, page: Guarant
     .filter((form) => form !== chosen)
     .map((form) => {
       const steps = stepsOf(form)
-      return [formLine(form, page), steps && details('Its steps', steps)]
+      return [formLine(form, page), findingsOf(form), steps && details('Its steps', steps)]
     })
   return html`<div class="system">${ownLines(
-    html`<div>${isInCase ? html`<h4>${title}</h4>` : html`<h3>${title}</h3>`}<p class="small">${formLine(chosen, page)}</p></div>`,
+    html`<div>${isInCase ? html`<h4>${title}</h4>` : html`<h3>${title}</h3>`}<p class="small">${formLine(chosen, page)}</p>${findingsOf(chosen)}</div>`,
     html`<div>${stepsOf(chosen)}</div>`,
     html`<div>${others.length > 0 && [html`<p class="after soft small">Other forms of this case</p>`, bulletList(others, 'forms')]}</div>`,
   )}</div>`
+}
+
+function findingsOf({ shown }: ReportedForm): Content {
+  return shown && findingBlocks(shown.record)
 }
 
 function formLine(form: ReportedForm, { pageOf }: GuaranteesPage): Content {

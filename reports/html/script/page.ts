@@ -6,9 +6,11 @@
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
-import { outcomeWord, type ScriptRecord } from '../../../harness/core/results/script-record.ts'
+import { hasServerFinding, outcomeWord, type ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
-import { counted, dateText, seconds, value } from '../../format.ts'
+import { notCheckedRows } from '../../doubt-sentences.ts'
+import { excusedRows } from '../../exit-sentences.ts'
+import { asSentence, counted, dateText, seconds, value } from '../../format.ts'
 import { guessText } from '../../guarantee-cases.ts'
 import type { StepLines } from '../../log-window.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
@@ -109,13 +111,16 @@ const CHECK_COLUMNS: readonly Column<CheckResult>[] = [
   { head: 'Found', cell: foundCell },
 ]
 
-function checks({ results, versions }: ScriptRecord): Markup {
+function checks(record: ScriptRecord): Markup {
+  const { results, versions } = record
+  const notes = [...excusedRows(record), ...notCheckedRows(record)].map(({ text }) => note(asSentence(text)))
   const versionList = factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))
   const body = ownLines(
-    scrollable('Checks', table(CHECK_COLUMNS, results), 'stacked'),
+    [scrollable('Checks', table(CHECK_COLUMNS, results), 'stacked'), notes],
     html`<h3 class="lead">Versions</h3>${versionList}`,
   )
-  return card('checks', results.some(({ isMonitor }) => isMonitor) ? 'Checks' : 'Checks of what clients saw', body)
+  const isInside = hasServerFinding(record) || results.some(({ isMonitor }) => isMonitor)
+  return card('checks', isInside ? 'Checks' : 'Checks of what clients saw', body)
 }
 
 function foundCell({ reason, anomalies }: CheckResult): Content {

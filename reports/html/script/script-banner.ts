@@ -7,6 +7,7 @@ import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
 import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
 import { blamedRows, settingSentences } from '../../diagnosis/setting-sentences.ts'
+import { leadFinding } from '../../doubt-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
 import { firstGuess, formName, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
@@ -14,6 +15,7 @@ import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { definition, keyFigure, note, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
+import { findingBlocks } from '../doubts.ts'
 import { type Content, html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { safetySummary } from '../settings.ts'
 import { watchTable } from '../watch-table.ts'
@@ -38,12 +40,14 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
 const REFUTED_SHOWN = 4
 
 /** Returns the banner's title and explanation. A violation that a checker found overrides the scenario's own passing assertions. */
-function headlineOf({
-  outcome,
-  verdict,
-  facts,
-  violations = [],
-}: ScriptRecord): readonly [headline: string, meaning: string] {
+function headlineOf(record: ScriptRecord): readonly [headline: string, meaning: string] {
+  const { outcome, verdict, facts, violations = [] } = record
+  const finding = leadFinding(record)
+  if (finding !== undefined)
+    return [
+      clipped(finding.sentence, 300),
+      outcome === 'held' ? 'The facts of the scenario are proved.' : MEANING[outcome],
+    ]
   if (violations.length > 0) return [violations.map((each) => VIOLATIONS[each]).join('. '), '']
   const isByCheckers = facts.some(({ name }) => name === CHECKERS_FACT)
   if (verdict === 'invalid' && (concludeFacts(facts) !== 'violated' || isByCheckers)) {
@@ -80,7 +84,13 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    [causes(record), record.totals && totalFigures(record.totals), safetySummary(record), explanation(record)],
+    [
+      findingBlocks(record),
+      causes(record),
+      record.totals && totalFigures(record.totals),
+      safetySummary(record),
+      explanation(record),
+    ],
     meaning !== '' && html`<p class="lead">${meaning}</p>`,
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,

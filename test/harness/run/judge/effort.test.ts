@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
-import { effortOf, Restarts } from '../../../../harness/run/judge/effort.ts'
+import { effortOf } from '../../../../harness/run/judge/effort.ts'
+import { Restarts } from '../../../../harness/run/servers/restarts.ts'
 import { FAULT_FAMILIES } from '../../../../nemesis/index.ts'
 import { SCENARIO } from '../../../support/simulate.ts'
 

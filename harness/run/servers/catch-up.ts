@@ -1,7 +1,7 @@
-/** The nemesis script that waits, after the last fault, until every replica has what the others had when the wait began. */
-import type { Replica } from '../contracts/replica.ts'
-import { because, type Doubt } from '../core/doubts/doubt.ts'
-import type { Answer, Task } from './ask.ts'
+/** The task that waits, after the last fault, until every replica has what the others had when the wait began. */
+import type { Answer, Task } from '../../conductor/ask.ts'
+import type { Replica } from '../../contracts/replica.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
 
 /** `notChecked` is a sentence for the record, if the system could not tell. */
 export type CaughtUp = { readonly doubts?: readonly Doubt[]; readonly notChecked?: string }

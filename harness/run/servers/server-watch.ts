@@ -1,15 +1,19 @@
-/** Follows the starts and exits of a cluster's servers, and decides which exits have an explanation. */
+/**
+ * The one watch on a cluster's servers, for runs, sessions and attempts. It follows their starts and exits, decides which exits have an
+ * explanation, and waits for their replicas. It sends no operation, so it changes no history.
+ */
 import type { Host, Task } from '../../conductor/ask.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import type { WatchedEvent } from '../../contracts/watch.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
 import { isClientOp, type Op } from '../../core/history/op.ts'
 import type { Excuse } from '../../core/results/exits.ts'
-import type { Subject } from '../subject.ts'
-import { isApplication } from './applications.ts'
+import type { Liveness } from '../../core/results/liveness.ts'
+import { isApplication, type WatchedServers } from './applications.ts'
+import { type CaughtUp, catchUp } from './catch-up.ts'
 import { Causes, type Life } from './causes.ts'
-
-/** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
-export type Exit = Life & WatchedEvent & { readonly cause: Excuse | 'kill' | undefined }
+import { Restarts } from './restarts.ts'
+import { type Exit, type ServerFindings, serverFindings } from './server-findings.ts'
 
 type Server = {
   readonly causes: Causes
@@ -24,14 +28,16 @@ const READY_POLL_MS = 250
 /** A node that no request names counts as starting for this long, since its test of readiness may only ask whether it runs. */
 const START_NS = 10e9
 
-export class ExitLog {
-  /** This stays false if the cluster does not report exits. */
-  isWatching = false
-  readonly #subject: Subject
+export class ServerWatch {
+  readonly restarts: Restarts = new Restarts()
+  readonly #subject: WatchedServers
   readonly #servers: ReadonlyMap<string, Server>
+  /** This stays false if the cluster does not report exits. */
+  #isWatching = false
+  #caughtUp: CaughtUp = {}
   #exits: readonly Exit[] | undefined
 
-  constructor(subject: Subject, nodes: readonly string[], isReal: boolean) {
+  constructor(subject: WatchedServers, nodes: readonly string[], isReal: boolean) {
     const rules = { isReal, exitsWhenCutOff: subject.system?.exitsWhenCutOff === true }
     const running = { startNs: -Infinity, servedNs: undefined, isReady: true }
     this.#subject = subject
@@ -54,7 +60,7 @@ export class ExitLog {
       server.isReady = hasRestartPolicy !== true
       if (!server.isReady) host.spawn(awaitReady(node, server))
     })
-    this.isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
+    this.#isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
       // A follower may refuse every request, so a node that passed its test of readiness is not starting for ever.
       const isSettled = (servedNs === undefined || event.hasRestartPolicy === true) && exitNs - START_NS > startNs
       const wasServing = isReady && (isSettled || (servedNs ?? -Infinity) > startNs)
@@ -62,7 +68,9 @@ export class ExitLog {
     })
   }
 
+  /** The caller passes each action on the cluster, once it has returned. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
+    this.restarts.note(step, beganNs)
     for (const { causes } of this.#servers.values()) causes.note(step, { beganNs, doneNs })
   }
 
@@ -71,12 +79,22 @@ export class ExitLog {
     if (server) server.servedNs = op.time
   }
 
+  /** Waits until the replicas of these members have caught up. The caller must have healed every fault. */
+  *awaitReplicas(members: readonly string[], withinMs: number = RECOVERY_MS): Task {
+    this.#caughtUp = yield* catchUp(members, withinMs)
+  }
+
   /** Returns all exits, oldest first. The first call ends the watch, and must come before ordeal stops the servers. */
   end(): readonly Exit[] {
     this.#exits ??= [...this.#servers.values()]
       .flatMap((server, i) => this.#explain(server, i))
       .sort((a, b) => a.exitNs - b.exitNs)
     return this.#exits
+  }
+
+  /** `logs` is the folder in which the nodes' logs have been saved, and `liveness` has the restarts of stuck servers. */
+  findings(logs?: string, liveness?: Liveness): ServerFindings {
+    return serverFindings({ exits: this.end(), isWatching: this.#isWatching, caughtUp: this.#caughtUp, liveness }, logs)
   }
 
   #explain({ causes, lives }: Server, index: number): readonly Exit[] {

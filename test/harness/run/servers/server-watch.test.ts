@@ -2,8 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { isApplication } from '../../../../harness/run/servers/applications.ts'
-import { ExitLog } from '../../../../harness/run/servers/exit-log.ts'
-import { serverFindings } from '../../../../harness/run/servers/server-findings.ts'
+import { ServerWatch } from '../../../../harness/run/servers/server-watch.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const on = (port, what, more = {}) => ({ port, do: what, nodes: ['n1'], ...more })
@@ -12,6 +11,8 @@ const STEPS = {
   killOther: on('process', 'kill', { nodes: ['n2'] }),
   start: on('process', 'start'),
   pause: on('process', 'pause'),
+  pauseOther: on('process', 'pause', { nodes: ['n2'] }),
+  resume: on('process', 'resume'),
   power: on('process', 'power', { fault: 1 }),
   stop: on('shutdown', 'request'),
   killNamed: on('inside', 'kill-named', { fault: 1 }),
@@ -33,9 +34,9 @@ const STEPS = {
   join: { port: 'links', do: 'restore', fault: 1 },
 }
 
-/** Tells the log a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
+/** Tells the watch a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
 function told(story, { scenario = {}, system = {}, event = {} } = {}) {
-  const log = new ExitLog({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], true)
+  const log = new ServerWatch({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], true)
   const [watchers, tasks] = [{}, []]
   let nowNs = 0
   log.begin({
@@ -108,6 +109,12 @@ describe('the cause of an exit', () => {
   it('is a partition if the system declares that', () => {
     expect(causes('cut EXIT join UP LATER OK EXIT', { system: { exitsWhenCutOff: true } })).toBe('partition ?')
   })
+
+  it('is the pause of that node if the system declares that it exits when it is cut off', () => {
+    const options = { system: { exitsWhenCutOff: true } }
+    expect(causes('pause LATER resume EXIT UP OK EXIT', options)).toBe('partition ?')
+    expect([causes('pause resume LATER OK EXIT', options), causes('pauseOther EXIT', options)]).toEqual(['?', '?'])
+  })
 })
 
 describe('a restart policy', () => {
@@ -140,22 +147,22 @@ describe('a restart policy', () => {
 
 describe('the findings on servers', () => {
   const liveness = { healedNs: 0, steps: [{ node: 'n1', timeNs: 60e9, reason: 'it is silent' }] }
-  const doubts = (...given) => serverFindings(...given).results.flatMap((result) => result.doubts)
+  const doubts = (watch, logs) => watch.findings(logs, liveness).results.flatMap((result) => result.doubts)
 
   it('have the restart of a stuck server, with its last lines', () => {
     const log = told('LATER kill[EXIT] start[UP]', { event: { ending: { lines: ['alarm'] } } })
-    expect(doubts(log, { liveness })).toMatchObject([{ code: 'needed-restart', log: { node: 'n1', lines: ['alarm'] } }])
+    expect(doubts(log)).toMatchObject([{ code: 'needed-restart', log: { node: 'n1', lines: ['alarm'] } }])
   })
 
   it('do not call a dead server stuck', () => {
-    expect(doubts(told('EXIT LATER kill start[UP]'), { liveness })).toMatchObject([{ code: 'unexpected-exit' }])
-    const excused = serverFindings(told('flip EXIT LATER kill start[UP]'), { liveness })
+    expect(doubts(told('EXIT LATER kill start[UP]'))).toMatchObject([{ code: 'unexpected-exit' }])
+    const excused = told('flip EXIT LATER kill start[UP]').findings(undefined, liveness)
     expect(excused).toEqual({ results: [], exits: [{ node: 'n1', timeNs: 2e9, excuse: 'data' }], notChecked: [] })
   })
 
   it('say if exits could not be seen', () => {
     const log = told('kill', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })
-    expect(serverFindings(log, {}).notChecked).toEqual([expect.stringContaining('exited')])
+    expect(log.findings().notChecked).toEqual([expect.stringContaining('exited')])
   })
 
   it('quote a long log up to the panic that ended this life', () => {
@@ -165,6 +172,6 @@ describe('the findings on servers', () => {
     mkdirSync(join(folder, 'n1'))
     writeFileSync(join(folder, 'n1/server.log'), at(0, 'earlier', 50_000) + life + at(4_000, 'later', 50_000))
     const log = told('EXIT', { event: { ending: { stamps: { fromMs: 1_000, toMs: 3_000.5 } } } })
-    expect(doubts(log, {}, folder)[0].log.lines).toEqual(['serving', 'panic: bad index'])
+    expect(doubts(log, folder)[0].log.lines).toEqual(['serving', 'panic: bad index'])
   })
 })
