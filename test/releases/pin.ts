@@ -11,7 +11,8 @@ import { parseArgs } from 'node:util'
 import { gzipSync } from 'node:zlib'
 import { ROOT } from '../support/source-files.ts'
 import { compile } from './support/compiler.ts'
-import { ENDINGS, FAILING_SUITE, SEEDS, STORED, SUITE, TEMPLATES } from './support/examples.ts'
+import { APP_ENDINGS, ENDINGS, FAILING_SUITE, SEEDS, STORED, SUITE, TEMPLATES } from './support/examples.ts'
+import { liveProgramsIn, runLive, writeProject } from './support/live.ts'
 import { type Files, fieldsOf, historyDigests, PINNED, readFiles, writeFiles } from './support/pins.ts'
 import { commandsOf, errorCodesOf, load, partsOf } from './support/vocabulary.ts'
 
@@ -77,6 +78,17 @@ function clusterTests(): Files {
   return Object.fromEntries(tests.map(([name, text]) => [`cluster-tests/${name}.txt`, text]))
 }
 
+/** Returns the programs that use `--app`, `cluster().app()` and `httpClient`, with the release's toy broker as a user's plugin. */
+function livePrograms(): Files {
+  const own = Object.entries(readFiles(join(import.meta.dirname, 'support/live')))
+  const toy = readFiles(join(root, 'test/support/toy-broker'))
+  return {
+    ...Object.fromEntries(own.map(([name, text]) => [`live/${name.replace(/\.txt$/, '')}`, text])),
+    'live/toy-broker.mjs': toy['system.ts'].replace("'../../../harness/index.ts'", "'ordeal'"),
+    'live/toy-service.mjs': toy['service.mjs'],
+  }
+}
+
 /** Returns the files that are worth keeping, without the folders that ordeal names after the time. */
 function kept(kind: string, files: Files): Files {
   const entries = Object.entries(files)
@@ -106,7 +118,8 @@ for (const kind of Object.keys(TEMPLATES)) if ((await ordeal(`new ${kind} my-${k
 for (const [path, text] of Object.entries(readFiles(project)))
   writeFiles(project, { [path]: text.replace(/^# yaml-language-server.*\n/, '') })
 
-const programs = { ...readFiles(project), ...examplesOfDocs() }
+const hasApp = commands['ordeal run'].includes('--app VALUE')
+const programs = { ...readFiles(project), ...examplesOfDocs(), ...(hasApp && livePrograms()) }
 const { exports, errors } = compile(root, programs)
 if (Object.keys(errors).length > 0) throw new Error(`Programs do not compile against ${commit}:\n${json(errors)}`)
 
@@ -126,6 +139,15 @@ for (const command of values['no-seeds'] ? [] : SEEDS) {
   else seeds.push({ command, exitCode, histories: historyDigests(files) })
 }
 
+const live = []
+const liveProject = join(scratch, 'live-project')
+writeProject(liveProject, root, programs)
+for (const program of liveProgramsIn(programs)) {
+  const { printed, runs } = await runLive(liveProject, program)
+  for (const [name, files] of Object.entries(runs)) folders[name] = JSON.stringify(files)
+  live.push({ program, printed, runs: Object.keys(runs) })
+}
+
 async function endings(lines: string[], allowedExitCodes: number[]): Promise<string> {
   const ended = []
   for (const command of lines) ended.push({ command, exitCode: (await execute(command, allowedExitCodes)).exitCode })
@@ -139,13 +161,14 @@ const pins = {
   'commands.json': json(commands),
   'parts.json': json(parts),
   'error-codes.json': json(errorCodesOf(root)),
-  'exit-codes.json': await endings(ENDINGS, [0, 1, 2, 5]),
+  'exit-codes.json': await endings([...ENDINGS, ...(hasApp ? APP_ENDINGS : [])], [0, 1, 2, 5]),
   'templates.json': await endings(
     kinds.map((kind) => TEMPLATES[kind]),
     [0],
   ),
   'stored.json': json(stored),
   'seeds.json': json(seeds),
+  ...(hasApp && { 'live.json': json(live) }),
 }
 
 const local = [scratch, root, `${homedir()}/`, `"${hostname()}\\"`]

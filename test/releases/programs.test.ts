@@ -33,9 +33,24 @@ describe('the library', () => {
   })
 })
 
+/** Returns each release with the templates that no release before it in the list has byte for byte, so that each runs once. */
+function distinctTemplates() {
+  const seen = new Set()
+  const all = releases().map((release) => {
+    const programs = Object.entries(programsOf(release))
+    const templates = pinned(release, 'templates').filter(({ command }) => {
+      const [name] = /my-\w+\./.exec(command)
+      const key = JSON.stringify([command, programs.filter(([path]) => path.startsWith(name))])
+      return !seen.has(key) && seen.add(key)
+    })
+    return { release, templates }
+  })
+  return all.filter(({ templates }) => templates.length > 0)
+}
+
 describe('the files that `ordeal new` wrote', needs(LINUX && workingPs()), () => {
-  it.each(releases().filter((release) => pinned(release, 'templates').length > 0))('in %s still run', (release) => {
-    const [cwd, templates] = [temporaryFolder(), pinned(release, 'templates')]
+  it.each(distinctTemplates())('in $release still run', ({ release, templates }) => {
+    const cwd = temporaryFolder()
     writeFiles(cwd, programsOf(release))
     // Plugins stay registered in their process, so they get one of their own.
     const args = [join(import.meta.dirname, 'support/run-commands.ts'), ...templates.map(({ command }) => command)]

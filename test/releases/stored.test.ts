@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
+import { liveOf } from './support/live.ts'
 import {
   fieldsOf,
   historyDigests,
@@ -33,6 +34,19 @@ const EXAMPLES = releases().flatMap((release) =>
   })),
 )
 const ofKinds = (...kinds) => EXAMPLES.filter(({ kind }) => kinds.includes(kind))
+
+/** These runs of `--app` and tests with `cluster().app()` had real processes, so they can be opened but not repeated exactly. */
+const LIVE = releases().flatMap((release) =>
+  liveOf(release).flatMap(({ runs, printed }) =>
+    runs.map((name) => ({
+      name,
+      release,
+      exitCode: { valid: 0, invalid: 1 }[printed[name].verdict],
+      files: storedFiles(release, name),
+    })),
+  ),
+)
+const OPENED = [...ofKinds('run', 'attempt', 'case'), ...LIVE]
 
 /** Commands may write into the folder that they open, so they get a copy. */
 function copyOf(files): string {
@@ -73,31 +87,36 @@ describe('the command that made a stored example', () => {
 })
 
 describe('a stored folder', () => {
-  it.each(ofKinds('run', 'attempt', 'case'))(
-    'is checked with the same findings: $name of $release',
-    async (example) => {
-      const { exitCode, stdout, stderr } = await ordealHere(['check', copyOf(example.files), '--json'])
-      expect(exitCode, stderr).toBe(example.exitCode)
-      const stored = findings(JSON.parse(example.files['record.json']))
-      expect(findings(JSON.parse(stdout))).toEqual(expect.arrayContaining(stored))
-    },
-  )
+  it.each(OPENED)('is checked with the same findings: $name of $release', async (example) => {
+    const { exitCode, stdout, stderr } = await ordealHere(['check', copyOf(example.files), '--json'])
+    expect(exitCode, stderr).toBe(example.exitCode)
+    const stored = findings(JSON.parse(example.files['record.json']))
+    expect(findings(JSON.parse(stdout))).toEqual(expect.arrayContaining(stored))
+  })
 
-  it.each(ofKinds('run', 'attempt', 'case'))(
-    'gets its report, and keeps its verdict: $name of $release',
-    async ({ files }) => {
-      const folder = copyOf(files)
-      const { exitCode, stderr } = await ordealHere(['report', folder])
-      expect(exitCode, stderr).toBe(0)
-      const record = JSON.parse(files['record.json'])
-      // An attempt is judged again, and its sentences may be worded differently today.
-      const after = readJson(folder, 'record.json')
-      expect([after.verdict, after.counts, findings(after)]).toEqual([record.verdict, record.counts, findings(record)])
-      const page = readFileSync(join(folder, 'report.html'), 'utf8')
-      for (const { checker, anomalies } of findings(record))
-        for (const name of [checker, ...anomalies]) expect(page).toContain(name)
-    },
-  )
+  it.each(OPENED)('gets its report, and keeps its verdict: $name of $release', async ({ files }) => {
+    const folder = copyOf(files)
+    const { exitCode, stderr } = await ordealHere(['report', folder])
+    expect(exitCode, stderr).toBe(0)
+    const record = JSON.parse(files['record.json'])
+    // An attempt is judged again, and its sentences may be worded differently today.
+    const after = readJson(folder, 'record.json')
+    expect([after.verdict, after.counts, findings(after)]).toEqual([record.verdict, record.counts, findings(record)])
+    const page = readFileSync(join(folder, 'report.html'), 'utf8')
+    for (const { checker, anomalies } of findings(record))
+      for (const name of [checker, ...anomalies]) expect(page).toContain(name)
+  })
+
+  it.each(LIVE)('keeps its totals and its steps, and names the instances: $name of $release', async ({ files }) => {
+    const folder = copyOf(files)
+    const damageOf = ({ results, app }) => ({ totals: results.flatMap(({ totals }) => totals ?? []), app })
+    const { stdout } = await ordealHere(['check', folder, '--json'])
+    const stored = JSON.parse(files['record.json'])
+    expect(damageOf(JSON.parse(stdout))).toEqual(damageOf(stored))
+    await ordealHere(['report', folder])
+    const page = readFileSync(join(folder, 'report.html'), 'utf8')
+    for (const node of stored.faults.flatMap(({ nodes }) => nodes)) expect(page).toContain(node)
+  })
 
   it.each(ofKinds('run'))('repeats with the same history: $name of $release', async (example) => {
     const { exitCode, files } = await outcomeOf(['run', copyOf(example.files)])
@@ -156,7 +175,9 @@ describe('a stored baseline', () => {
 describe('the page on stored formats', () => {
   it('names every pinned release', () => {
     const page = readFileSync(join(ROOT, 'docs/reference/stored-formats.md'), 'utf8')
-    expect(releases()).toEqual(expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b', 'cf54378c']))
+    expect(releases()).toEqual(
+      expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b', 'cf54378c', '0a6e7f8a']),
+    )
     for (const release of releases()) expect(page).toContain(release)
   })
 })

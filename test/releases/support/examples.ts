@@ -94,6 +94,16 @@ export const ENDINGS = [
   'run --no-such-option',
 ]
 
+const APP = '--app ./billing={brokers} --from orders --dry-run'
+
+/** The first three of these commands describe the test of a service on a real broker, and the last one lacks its results. */
+export const APP_ENDINGS = [
+  `run --system kafka ${APP} --to invoices --message order-{id} --encode ./encode --decode ./decode --stall-time 9s`,
+  `run --system rabbitmq ${APP} --results ./invoices --nemesis service-steps:disconnect+shutdown --set quiet=20s`,
+  `run --system rabbitmq ${APP} --to exchange:shop:invoice --nemesis kill:app1,partition --set duplicates=forbidden`,
+  `run --system kafka ${APP}`,
+]
+
 /** The command that tries the file which `ordeal new KIND my-KIND` writes. */
 export const TEMPLATES = {
   workload: `run ${SMALL} --workload ./my-workload.ts --time 2s --seed 1`,
