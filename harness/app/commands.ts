@@ -1,14 +1,10 @@
 /** Fills in the placeholders of the user's commands, and runs those that encode, decode or print results. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { buffer, text } from 'node:stream/consumers'
 import type { ServiceSupport } from '../contracts/service-support.ts'
-import { within } from '../contracts/within.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
 import { restoreSecrets } from '../core/secrets.ts'
 import type { ServerAddress } from '../core/server-address.ts'
-import { killTree } from '../runtime/local/process-tree.ts'
+import { runCommand } from '../runtime/host/command.ts'
 
 /** `${name}` belongs to the shell. */
 const PLACEHOLDER = /(?<!\$)\{([a-z-]+(?::[^{}\s]*)?)\}/g
@@ -45,27 +41,13 @@ export function relayedBy(command: string): readonly ServerAddress[] {
   })
 }
 
-/** Returns what the command prints. It is killed when `signal` aborts. Rejects with EnvironmentError COMMAND_FAILED. */
+/** Returns what the command prints. Rejects with EnvironmentError COMMAND_FAILED, or with the signal's reason. */
 export async function outputOf(option: string, command: string, signal: AbortSignal, input?: Buffer): Promise<Buffer> {
-  signal.throwIfAborted()
-  const child = spawn('sh', ['-c', restoreSecrets(command, process.env)], { detached: true })
-  child.stdin.on('error', () => {}).end(input) // A command need not read its input.
-  const ending = Promise.all([once(child, 'close', { signal }), buffer(child.stdout), text(child.stderr)])
-  const ended = await within(
-    DEADLINE_MS,
-    ending.catch(() => undefined),
-    undefined,
-  )
-  if (ended === undefined && child.pid !== undefined) await killTree(child.pid)
-  if (ended !== undefined && child.exitCode === 0) return ended[1]
-  const how = ended
-    ? `ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`
-    : `did not end within ${DEADLINE_MS / 1000} s`
-  const said = hideSecrets(ended?.[2] ?? '')
-    .replace(/\s+/g, ' ')
-    .trim()
-    .slice(-300)
-  throw new EnvironmentError('COMMAND_FAILED', `${option} ${how}${said && `: ${said}`}`, {
+  const shell = ['sh', '-c', restoreSecrets(command, process.env)]
+  const { failure, stdout, stderr } = await runCommand(shell, { input, signal, withinMs: DEADLINE_MS })
+  if (failure === undefined) return stdout
+  const said = hideSecrets(stderr).replace(/\s+/g, ' ').trim().slice(-300)
+  throw new EnvironmentError('COMMAND_FAILED', `${option} ${failure}${said && `: ${said}`}`, {
     hint: `Try the command in a shell: ${command}`,
     facts: { option, command },
   })

@@ -8,7 +8,7 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import type { Socket } from 'node:net'
+import { endByKeeper, keep } from '../runtime/host/keeper.ts'
 
 export type ClientProcess = {
   readonly child: ChildProcessWithoutNullStreams
@@ -35,16 +35,18 @@ export function startClient(
   folder?: string,
 ): ClientProcess {
   const mark = `${OWN}.${++started}.`
-  keeper ??= startKeeper(environment['PATH'])
+  // The marker is kept before the start, since ordeal may be killed before it learns the client's process id.
+  if (started === 1) keep({ mark: `${MARK}=${OWN}.` })
   const child = spawn(program, args, { env: { ...environment, [MARK]: mark }, detached: true, cwd: folder })
   const { pid } = child
   if (pid === undefined) return { child, kill: () => {} }
-  keeper.write(`started ${pid}\n`)
+  const release = keep({ leader: pid })
   let hasEnded = false
   child.on('exit', () => {
     hasEnded = true
     killGroup(pid)
-    keeper?.write(`ended ${pid} ${mark}\n`)
+    release()
+    endByKeeper({ mark: `${MARK}=${mark}` })
   })
   return {
     child,
@@ -73,58 +75,4 @@ function killGroup(leader: number): void {
   } catch {
     // Ignore the error, which means that no process is left in the group.
   }
-}
-
-/**
- * The keeper: a shell script that kills the processes which clients leave behind. It runs as one separate process for
- * all clients, because ordeal cannot clean up after its own SIGKILL. It detects that ordeal has ended when its input
- * closes. Its argument is the prefix of all clients' markers.
- */
-const KEEPER = `
-end_marked() {
-  rounds=0
-  while [ "$rounds" -lt 50 ]; do # a killed process is listed until the kernel has taken it down
-    found=$(grep -lsF "${MARK}=$1" /proc/[0-9]*/environ)
-    [ -n "$found" ] || return 0
-    for file in $found; do
-      pid=\${file#/proc/}
-      pid=\${pid%/environ}
-      kill -KILL "-$pid" "$pid" # with its group, of which nobody may have told before this process ended
-    done
-    rounds=$((rounds + 1))
-  done
-}
-groups=' '
-while read -r event pid mark; do
-  if [ "$event" = started ]; then
-    groups="$groups$pid "
-  else
-    groups="\${groups%% $pid *} \${groups#* $pid }"
-    end_marked "$mark"
-  fi
-done
-for pid in $groups; do kill -KILL "-$pid"; done
-end_marked "$1."
-sleep 0.1 # what was being started in that moment had no mark yet
-end_marked "$1."
-`
-let keeper: Socket | undefined
-
-function startKeeper(path: string | undefined): Socket {
-  const child = spawn('sh', ['-c', KEEPER, 'ordeal-clients', OWN], {
-    detached: true, // Detach the clean-up process, so that it survives a signal to ordeal's whole process group.
-    env: path === undefined ? {} : { PATH: path },
-    stdio: ['pipe', 'ignore', 'ignore'],
-  })
-  // Ignore a failure to start the clean-up process, as on a machine without `sh`. Then only ordeal itself kills the
-  // clients.
-  child.on('error', () => {})
-  child.on('exit', () => {
-    keeper = undefined
-  })
-  child.unref()
-  const input = child.stdin as Socket
-  input.on('error', () => {}) // Ignore writes to a killed clean-up process. The next client starts a new one.
-  input.unref()
-  return input
 }

@@ -13,7 +13,7 @@ export const ENTRY_POINTS = [
   'harness/execute/elections/seeds-worker',
   'harness/runtime/docker/attached/keeper-main',
   'harness/runtime/docker/reaping/watchdog-main',
-  'harness/runtime/local/keeper-main',
+  'harness/runtime/host/keeper-main',
   'systems/etcd/peer-proxy/main',
 ] as const
 

@@ -189,7 +189,7 @@ async function attach(
   const before = async (): Promise<void> => {
     if (command === undefined) return
     common.onProgress(`running ${command}`)
-    await runUserCommand({ option: '--before', command, log })
+    await runUserCommand({ option: '--before', command, log, signal: common.signal })
   }
   const options = { ...common, ...ofContainers, containers: containers ?? [], ...(services && { services }) }
   if (file !== undefined) {

@@ -21,7 +21,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/workloads/': [...BASE, 'harness/generator/', 'valibot'],
   'harness/directed/': [...BASE, 'harness/workloads/', 'checkers/raft/facts/', 'checkers/watch/'],
   'harness/observers/': [...BASE, 'node:'],
-  'harness/command-client/': [...BASE, 'node:'],
+  'harness/command-client/': [...BASE, 'harness/runtime/host/', 'node:'],
   'harness/client-check/': [...BASE, 'reports/text/', 'node:'],
   'harness/trace/': [...BASE, 'harness/runtime/sim/*'],
 
@@ -54,6 +54,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   ],
 
   'harness/runtime/': [...BASE, 'node:'],
+  'harness/runtime/host/': [...BASE, 'execa', 'node:'],
   'harness/runtime/sim/': BASE,
   'harness/runtime/docker/': [
     ...BASE,
@@ -64,7 +65,6 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'dockerode',
     '@balena/dockerignore',
     '@bufbuild/protobuf',
-    'execa',
     'tar-stream',
     'valibot',
     'yaml',

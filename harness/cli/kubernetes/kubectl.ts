@@ -1,9 +1,9 @@
 /** Runs the user's own kubectl, which has the user's login. */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { pipeline } from 'node:stream'
-import { text } from 'node:stream/consumers'
-import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import type { Readable } from 'node:stream'
+import { EnvironmentError } from '../../core/errors.ts'
+import { runCommand } from '../../runtime/host/command.ts'
 
 export type Target = { readonly context?: string; readonly namespace?: string }
 
@@ -25,25 +25,18 @@ export class Kubectl {
     return child
   }
 
-  /** Resolves with the output. Rejects with EnvironmentError KUBECTL_FAILED. */
-  async run(
-    args: readonly string[],
-    input: string | NodeJS.ReadableStream = '',
-    signal = AbortSignal.timeout(ANSWER_MS),
-  ): Promise<string> {
-    const child = this.start(args, signal)
-    if (typeof input === 'string') child.stdin.end(input)
-    else pipeline(input, child.stdin, () => {})
-    try {
-      const [output, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
-      if (code !== 0) throw new Error(errors.replace(LOG_LINES, '').trim() || errors.trim())
-      return output
-    } catch (error) {
-      const why = signal.aborted ? 'it did not answer in time' : messageOf(error)
-      throw new EnvironmentError('KUBECTL_FAILED', `kubectl ${args[0]} failed: ${why}`, {
-        hint: `Check that kubectl is installed, and that this works: ${['kubectl', ...this.flags].join(' ')} get jobs`,
-      })
-    }
+  /** Resolves with the output. Rejects with EnvironmentError KUBECTL_FAILED. A call with a signal has no time limit. */
+  async run(args: readonly string[], input?: string | Readable, signal?: AbortSignal): Promise<string> {
+    const kubectl = ['kubectl', ...this.flags]
+    const limit = signal === undefined ? { withinMs: ANSWER_MS } : { signal }
+    const { failure, stdout, stderr } = await runCommand([...kubectl, ...args], { input, ...limit })
+    if (failure === undefined) return String(stdout)
+    const said = stderr.replace(LOG_LINES, '').trim() || stderr.trim()
+    // The exit code adds nothing to kubectl's own reason.
+    const why = said && failure.startsWith('ended') ? said : `it ${failure}`
+    throw new EnvironmentError('KUBECTL_FAILED', `kubectl ${args[0]} failed: ${why}`, {
+      hint: `Check that kubectl is installed, and that this works: ${kubectl.join(' ')} get jobs`,
+    })
   }
 }
 

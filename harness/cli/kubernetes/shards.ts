@@ -1,6 +1,8 @@
 /** Follows the shards of a suite in their pods, and continues the shard of a lost pod in a new one. */
+
 import { setMaxListeners } from 'node:events'
 import { resolve } from 'node:path'
+import type { Readable } from 'node:stream'
 import { counted } from '../../../reports/format.ts'
 import { HarnessError } from '../../core/errors.ts'
 import { outcomeOfRun, type Shard, shardText } from '../../core/results/suite-result.ts'
@@ -151,7 +153,7 @@ export class Shards {
     const { kubectl, ready, images } = this.#work
     const sent = new Set<string>()
     return async (index, signal) => {
-      const inEngine = (command: readonly string[], input?: NodeJS.ReadableStream) =>
+      const inEngine = (command: readonly string[], input?: Readable) =>
         kubectl
           .run(['exec', '--stdin', name, '--container=engine', '--', ...command], input, signal)
           .catch(({ message }: Error) =>
@@ -169,7 +171,7 @@ export class Shards {
         bytes += length
         onProgress(`receiving the images of ${cell.name}: ${Math.round(bytes / 1e6)} MB`)
       }
-      await inEngine(['docker', 'load'], (await savedImages(missing)).on('data', onData))
+      await inEngine(['docker', 'load'], ((await savedImages(missing)) as Readable).on('data', onData))
       for (const image of missing) sent.add(image)
     }
   }

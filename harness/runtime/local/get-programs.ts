@@ -1,12 +1,13 @@
 /**
  * Downloads a system's programs for nodes that run as local processes, with the script that also prepares its image.
  */
-import { execFile } from 'node:child_process'
+
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import type { ImageRecipe } from '../../contracts/container-system.ts'
-import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import { EnvironmentError } from '../../core/errors.ts'
+import { runCommand } from '../host/command.ts'
 import { packageRoot } from '../host/package-root.ts'
+import { GRACE_MS } from '../host/process-tree.ts'
 import { requireTools } from '../host/tools.ts'
 
 const DOWNLOAD_MS = 600_000
@@ -25,14 +26,15 @@ export async function getPrograms(
   if (prepare === undefined) return {}
   requireTools(prepare.tools, `getting ${name} ${version}`)
   const prefix = join(folder, name)
-  const options = { cwd: join(packageRoot(), directory), timeout: DOWNLOAD_MS, signal }
-  try {
-    await promisify(execFile)('sh', [prepare.script, version, folder, prefix], options)
-  } catch (cause) {
-    signal?.throwIfAborted()
-    const printed = `${messageOf(cause)}${(cause as { stdout?: string }).stdout ?? ''}`
-    const hint = 'Ordeal downloads these programs, so check the network and your proxy settings.'
-    throw new EnvironmentError('PREPARE_FAILED', `getting ${name} ${version} failed: ${printed}`, { hint, cause })
-  }
+  const options = { folder: join(packageRoot(), directory), withinMs: DOWNLOAD_MS, graceMs: GRACE_MS, signal }
+  const { failure, output } = await runCommand(['sh', prepare.script, version, folder, prefix], options)
+  if (failure !== undefined)
+    throw new EnvironmentError(
+      'PREPARE_FAILED',
+      `getting ${name} ${version} failed: its script ${failure}\n${output()}`,
+      {
+        hint: 'Ordeal downloads these programs, so check the network and your proxy settings.',
+      },
+    )
   return { PATH: `${join(prefix, 'bin')}:${process.env['PATH']}` }
 }

@@ -1,22 +1,21 @@
 /** Starts a cluster whose nodes are local processes on the loopback interface. It needs no container engine. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
+
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, LocalNode } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, noSuchPort } from '../../contracts/ports.ts'
 import { INSTALLED } from '../../contracts/system.ts'
-import { entryPoint } from '../../core/entry-points.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { LOOPBACK } from '../../core/server-address.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { systemQuestions } from '../docker/system-questions.ts'
 import { UndoList, undoLater } from '../host/cleanup.ts'
+import { keep } from '../host/keeper.ts'
 import { sealLog } from '../host/log-secrets.ts'
+import { GRACE_MS, killMarked, markOf } from '../host/process-tree.ts'
 import { makeTemporaryFolder } from '../host/temporary-folders.ts'
 import { missingTools } from '../host/tools.ts'
 import { askOnce, awaitReady, type ReadinessQuestions, withSetup } from '../readiness.ts'
@@ -114,22 +113,21 @@ function requirePlatform(name: string, version: string): void {
     })
 }
 
-/** Makes a folder for the nodes, and starts its keeper process (keeper-main.ts), which `onProcess` notifies of started and ended servers. */
+/** Makes a folder for the nodes. If ordeal is killed, the keeper removes it, and ends the servers that `onProcess` has reported. */
 export async function startKeeper(made: UndoList): Promise<{ readonly folder: string; readonly onProcess: OnProcess }> {
   const folder = await makeTemporaryFolder('nodes')
-  made.add(() => rm(folder, { recursive: true, force: true }))
-  const entry = fileURLToPath(entryPoint('harness/runtime/local/keeper-main'))
-  // The cleanup process is detached, so that a signal to the terminal's process group, such as Ctrl-C, does not end it
-  // along with ordeal.
-  const keeper = spawn(process.execPath, [entry, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
-  await once(keeper, 'spawn')
-  keeper.stdin.on('error', () => {}) // Ignore a dead cleanup process: ordeal also ends the servers itself.
-  const ended = once(keeper, 'exit')
-  made.add(() => {
-    keeper.stdin.end()
-    return ended
+  const releaseFolder = keep({ folder, mark: markOf(folder) })
+  made.add(async () => {
+    killMarked(folder)
+    await rm(folder, { recursive: true, force: true })
+    releaseFolder()
   })
-  return { folder, onProcess: (event, pid) => keeper.stdin.write(`${event} ${pid}\n`) }
+  const releases = new Map<number, () => void>()
+  const onProcess: OnProcess = (event, leader) => {
+    if (event === 'started') releases.set(leader, keep({ leader, graceMs: GRACE_MS }))
+    else releases.get(leader)?.()
+  }
+  return { folder, onProcess }
 }
 
 function readinessOf(system: LocalSystem, servers: readonly LocalServer[]): ReadinessQuestions {

@@ -19,7 +19,7 @@ import {
   resumeTree,
   shutDownTree,
   treeOf,
-} from './process-tree.ts'
+} from '../host/process-tree.ts'
 
 type Owner = { readonly uid: number; readonly gid: number }
 export type OnProcess = (event: 'started' | 'ended', pid: number) => void

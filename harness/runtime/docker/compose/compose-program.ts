@@ -1,7 +1,7 @@
 /** Finds and runs the user's own compose program, so that a compose file means to ordeal what it means to the user. */
-import { spawn } from 'node:child_process'
-import type { Writable } from 'node:stream'
+
 import { EnvironmentError } from '../../../core/errors.ts'
+import { runCommand } from '../../host/command.ts'
 
 export type ComposeProgram = { readonly command: readonly string[]; readonly version: string }
 
@@ -20,11 +20,6 @@ const INSTALL_COMPOSE =
   'Install Docker Compose 2 or later, as `docker compose` or `docker-compose`: the package docker-compose-plugin of Docker, or docker-compose of conda-forge.'
 
 const COMMANDS = [['docker', 'compose'], ['docker-compose']]
-/**
- * This script ends the program's process group when descriptor 3 closes, as it also does when ordeal is killed.
- * Compose could otherwise keep creating containers that nobody removes.
- */
-const WHILE_WANTED = '{ read -r _ <&3; kill -9 0; } >/dev/null 2>&1 & exec "$@" 3<&-'
 
 let found: ComposeProgram | undefined
 
@@ -33,10 +28,11 @@ export async function findCompose(): Promise<ComposeProgram> {
   let missing = 'neither `docker compose` nor `docker-compose` is installed'
   for (const command of COMMANDS) {
     if (found !== undefined) break
-    const { isOk, stdout } = await runProgram([...command, 'version', '--short'])
-    const version = stdout.trim()
-    if (isOk && /^v?1\./.test(version)) missing = `${command.join(' ')} ${version} is too old`
-    else if (isOk) found = { command, version }
+    const { failure, stdout } = await runCommand([...command, 'version', '--short'])
+    if (failure !== undefined) continue
+    const version = String(stdout).trim()
+    if (/^v?1\./.test(version)) missing = `${command.join(' ')} ${version} is too old`
+    else found = { command, version }
   }
   if (found !== undefined) return found
   throw new EnvironmentError('NO_COMPOSE', `ordeal cannot start a compose file: ${missing}`, { hint: INSTALL_COMPOSE })
@@ -45,31 +41,10 @@ export async function findCompose(): Promise<ComposeProgram> {
 /** Resolves when compose has ended, also with a failure. It rejects with the signal's reason after an abort. */
 export async function runCompose(args: readonly string[], invocation: Invocation = {}): Promise<Ended> {
   const { command } = await findCompose()
-  invocation.signal?.throwIfAborted()
-  const ended = await runProgram([...command, '--ansi', 'never', ...args], invocation)
-  invocation.signal?.throwIfAborted()
-  return ended
-}
-
-function runProgram(command: readonly string[], invocation: Invocation = {}): Promise<Ended> {
   const { variables, host, input, signal } = invocation
-  const child = spawn('/bin/sh', ['-c', WHILE_WANTED, 'sh', ...command], {
-    env: { ...process.env, ...variables, ...(host !== undefined && { DOCKER_HOST: host, DOCKER_CONTEXT: undefined }) },
-    detached: true,
-    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-  })
-  const end = () => (child.stdio[3] as Writable).destroy()
-  const texts = { stdout: '', output: '' }
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      texts.output += text
-      if (stream === child.stdout) texts.stdout += text
-    })
-  child.stdin.on('error', () => {}).end(input) // The exit code reports a program that ended before it read its input.
-  signal?.addEventListener('abort', end)
-  child.on('exit', end)
-  return new Promise<Ended>((resolve) => {
-    child.on('error', ({ message }) => resolve({ isOk: false, stdout: '', output: message }))
-    child.on('close', (code) => resolve({ isOk: code === 0, ...texts }))
-  }).finally(() => signal?.removeEventListener('abort', end))
+  const engine = host !== undefined && { DOCKER_HOST: host, DOCKER_CONTEXT: undefined }
+  const options = { variables: { ...variables, ...engine }, input, signal }
+  const { failure, stdout, output } = await runCommand([...command, '--ansi', 'never', ...args], options)
+  const isOk = failure === undefined
+  return { isOk, stdout: String(stdout), output: output() || (isOk ? '' : `compose ${failure}`) }
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, it, onTestFinished } from 'vitest'
-import { killTree, pauseTree, resumeTree, treeOf } from '../../../../harness/runtime/local/process-tree.ts'
+import { killTree, pauseTree, resumeTree, treeOf } from '../../../../harness/runtime/host/process-tree.ts'
 import { needs, workingPs } from '../../../support/prerequisites.ts'
 
 it('a server and its child are paused, resumed and killed without /proc, as on macOS', needs(workingPs()), async () => {

@@ -1,17 +1,20 @@
 /**
- * Sends signals to a server, which leads a session, and to all its descendants. Signalling its process group is not
+ * Sends signals to a process that leads a session, such as a server, and to all its descendants. Signalling its process group is not
  * enough, because PostgreSQL's children, for example, start their own sessions.
  */
+
 import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { setTimeout as later } from 'node:timers/promises'
+import { until } from '../../contracts/until.ts'
 
 type Process = { readonly pid: number; readonly parent: number; readonly session: number; readonly isStopped: boolean }
 
 const SIGNAL_MS = 3_000
 /** The time that a server gets after SIGTERM to remove what it keeps outside its folder, such as shared memory. */
-const GRACE_MS = 2_000
+export const GRACE_MS = 2_000
 const LOOK_AGAIN_MS = 10
+/** A search for processes that were forked meanwhile is repeated at most this often, since those of another user ignore ordeal's signals. */
+const SEARCHES_MAX = 50
 
 /** Returns the processes of these sessions and all their descendants. */
 export function treeOf(...sessions: readonly number[]): readonly Process[] {
@@ -25,8 +28,8 @@ export function treeOf(...sessions: readonly number[]): readonly Process[] {
  * Stops all processes of the tree. It repeats until none is running, since a process may fork before the signal
  * arrives.
  */
-export function pauseTree(...sessions: readonly number[]): Promise<void> {
-  return until(SIGNAL_MS, () => {
+export async function pauseTree(...sessions: readonly number[]): Promise<void> {
+  await until({ withinMs: SIGNAL_MS, everyMs: LOOK_AGAIN_MS }, () => {
     const running = treeOf(...sessions).filter(({ isStopped }) => !isStopped)
     for (const { pid } of running) send(pid, 'SIGSTOP')
     return running.length === 0
@@ -42,21 +45,31 @@ export function resumeTree(session: number): void {
   for (const { pid } of treeOf(session)) send(pid, 'SIGCONT')
 }
 
-/** Kills all processes of the tree. They are paused first, so that none reacts to the death of another. */
-export async function killTree(...sessions: readonly number[]): Promise<void> {
-  await pauseTree(...sessions)
-  const tree = treeOf(...sessions)
-  for (const { pid } of tree) send(pid, 'SIGKILL')
-  await until(SIGNAL_MS, () => haveEnded(tree.map(({ pid }) => pid)))
+/** Sends SIGKILL to all processes of the tree, and returns their ids. They are paused first, so that none reacts to the death of another. */
+export function killTreeNow(...sessions: readonly number[]): readonly number[] {
+  const pids = signalAll(
+    () => treeOf(...sessions),
+    (pid) => send(pid, 'SIGSTOP'),
+  )
+  for (const pid of pids) send(pid, 'SIGKILL')
+  return pids
 }
 
-/** Sends the server SIGTERM, waits briefly, and then kills all remaining processes. */
-export async function endTree(leader: number): Promise<void> {
+/** Kills all processes of the tree, and waits until they have ended. */
+export async function killTree(...sessions: readonly number[]): Promise<void> {
+  const pids = killTreeNow(...sessions)
+  await until({ withinMs: SIGNAL_MS, everyMs: LOOK_AGAIN_MS }, () => haveEnded(pids))
+}
+
+/** Sends SIGTERM to the leader's group, gives the leader `graceMs` to end, and then kills all remaining processes. */
+export async function endTree(leader: number, graceMs: number = GRACE_MS): Promise<void> {
   const sessions = treeOf(leader).map(({ session }) => session)
   if (sessions.length === 0) return
-  resumeTree(leader)
-  send(-leader, 'SIGTERM')
-  await until(GRACE_MS, () => haveEnded([leader]))
+  if (graceMs > 0) {
+    resumeTree(leader)
+    send(-leader, 'SIGTERM')
+    await until({ withinMs: graceMs, everyMs: LOOK_AGAIN_MS }, () => haveEnded([leader]))
+  }
   await killTree(...sessions)
 }
 
@@ -69,7 +82,7 @@ export async function shutDownTree(leader: number, graceMs: number): Promise<boo
   const pids = tree.map(({ pid }) => pid)
   const unsignalled = new Set(tree)
   resumeTree(leader)
-  await until(graceMs, () => {
+  const hasEnded = await until({ withinMs: graceMs, everyMs: LOOK_AGAIN_MS }, () => {
     for (const each of unsignalled) {
       if (pids.includes(each.parent) && !haveEnded([each.parent])) continue
       unsignalled.delete(each)
@@ -77,7 +90,6 @@ export async function shutDownTree(leader: number, graceMs: number): Promise<boo
     }
     return haveEnded(pids)
   })
-  const hasEnded = haveEnded(pids)
   await killTree(...tree.map(({ session }) => session))
   return hasEnded
 }
@@ -85,15 +97,46 @@ export async function shutDownTree(leader: number, graceMs: number): Promise<boo
 /** A process that has this variable belongs to the node whose folder it names, even if it has left its tree, as a daemon does. */
 export const MARK = 'ORDEAL_INSTANCE'
 
-/** Kills the processes that are marked with this folder or with one below it. Only Linux shows the marks. */
+/** Returns the text by which the environment of a process shows that it belongs to this folder, or to one below it. */
+export function markOf(folder: string): string {
+  return `${MARK}=${folder}/`
+}
+
 export function killMarked(folder: string): void {
+  killByEnvironment(markOf(folder))
+}
+
+/** Kills the processes whose environment contains this text, with the groups that they lead. Only Linux shows the environments. */
+export function killByEnvironment(text: string): void {
   if (process.platform !== 'linux') return
-  for (const { pid } of allProcesses())
+  const isMarked = ({ pid }: Process): boolean => {
     try {
-      if (readFileSync(`/proc/${pid}/environ`).includes(`${MARK}=${folder}/`)) send(pid, 'SIGKILL')
+      return readFileSync(`/proc/${pid}/environ`).includes(text)
     } catch {
-      // The process has just exited, or belongs to another user.
+      return false // The process has just exited, or belongs to another user.
     }
+  }
+  signalAll(
+    () => allProcesses().filter(isMarked),
+    (pid) => {
+      send(-pid, 'SIGKILL')
+      send(pid, 'SIGKILL')
+    },
+  )
+}
+
+/** Signals each process that `find` returns once, and returns their ids. It searches again, since a process may fork before its signal. */
+function signalAll(find: () => readonly Process[], signal: (pid: number) => void): readonly number[] {
+  const signalled = new Set<number>()
+  for (let search = 0; search < SEARCHES_MAX; search++) {
+    const fresh = find().filter(({ pid }) => !signalled.has(pid))
+    if (fresh.length === 0) break
+    for (const { pid } of fresh) {
+      signal(pid)
+      signalled.add(pid)
+    }
+  }
+  return [...signalled]
 }
 
 /** Counts the established TCP connections of a tree. Returns undefined if the kernel does not show them. */
@@ -114,7 +157,7 @@ function targetOf(link: string): string {
   }
 }
 
-function haveEnded(pids: readonly number[]): boolean {
+export function haveEnded(pids: readonly number[]): boolean {
   if (process.platform === 'linux') return pids.every((pid) => processOf(pid) === undefined)
   return !allProcesses().some(({ pid }) => pids.includes(pid))
 }
@@ -155,9 +198,4 @@ function send(pid: number, signal: NodeJS.Signals): void {
     // Ignore the failed signal: the process has just exited or belongs to another user. The fault's verification shows
     // whether it still runs.
   }
-}
-
-async function until(timeMs: number, isDone: () => boolean): Promise<void> {
-  const endMs = performance.now() + timeMs
-  while (!isDone() && performance.now() < endMs) await later(LOOK_AGAIN_MS)
 }
