@@ -1,13 +1,15 @@
 /** Reads the histories of Jepsen's and Maelstrom's kafka workloads as operations of the checker log (log/steps.ts). */
+
 import type { Value } from 'porcupine-ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import { severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Totals } from '../../harness/core/results/totals.ts'
+import type { Figures } from '../figures.ts'
 import { totalDamage } from '../log/damage.ts'
 import { type JudgedSteps, judgeSteps } from '../log/judge-steps.ts'
 import { logChecker } from '../log/log.ts'
 import { firstAtLeast } from '../log/log-table.ts'
-import { type Figures, type Finding, findingsOf } from '../log/oddity.ts'
+import { type Finding, findingsOf } from '../log/oddity.ts'
 import { recheckSteps } from '../log/recheck-steps.ts'
 import {
   areKeys,

@@ -8,7 +8,8 @@ import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
 import type { OwnFamilies } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
-import { type Answer, claimsAfterStops, type Period, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
+import type { Period } from '../../harness/core/outages/outage.ts'
+import { type Answer, claimsAfterStops, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
 
 export function measures(
   history: History,

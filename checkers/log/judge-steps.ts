@@ -1,6 +1,7 @@
 /** Applies every rule to transactions and consumer-group operations, whether they come from ordeal's own history or from another tool's file. */
 
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
+import type { Figures } from '../figures.ts'
 import { Clients } from './clients.ts'
 import { duplicates, inconsistentOffsets, missedRecords, reachedSince, unsentReads } from './contents.ts'
 import { damageOf } from './damage.ts'
@@ -9,7 +10,7 @@ import { consumedTwice, formerOwners, ignoredOffsets, processing } from './group
 import { FAIL, INFO, NO, OK, RECOVERED, rowsWhere } from './log-columns.ts'
 import { firstAtLeastNear, LogTable } from './log-table.ts'
 import { LogValues } from './log-values.ts'
-import { type Damage, type Figures, figuresOf, type JudgedLog, type Oddity } from './oddity.ts'
+import { type Damage, figuresOf, type JudgedLog, type Oddity } from './oddity.ts'
 import { sendOrder } from './order.ts'
 import type { Operations, StepLog, ValuedLog } from './step-log.ts'
 import type { StepOperation } from './steps.ts'

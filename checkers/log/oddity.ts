@@ -49,7 +49,6 @@ export type JudgedLog = {
   readonly oddities: readonly Oddity[]
   readonly damage?: Damage
 }
-export type Figures = { readonly [name: string]: number }
 export type Finding = Omit<Oddity, 'description'> & { readonly sentence: string; readonly key?: string }
 
 /** At most this many anomalies of each kind are reported for one log. All of them are counted. */

@@ -3,9 +3,10 @@
  * needs the start time of the run, which is known only once the cluster is up. Startup ends within a minute of
  * simulated time, which bounds the buffer.
  */
-import type { Ending } from '../../checkers/raft/monitor/monitor.ts'
+
 import type { ClusterObserver } from '../../checkers/raft/monitor/watch.ts'
 import type { ClientRequest, Completion } from '../contracts/client.ts'
+import type { ProcessEnd } from '../core/process-end.ts'
 import type { LeaderWatch } from './leader-watch.ts'
 
 export class BufferedObserver implements ClusterObserver {
@@ -45,7 +46,7 @@ export class BufferedObserver implements ClusterObserver {
     else this.#observer.started(node, timeUs)
   }
 
-  ended(node: string, timeUs: number, how: Ending): void {
+  ended(node: string, timeUs: number, how: ProcessEnd): void {
     if (this.#observer === undefined) this.#buffer('ended', node, timeUs, how)
     else this.#observer.ended(node, timeUs, how)
     this.#leaders?.ended(node)

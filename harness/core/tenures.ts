@@ -7,6 +7,7 @@ import type { Claim } from './election.ts'
 import { type OwnFamilies, takesStep } from './faults/conduct.ts'
 import { type History, NEMESIS } from './history/history.ts'
 import { isFaultOp } from './history/op.ts'
+import type { Period } from './outages/outage.ts'
 
 /** An operation that ended ok. `invoked` and `completed` are indices of ops. */
 export type Answer<Value> = {
@@ -28,9 +29,6 @@ export type Tenure = {
   readonly first: Answer<Claim>
   readonly last: Answer<Claim>
 }
-
-/** A period with no leader or with several leaders. */
-export type Period = { readonly fromNs: number; readonly toNs: number }
 
 const OK = 1
 

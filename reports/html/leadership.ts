@@ -1,8 +1,9 @@
 /** Builds the section "Who led" for the workload `leadership`, with one lane for each node below the faults. */
 
 import type { History } from '../../harness/core/history/history.ts'
+import type { Period } from '../../harness/core/outages/outage.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { type Period, periodsOf, tenuresOf } from '../../harness/core/tenures.ts'
+import { periodsOf, tenuresOf } from '../../harness/core/tenures.ts'
 import type { FaultView } from '../fault-view.ts'
 import { count, seconds } from '../format.ts'
 import { leadershipRows } from '../leadership-sentences.ts'

@@ -1,9 +1,11 @@
 /** Connects to MariaDB with the library mysql2. Each message to the server holds one statement. */
+
 import { connect } from 'node:net'
 import { messageOf } from '../../harness/core/errors.ts'
-import { type Connection, type Endpoint, type Rows, ServerError } from '../sql/connection.ts'
+import type { ServerAddress } from '../../harness/core/server-address.ts'
+import { type Connection, type Rows, ServerError } from '../sql/connection.ts'
 
-export function mariadbConnection(endpoint: Endpoint): Connection {
+export function mariadbConnection(endpoint: ServerAddress): Connection {
   const closing = new AbortController()
   const connecting = import('mysql2/promise').then(async ({ createConnection }) => {
     closing.signal.throwIfAborted()

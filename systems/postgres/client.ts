@@ -1,10 +1,12 @@
 /** Implements the client of a PostgreSQL node. */
+
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { ClusterLayout, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
+import type { ServerAddress } from '../../harness/core/server-address.ts'
 import { ask, type Perform, sqlClient } from '../sql/client.ts'
 import { confirmIsolation } from '../sql/confirm-isolation.ts'
-import type { Connect, Connection, Endpoint } from '../sql/connection.ts'
+import type { Connect, Connection } from '../sql/connection.ts'
 import { pgConnection } from '../sql/pg-connection.ts'
 import { CREATE_TABLES, READ_TABLES } from '../sql/tables.ts'
 import { beginAt, transaction } from '../sql/transaction.ts'
@@ -18,7 +20,7 @@ import { CLIENT_PORT, PRIMARY } from './server.ts'
  */
 const BY_INDEX = '-c enable_seqscan=off -c enable_bitmapscan=off -c jit=off'
 
-export function connect(endpoint: Endpoint): Connection {
+export function connect(endpoint: ServerAddress): Connection {
   return pgConnection({ ...endpoint, user: 'ordeal', database: 'postgres', options: BY_INDEX })
 }
 

@@ -2,17 +2,19 @@
  * Describes a SQL client to the client check. Each checked transaction appends to a new list, whose length counts its
  * effects.
  */
+
 import type { CheckedClient, CheckedFunction, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../harness/contracts/options.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
+import type { ServerAddress } from '../../harness/core/server-address.ts'
 import { serverLost } from '../server-lost.ts'
 import { type Perform, sqlClient } from './client.ts'
-import type { Connection, Endpoint } from './connection.ts'
+import type { Connection } from './connection.ts'
 import { select, textOf } from './tables.ts'
 
-export type SqlParts = { connect(endpoint: Endpoint): Connection; perform(settings: Settings): Perform }
+export type SqlParts = { connect(endpoint: ServerAddress): Connection; perform(settings: Settings): Perform }
 
 /**
  * Returns the checked client of a SQL system. `others` are its functions besides transactions, each of which takes and

@@ -15,8 +15,6 @@ export type Connection = {
 /** Starts to connect and returns at once. The first `send` waits for the connection. */
 export type Connect = () => Connection
 
-export type Endpoint = { readonly host: string; readonly port: number }
-
 /** The server answered with an error. `code` is its SQLSTATE. */
 export class ServerError extends Error {
   readonly code: string

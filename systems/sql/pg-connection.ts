@@ -1,9 +1,11 @@
 /** Connects over PostgreSQL's protocol with the library pg. */
+
 import { Socket } from 'node:net'
-import { type Connection, type Endpoint, ServerError } from './connection.ts'
+import type { ServerAddress } from '../../harness/core/server-address.ts'
+import { type Connection, ServerError } from './connection.ts'
 
 /** The data needed to log in. `options` holds session parameters in the form `-c name=value`. */
-type Login = Endpoint & { readonly user: string; readonly database: string; readonly options: string }
+type Login = ServerAddress & { readonly user: string; readonly database: string; readonly options: string }
 
 /**
  * pg takes each field that is absent or empty from PGPASSWORD, PGSSLMODE and similar variables, which the user has set

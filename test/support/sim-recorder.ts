@@ -1,14 +1,15 @@
 /** An observer that records the events of a simulation as a list of plain values. */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
-import type { Ending, Loss, SimObserver } from '../../harness/runtime/sim/observer.ts'
+import type { ProcessEnd } from '../../harness/core/process-end.ts'
+import type { Loss, SimObserver } from '../../harness/runtime/sim/observer.ts'
 
 type At = { readonly timeUs: number; readonly node: string }
 
 export type TraceEvent = At &
   (
     | { readonly type: 'start'; readonly life: number }
-    | { readonly type: 'end'; readonly how: Ending; readonly reason?: string }
+    | { readonly type: 'end'; readonly how: ProcessEnd; readonly reason?: string }
     | { readonly type: 'pause' | 'resume' }
     | { readonly type: 'timer'; readonly timer: string }
     | { readonly type: 'synced' | 'sync-failed'; readonly ticket: number }

@@ -11,12 +11,13 @@
  * replaces an earlier one, and a shorter one leaves it standing, so nearly always there is only one. The cost is O(1)
  * for each message and step.
  */
+import type { ProcessEnd } from '../../../harness/core/process-end.ts'
 import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { ByNode } from './by-node.ts'
 import { entryText, Findings, timeText } from './findings.ts'
 import { commonIndex, holds } from './log-change.ts'
-import type { Ending, FindingPlace, Property } from './monitor.ts'
+import type { FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
 /** A node's acknowledgement to the leader of `inTerm` that its log holds this entry and all before it. */
@@ -31,10 +32,10 @@ type Promised = {
    */
   vote: { readonly term: number; readonly candidate: string; readonly timeUs: number } | undefined
   acknowledged: Acknowledged[]
-  ended: { readonly how: Ending; readonly timeUs: number } | undefined
+  ended: { readonly how: ProcessEnd; readonly timeUs: number } | undefined
 }
 
-const HOW: Readonly<Record<Ending, string>> = { kill: 'been killed', power: 'lost power', exit: 'ended itself' }
+const HOW: Readonly<Record<ProcessEnd, string>> = { kill: 'been killed', power: 'lost power', exit: 'ended itself' }
 
 /** Keeps an earlier crash out of the violation's message when a node loses state while running, since the crash is not the cause. */
 const RUNNING = { ended: undefined }
@@ -72,7 +73,7 @@ export class Durability implements Property {
     else if (term === sender.term) this.#acknowledges(promised, sender, index, timeUs)
   }
 
-  stopped({ node }: NodeSeen, how: Ending, timeUs: number): void {
+  stopped({ node }: NodeSeen, how: ProcessEnd, timeUs: number): void {
     this.#of(node).ended = { how, timeUs }
   }
 

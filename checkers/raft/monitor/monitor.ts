@@ -6,6 +6,7 @@
  */
 
 import type { RaftDetails } from '../../../harness/contracts/raft-details.ts'
+import type { ProcessEnd } from '../../../harness/core/process-end.ts'
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
@@ -31,9 +32,6 @@ export type MonitorName =
   | 'durability'
   | 'commit-monotone'
   | (typeof EARLY_MONITORS)[number]
-
-/** The way in which a node's process ended: by SIGKILL, by loss of power, or by exiting. */
-export type Ending = 'kill' | 'power' | 'exit'
 
 /**
  * The node, time and term of one observation that is part of a violation. `index` is set if it concerns a log entry.
@@ -83,7 +81,7 @@ export interface RaftMonitor {
   readIndexDelivered(request: number): void
   /** Reports a node's reply to a request, which need not be a read. */
   answered(node: string, request: number, isOk: boolean, timeUs: number): void
-  stopped(node: string, how: Ending, timeUs: number): void
+  stopped(node: string, how: ProcessEnd, timeUs: number): void
   /** Reports that a node has started. Call it before the node's first step. */
   started(node: string, timeUs: number): void
   /** The first few violations of each property, in order of time. */
@@ -103,7 +101,7 @@ export interface Property {
    */
   stepped?(before: NodeSeen, view: RaftView, timeUs: number): void
   sent?(message: RaftMessage, sender: NodeSeen, timeUs: number): void
-  stopped?(node: NodeSeen, how: Ending, timeUs: number): void
+  stopped?(node: NodeSeen, how: ProcessEnd, timeUs: number): void
   /** Announces that no log will show the entries below this index again, so they may be forgotten. */
   forgetBelow?(index: number): void
   /** Returns counts of what the monitor has examined. */

@@ -6,6 +6,7 @@
 import type { Settings } from '../../../harness/contracts/options.ts'
 import type { RaftDetails } from '../../../harness/contracts/raft-details.ts'
 import type { SimRaft } from '../../../harness/contracts/sim-system.ts'
+import type { ProcessEnd } from '../../../harness/core/process-end.ts'
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
@@ -23,7 +24,7 @@ import { LeaderCompleteness } from './leader-completeness.ts'
 import { LeaseSafety } from './lease-safety.ts'
 import { LogMatching } from './log-matching.ts'
 import { Membership } from './membership.ts'
-import type { Ending, Finding, Property, RaftMonitor } from './monitor.ts'
+import type { Finding, Property, RaftMonitor } from './monitor.ts'
 import { NodeSeen } from './node-seen.ts'
 import { PreVote } from './pre-vote.ts'
 import { ReadIndex } from './read-index.ts'
@@ -161,7 +162,7 @@ class Composition implements RaftMonitor {
     this.#reads.answered(this.#node(node), request, isOk, timeUs)
   }
 
-  stopped(node: string, how: Ending, timeUs: number): void {
+  stopped(node: string, how: ProcessEnd, timeUs: number): void {
     const seen = this.#node(node)
     for (const property of this.#properties) property.stopped?.(seen, how, timeUs)
   }

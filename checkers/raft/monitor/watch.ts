@@ -3,11 +3,13 @@
  * monitor's types and passes them on. It declares the simulator's observer type itself, so it does not import the
  * simulator.
  */
+
 import type { ClientRequest, Completion } from '../../../harness/contracts/client.ts'
 import type { RaftDetails } from '../../../harness/contracts/raft-details.ts'
+import type { ProcessEnd } from '../../../harness/core/process-end.ts'
 import type { MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
-import type { Ending, RaftMonitor } from './monitor.ts'
+import type { RaftMonitor } from './monitor.ts'
 
 /** The functions through which a Raft system exposes its states and messages to the monitors. */
 export type RaftWindow = {
@@ -30,7 +32,7 @@ export type ClusterObserver = Partial<DetailsObserver> & {
   step(node: string, state: unknown, timeUs: number): void
   sent(from: string, to: string, message: unknown, timeUs: number): void
   started(node: string, timeUs: number): void
-  ended(node: string, timeUs: number, how: Ending): void
+  ended(node: string, timeUs: number, how: ProcessEnd): void
 }
 
 /**

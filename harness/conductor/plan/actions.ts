@@ -5,6 +5,7 @@ import { sparedBy, WHY_SPARED } from '../../contracts/takes-out.ts'
 import { HarnessError } from '../../core/errors.ts'
 import { FAMILY_VERBS } from '../../core/faults/built-in.generated.ts'
 import { dependsOnLeader, type Fault } from '../../core/faults/fault.ts'
+import type { FaultAction } from '../../core/plan/step.ts'
 import { type Action, type NodeChoice, type Place, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Random } from '../../core/random.ts'
@@ -32,8 +33,6 @@ import type { WriteWatch } from './write-watch.ts'
 const FLAP_MIN_NS = 1_000_000
 /** The families that were added after plans could already heal a service by its name. */
 const LATER_FAMILIES = ['lag', 'reset-connections', ...FAMILY_VERBS.slice(FAMILY_VERBS.indexOf('full-disk') + 1)]
-
-export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
 
 export type Stage = {
   readonly host: Host

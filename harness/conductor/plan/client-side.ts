@@ -1,6 +1,7 @@
 /** Turns a step between the clients and some nodes, such as `lag: [clients, leader]`, into the fault of a family for clients. */
+import type { FaultAction } from '../../core/plan/step.ts'
 import { roleNames } from '../../core/roles.ts'
-import type { Due, FaultAction, Stage } from './actions.ts'
+import type { Due, Stage } from './actions.ts'
 import { Mistake } from './mistake.ts'
 
 const CLIENTS = 'clients'

@@ -1,9 +1,10 @@
 /** The instances of the user's service are nodes that a plan can name. They are no servers, so words such as `all` leave them out. */
+
 import { canHitInstances, FOR_INSTANCES } from '../../contracts/takes-out.ts'
-import type { Action } from '../../core/plan/step.ts'
+import type { Action, FaultAction } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import { APP, instancesNamed } from '../../core/service.ts'
-import type { Due, FaultAction, Stage } from './actions.ts'
+import type { Due, Stage } from './actions.ts'
 import { Mistake } from './mistake.ts'
 
 /** Throws Mistake if the action cannot be done to these nodes. */

@@ -2,9 +2,10 @@
 
 import { sparedBy } from '../../contracts/takes-out.ts'
 import { listed } from '../../core/listed.ts'
+import type { FaultAction } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
-import { type Chosen, choose, type Due, type FaultAction, inject, isUnknowable, type Stage } from './actions.ts'
+import { type Chosen, choose, type Due, inject, isUnknowable, type Stage } from './actions.ts'
 import { clientFaultOf } from './client-side.ts'
 import type { ActiveFault } from './faults.ts'
 import { instanceFaultOf } from './instances.ts'

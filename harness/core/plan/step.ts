@@ -108,6 +108,8 @@ export type Action =
   /** Each of `bodies` is a sequence of steps, and the sequences run concurrently. */
   | { readonly do: 'steps'; readonly bodies: readonly Body[] }
 
+export type FaultAction = Extract<Action, { readonly do: 'fault' | 'cut' }>
+
 /** Nested steps: a list, or a function that is called for each repetition, with the triggering event if there is one. */
 export type Body = readonly PlanStep[] | ((event: StepOutcome) => PlanScript)
 

@@ -2,8 +2,8 @@
  * Turns a run's faults into a replayable plan. A fresh cluster may elect another leader, so node names would hit the wrong nodes.
  * The plan can instead pick each node by the role that it had at its first fault, and give it an alias for later steps.
  */
-import type { NodeChoice, PlanStep } from '../../core/plan/step.ts'
-import { endOf, type FaultAction, namesIn, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
+import type { FaultAction, NodeChoice, PlanStep } from '../../core/plan/step.ts'
+import { endOf, namesIn, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
 
 export type ClusterShape = {
   readonly nodes: readonly string[]

@@ -1,9 +1,7 @@
 /** A timeline is a plan as the shrinker sees it: a flat list of faults, each with its time, its length and the nodes that it hit. */
-import type { Action, FaultPlan, NodeChoice, PlanStep } from '../../core/plan/step.ts'
+import type { FaultAction, FaultPlan, NodeChoice, PlanStep } from '../../core/plan/step.ts'
 import type { LeaderSeen } from '../../core/results/record.ts'
 import type { PlanSize } from '../../core/results/shrunk-plan.ts'
-
-export type FaultAction = Extract<Action, { readonly do: 'fault' | 'cut' }>
 
 export type TimedFault = {
   readonly atNs: number

@@ -2,10 +2,12 @@
  * Simulates the nodes' machines. It starts, kills, pauses and resumes their processes, restarts processes that exit,
  * cuts power and changes clocks. Any action may be repeated.
  */
+
 import type { SimEvent } from '../../contracts/sim-system.ts'
+import type { ProcessEnd } from '../../core/process-end.ts'
 import type { Random } from '../../core/random.ts'
 import { EVENT_KINDS, type NodeEvent } from './events.ts'
-import type { Ending, SimObserver } from './observer.ts'
+import type { SimObserver } from './observer.ts'
 import { RESTART_AFTER_EXIT_US, type SimOptions } from './options.ts'
 import { drawPowerLoss } from './power-loss.ts'
 import { NEVER, type Process } from './process.ts'
@@ -121,7 +123,7 @@ export class Machines {
       this.#timeline.push(timer.queuedUs, { type: 'timer', process, life, timer })
   }
 
-  #end(process: Process, how: Ending, reason?: string): void {
+  #end(process: Process, how: ProcessEnd, reason?: string): void {
     if (!process.isRunning) return
     const waiting = process.end()
     process.syncs.orphan()

@@ -3,11 +3,10 @@
  * the run, and observers must not modify the values that they receive. `timeUs` is the simulator time since the cluster
  * was created.
  */
+
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { SimEvent } from '../../contracts/sim-system.ts'
-
-/** The way in which a node's process ended: by a kill, by a power loss, or by exiting itself. */
-export type Ending = 'kill' | 'power' | 'exit'
+import type { ProcessEnd } from '../../core/process-end.ts'
 
 /**
  * The reasons why a message can be lost:
@@ -32,7 +31,7 @@ export type SimObserver = {
   /** Called before a node handles its start event. `life` counts the node's starts from 1. */
   started?(node: string, timeUs: number, life: number): void
   /** Called when a node's process ends. `reason` is the node's own explanation if it exited by itself. */
-  ended?(node: string, timeUs: number, how: Ending, reason?: string): void
+  ended?(node: string, timeUs: number, how: ProcessEnd, reason?: string): void
   paused?(node: string, timeUs: number): void
   resumed?(node: string, timeUs: number): void
   /**

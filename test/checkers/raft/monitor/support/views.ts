@@ -8,8 +8,9 @@
  *     d7                    the digest of the state, which defaults to the applied index
  */
 
-import type { Ending, RaftMonitor } from '../../../../../checkers/raft/monitor/monitor.ts'
+import type { RaftMonitor } from '../../../../../checkers/raft/monitor/monitor.ts'
 import { createRaftMonitor } from '../../../../../checkers/raft/monitor/raft-monitor.ts'
+import type { ProcessEnd } from '../../../../../harness/core/process-end.ts'
 import type { MessageType, RaftMessage } from '../../../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../../../harness/core/raft/view.ts'
 
@@ -63,7 +64,7 @@ export function message(from: string, to: string, type: MessageType, facts: Part
 export type MonitorEvent =
   | { readonly node: string; readonly view: RaftView }
   | { readonly sent: RaftMessage }
-  | { readonly stopped: string; readonly how: Ending }
+  | { readonly stopped: string; readonly how: ProcessEnd }
   | { readonly started: string }
 
 export function feed(events: readonly MonitorEvent[], monitor: RaftMonitor = createRaftMonitor()): RaftMonitor {
@@ -92,7 +93,7 @@ export const grant = (from: string, to: string, term: number, reject = false): M
 export const accept = (from: string, term: number, index: number, reject = false): MonitorEvent => ({
   sent: message(from, 'leader', 'append-reply', { term, index, reject }),
 })
-export const restart = (node: string, how: Ending = 'power'): readonly MonitorEvent[] => [
+export const restart = (node: string, how: ProcessEnd = 'power'): readonly MonitorEvent[] => [
   { stopped: node, how },
   { started: node },
 ]
