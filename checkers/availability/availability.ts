@@ -13,7 +13,7 @@ import {
   overlapNs,
   requestText,
 } from '../../harness/core/outages/outage.ts'
-import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
+import { isSuccess, outageKindAsked } from '../../harness/core/outages/requests.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { concluded, undecided } from '../../harness/core/verdict.ts'
@@ -108,7 +108,7 @@ export const availability: Checker = {
     if (doubt !== undefined && doubt.countedNs > maxOutageMs * 1e6)
       return { ...result, ...concluded([], undecidedLimit(doubt, maxOutageMs, conditions)) }
     const hasServed = history.columns.type.some(
-      (_, index) => isSuccess(history, index) && serviceAsked(history, index, conditions.rules),
+      (_, index) => isSuccess(history, index) && outageKindAsked(history, index, conditions.rules),
     )
     return hasServed
       ? { ...result, verdict: 'valid' }

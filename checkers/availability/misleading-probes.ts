@@ -4,7 +4,7 @@
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { type Conditions, type Outage, overlapNs } from '../../harness/core/outages/outage.ts'
-import { isSuccess, serviceAsked } from '../../harness/core/outages/requests.ts'
+import { isSuccess, outageKindAsked } from '../../harness/core/outages/requests.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import { seriesOf } from '../../harness/core/retirement.ts'
 
@@ -20,7 +20,7 @@ export function restsOnFailingProbes(outage: Outage, { history, conditions, own,
   if (own.some((each) => each.of === outage.of && overlapNs(each, outage) > limitNs)) return false
   return !history.columns.process.some(
     (process, index) =>
-      isProbe(process) && isSuccess(history, index) && serviceAsked(history, index, conditions.rules) === outage.of,
+      isProbe(process) && isSuccess(history, index) && outageKindAsked(history, index, conditions.rules) === outage.of,
   )
 }
 
@@ -34,7 +34,7 @@ export function hiddenByProbes({ history, conditions, own, limitNs }: Comparison
     if (majorityNs <= limitNs) return false
     const servesProbes = new Map<unknown, boolean>()
     for (let index = first; index <= last; index++) {
-      if (serviceAsked(history, index, conditions.rules) !== of) continue
+      if (outageKindAsked(history, index, conditions.rules) !== of) continue
       if (queue !== undefined && seriesOf(keys[key[index] as number] ?? '', conditions.rules?.retirement) !== queue)
         continue
       const isInvocation = (pair[index] as number) > index

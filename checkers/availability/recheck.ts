@@ -11,11 +11,11 @@ import {
   HELD_NS,
   IDLE_NS,
   isSuccess,
+  outageKindAsked,
   PROBE_HELD_NS,
   queuesAsked,
   RECEIVES,
   sentByNs,
-  serviceAsked,
 } from '../../harness/core/outages/requests.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 
@@ -42,7 +42,7 @@ export function recheckOutages(
   }
   for (const reading of readings(history, conditions)) {
     const { index } = reading.op
-    const service = serviceAsked(history, index, conditions?.rules)
+    const service = outageKindAsked(history, index, conditions?.rules)
     for (const key of service === undefined ? [] : [undefined, ...queuesAsked(history, index, conditions?.rules)]) {
       const stretch = stretches.get(`${service} ${key}`) ?? { key, since: [] }
       stretches.set(`${service} ${key}`, stretch)

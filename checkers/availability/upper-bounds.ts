@@ -3,7 +3,7 @@ import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isPhaseOp, type RunPhase } from '../../harness/core/history/op.ts'
 import { findOutages, majorityTimer } from '../../harness/core/outages/find-outages.ts'
 import { type Conditions, isProbed, type Period, type Scope } from '../../harness/core/outages/outage.ts'
-import { IDLE_NS, isSuccess, RECEIVES, serviceAsked } from '../../harness/core/outages/requests.ts'
+import { IDLE_NS, isSuccess, outageKindAsked, RECEIVES } from '../../harness/core/outages/requests.ts'
 import { seriesOf } from '../../harness/core/retirement.ts'
 
 /** `countedNs` is the part of the period in which a connected majority was reachable. */
@@ -58,7 +58,7 @@ function longestSilence(history: History, conditions: Conditions, scope: Scope):
   }
   let sinceNs: number | undefined
   for (let index = 0; index < history.length && (time[index] as number) <= endNs; index++) {
-    const of = serviceAsked(history, index, conditions.rules)
+    const of = outageKindAsked(history, index, conditions.rules)
     if (
       of === undefined ||
       (scope.key !== undefined &&

@@ -3,7 +3,7 @@
  * it may order the final reads before the writes. Ordeal's own final reads wait for late replicas, so they prove more.
  */
 import type { Checker, RunFacts, SampleHistory } from '../../harness/contracts/checker.ts'
-import { Ledger, type Read, servingNodes, type Transaction } from '../../harness/core/commits/ledger.ts'
+import { CommitLedger, type Read, servingNodes, type Transaction } from '../../harness/core/commits/ledger.ts'
 import {
   isCommitted,
   lostUpdatesAt,
@@ -115,8 +115,8 @@ function fatesOf(history: History, transactions: readonly Transaction[], run: Ru
     ({ start, statements }) =>
       !isProbe(process[start] as number) && (start < final || statements.every(([f]) => f === 'r')),
   )
-  const ledger = new Ledger(own, healedAt)
-  const serving = servingNodes(ledger.services)
+  const ledger = new CommitLedger(own, healedAt)
+  const serving = servingNodes(ledger.spans)
   const atFirst = new Set(own.flatMap((each) => (isCommitted(each) && each.end < firstFault ? [each.node] : [])))
   const judged = (mayErase: MayErase) =>
     [...ledger.writes].flatMap(([key, writes]): Fate[] => {
@@ -157,7 +157,11 @@ function missingEverywhere(
 }
 
 /** Returns the nodes that were seen to lag: a read there missed an earlier commit, which every node showed in the end. */
-function lateNodes(transactions: readonly Transaction[], ledger: Ledger, fates: readonly Fate[]): ReadonlySet<string> {
+function lateNodes(
+  transactions: readonly Transaction[],
+  ledger: CommitLedger,
+  fates: readonly Fate[],
+): ReadonlySet<string> {
   const never = () => false
   const writesOf = (key: number) => ledger.writes.get(key) ?? []
   const kept = new Map(fates.map(({ key }) => [key, ledger.lastReads(key).at(-1)?.value ?? null]))

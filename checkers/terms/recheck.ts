@@ -2,7 +2,7 @@
 import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
-import { serviceOf } from '../../harness/core/outages/requests.ts'
+import { outageKindOf } from '../../harness/core/outages/requests.ts'
 import type { TermSpan } from '../../harness/core/raft/terms.ts'
 
 export function recheckTerms(history: History, { terms }: RunFacts): readonly RecheckFinding[] {
@@ -10,7 +10,7 @@ export function recheckTerms(history: History, { terms }: RunFacts): readonly Re
   const tookWrite = ({ node, fromNs, toNs }: TermSpan) => {
     const ops = [...history.ops()].filter(isClientOp).filter(({ time }) => fromNs <= time && time <= toNs)
     return [...Map.groupBy(ops, ({ process }) => process).values()].some((own) =>
-      own.some((op, i) => op.node === node && serviceOf(op) === 'write' && own[i + 1]?.type === 'ok'),
+      own.some((op, i) => op.node === node && outageKindOf(op) === 'write' && own[i + 1]?.type === 'ok'),
     )
   }
   const found = (name: string, breaks: (led: TermSpan, later: TermSpan) => boolean) =>

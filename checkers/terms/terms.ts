@@ -6,7 +6,7 @@ import type { AnomalySample, Checker } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
-import { serviceOf } from '../../harness/core/outages/requests.ts'
+import { outageKindOf } from '../../harness/core/outages/requests.ts'
 import type { TermSpan } from '../../harness/core/raft/terms.ts'
 import { type Anomaly, concluded } from '../../harness/core/verdict.ts'
 import { recheckTerms } from './recheck.ts'
@@ -58,7 +58,7 @@ function servedBelow(led: TermSpan, span: TermSpan, history: History): Anomaly |
   for (const { invocation, completion = invocation } of history.operations()) {
     const [call, answer] = [history.op(invocation), history.op(completion)]
     const isWithin = call.time >= span.fromNs && answer.time <= span.toNs && answer.type === 'ok'
-    if (isWithin && isClientOp(call) && call.node === span.node && serviceOf(call) === 'write')
+    if (isWithin && isClientOp(call) && call.node === span.node && outageKindOf(call) === 'write')
       return found(`later it acknowledged a write in term ${span.term}`, [invocation, completion])
   }
   return undefined

@@ -10,7 +10,7 @@ import type { Case } from '../core/case.ts'
 import { because } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { type ClientOp, isFaultOp, TRANSACTION } from '../core/history/op.ts'
-import { serviceOf } from '../core/outages/requests.ts'
+import { outageKindOf } from '../core/outages/requests.ts'
 import type { StateHash } from '../core/raft/evidence.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
 import { type CheckResult, undecided } from '../core/verdict.ts'
@@ -66,7 +66,8 @@ export function checkCase(
 const NOTHING_WRITTEN: CheckResult = undecided('writes', because('no-success', 'no transaction that writes succeeded'))
 
 function hasCommittedWrite(history: History): boolean {
-  for (const op of history.ops()) if (op.type === 'ok' && op.f === TRANSACTION && serviceOf(op) === 'write') return true
+  for (const op of history.ops())
+    if (op.type === 'ok' && op.f === TRANSACTION && outageKindOf(op) === 'write') return true
   return false
 }
 

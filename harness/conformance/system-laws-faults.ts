@@ -8,10 +8,10 @@ import type { Json } from '../core/json.ts'
 import {
   at,
   everyClient,
-  type Session,
   type SessionClient,
   SHORT_DEADLINE_MS,
   type SystemLaw,
+  type SystemSession,
   type Versioned,
 } from './system-session.ts'
 
@@ -120,12 +120,12 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
 ]
 
 /** Returns the leader and one follower, or any two nodes if the system has no leader. */
-async function leaderAndFollower(session: Session): Promise<readonly string[]> {
+async function leaderAndFollower(session: SystemSession): Promise<readonly string[]> {
   const leader = (await session.leaderOtherThan()) ?? at(session.rig.nodes, 0)
   return [leader, otherThan(session, leader)]
 }
 
-function otherThan({ rig }: Session, node: string): string {
+function otherThan({ rig }: SystemSession, node: string): string {
   return at(
     rig.nodes.filter((other) => other !== node),
     0,
@@ -138,7 +138,7 @@ type Outcome = { readonly type: Completion['type']; readonly writes: readonly nu
  * Sends a write, a read and a compare-and-set at once to a node that cannot serve, each from its own client, and
  * returns their outcomes.
  */
-function outcomesAt(session: Session, node: string, key: string): Promise<readonly Outcome[]> {
+function outcomesAt(session: SystemSession, node: string, key: string): Promise<readonly Outcome[]> {
   const requests: readonly (readonly [string, Json, readonly number[]])[] = [
     ['write', 1, [1]],
     ['read', null, []],
@@ -156,7 +156,7 @@ function outcomesAt(session: Session, node: string, key: string): Promise<readon
  * Reads the key three times at every node. Expects each read to return null or one of `values`, whose writes had an
  * unknown outcome. Each value must always have the same revision, which shows that its write happened at most once.
  */
-async function expectAtMostOnce(session: Session, key: string, values: readonly number[]): Promise<void> {
+async function expectAtMostOnce(session: SystemSession, key: string, values: readonly number[]): Promise<void> {
   const revisions = new Map<number | null, number>()
   for (let round = 0; round < 3; round++) {
     for (const client of everyClient(session)) {

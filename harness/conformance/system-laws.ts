@@ -7,7 +7,7 @@
 import { describe, it } from 'vitest'
 import { LAWS_UNDER_FAULTS } from './system-laws-faults.ts'
 import { LAWS_WHILE_HEALTHY } from './system-laws-healthy.ts'
-import { Session, type SystemLaw, type SystemRig } from './system-session.ts'
+import { type SystemLaw, type SystemRig, SystemSession } from './system-session.ts'
 
 /** The client functions that the register conformance tests cover. Other functions need tests of their own. */
 export const FUNCTIONS_WITH_LAWS: readonly string[] = ['read', 'write', 'cas']
@@ -34,7 +34,7 @@ export function systemLaws(system: string, makeRig: () => SystemRig): void {
  * all faults and closes the clients.
  */
 export async function runLaw({ holds }: SystemLaw, rig: SystemRig): Promise<void> {
-  const session = new Session(rig)
+  const session = new SystemSession(rig)
   try {
     await session.leaderOtherThan()
     await holds(session)

@@ -28,11 +28,11 @@ const POLL_MS = 50
 
 export type Versioned = readonly [revision: number, value: number | null]
 
-export type SystemLaw = { readonly name: string; readonly holds: (session: Session) => Promise<void> }
+export type SystemLaw = { readonly name: string; readonly holds: (session: SystemSession) => Promise<void> }
 
 let keys = 0
 
-export class Session {
+export class SystemSession {
   readonly rig: SystemRig
   readonly #clients: AsyncClient[] = []
 
@@ -141,7 +141,7 @@ export class SessionClient {
   }
 }
 
-export function everyClient(session: Session): readonly SessionClient[] {
+export function everyClient(session: SystemSession): readonly SessionClient[] {
   return session.rig.nodes.map((node) => session.open(node))
 }
 

@@ -24,11 +24,11 @@ export type WatchedEvent = {
   readonly trap?: number
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
-  readonly ending?: Ending
+  readonly ending?: ExitDetails
 }
 
 /** What a runtime knows about an exit. */
-export type Ending = {
+export type ExitDetails = {
   /** The exit status, such as 'exit code 2' or 'SIGABRT'. */
   readonly how?: string
   /** The last lines that the server printed, without secrets. */

@@ -1,7 +1,7 @@
 /** `--nemesis crash-points` finds the links between services, then stalls each and kills one end. See docs/reference/eventually.md. */
 import { UsageError } from './errors.ts'
 import type { FaultPlan, PointChoice } from './plan/step.ts'
-import { type CrashPoint, type Service, type ServiceLink, servicesNamed } from './results/crash-points.ts'
+import { type CrashPoint, type ServiceLink, type ServiceNode, servicesNamed } from './results/crash-points.ts'
 
 export const CRASH_POINTS = 'crash-points'
 export const ALL_VICTIMS = 'all'
@@ -27,7 +27,7 @@ export function itemOfPoint({ stalled: { from, to }, killed }: CrashPoint): stri
 /** Returns each combination of two linked services, a direction to stall and an end to kill, once however many connections they have. */
 export function pointsOf(
   links: readonly ServiceLink[],
-  services: readonly Service[],
+  services: readonly ServiceNode[],
   { victim, stall }: PointChoice,
 ): readonly CrashPoint[] {
   const callers = new Set(links.map(({ caller }) => caller))

@@ -1,5 +1,5 @@
 /** The counts of the TCP packets with payload between the nodes of a cluster, from which a run learns which service calls which. */
-import type { Service, ServiceLink } from './results/crash-points.ts'
+import type { ServiceLink, ServiceNode } from './results/crash-points.ts'
 
 /** Counts the packets from `caller` to a listening port of `callee`, and back. Packets that a network cut drops are counted too. */
 export type Traffic = {
@@ -20,7 +20,7 @@ const NOTHING: Counts = { sent: 0, answered: 0 }
 const PACKETS_MIN = 6
 
 /** Returns the links between services that carried at least `PACKETS_MIN` packets, sorted by caller and then by callee. */
-export function linksOf(traffic: readonly Traffic[], services: readonly Service[]): readonly ServiceLink[] {
+export function linksOf(traffic: readonly Traffic[], services: readonly ServiceNode[]): readonly ServiceLink[] {
   const busy = traffic.filter(({ sent, answered }) => sent + answered >= PACKETS_MIN)
   return services.flatMap((from) =>
     services.flatMap((to) =>

@@ -1,6 +1,6 @@
 /** Extracts what a suite's page shows of a run, since the suite keeps the files of only a few runs. */
 
-import { serviceChartOf } from '../../reports/html/service-chart.ts'
+import { outageChartOf } from '../../reports/html/outage-chart.ts'
 import { outageFaultsText, outageLine, sharedOutages } from '../../reports/outage-sentences.ts'
 import { riskLines } from '../../reports/risk-sentences.ts'
 import { boundsText, LONG_OUTAGE, requestText } from '../core/outages/outage.ts'
@@ -9,7 +9,7 @@ import type { RunFigures } from '../core/results/suite-result.ts'
 import { totalsOf } from '../core/results/totals.ts'
 
 export function figuresOfRun(record: RunRecord): RunFigures {
-  const [[longest], line, chart] = [sharedOutages(record), outageLine(record), serviceChartOf(record)]
+  const [[longest], line, chart] = [sharedOutages(record), outageLine(record), outageChartOf(record)]
   const failovers = record.effort?.failovers
   const outage = longest && {
     leastNs: longest.leastNs,

@@ -16,7 +16,7 @@ import { GuaranteePages } from './guarantee-pages.ts'
 import { appendToJournal, type JournalEntry } from './journal.ts'
 import type { CellRun } from './judged-run.ts'
 import { countRun, isKept, KEPT, type Keeping, type Seen } from './kept-runs.ts'
-import type { Ending, Scheduler, Turn } from './scheduler.ts'
+import type { Scheduler, Turn, TurnResult } from './scheduler.ts'
 import { requiredRuns, UNSHARDED } from './shard.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 
@@ -194,7 +194,7 @@ async function runTurn(
   { cells, directory, command, pages, runInJob }: Execution & { readonly pages: GuaranteePages },
   observer: Abortable,
   images: Promise<unknown>,
-): Promise<{ readonly attempt: JournalEntry; readonly ending: Ending }> {
+): Promise<{ readonly attempt: JournalEntry; readonly ending: TurnResult }> {
   const { name, options, system, needsSuiteToRepeat } = cells[cell] as ReadyCell
   const run = runInJob ?? runHere.bind(undefined, cells)
   const startMs = performance.now()

@@ -31,7 +31,7 @@ export type Turn = {
   readonly startMs: number
 }
 
-export type Ending = 'verdict' | 'environment error' | 'other error'
+export type TurnResult = 'verdict' | 'environment error' | 'other error'
 
 type Progress = ScheduledCell & {
   readonly cell: number
@@ -133,7 +133,7 @@ export class Scheduler {
   }
 
   /** Records how a run ended. Only a run that ended in an environment error is queued for a retry. */
-  finish({ cell, seed, errors, startMs }: Turn, ending: Ending, nowMs: number): void {
+  finish({ cell, seed, errors, startMs }: Turn, ending: TurnResult, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.running -= 1
     progress.spentMs += nowMs - startMs

@@ -11,7 +11,7 @@
  */
 import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
-import { serviceOf } from '../../harness/core/outages/requests.ts'
+import { outageKindOf } from '../../harness/core/outages/requests.ts'
 import type { Steering } from '../../harness/core/outages/steering.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import { type Moment, momentsOf } from './nemesis-generator.ts'
@@ -128,7 +128,7 @@ class Adaptive implements Generator {
     const node = this.#plan.nodeOf(worker)
     const { steering } = this.#plan
     const serving = type !== 'ok' || state.serving.includes(node) ? state.serving : [...state.serving, node]
-    const isAwaited = state.writes !== 'succeeded' && serviceOf(event, steering) === 'write'
+    const isAwaited = state.writes !== 'succeeded' && outageKindOf(event, steering) === 'write'
     const writes = isAwaited ? (steering.hasSucceeded(event) ? 'succeeded' : 'tried') : state.writes
     if (serving === state.serving && writes === state.writes) return this
     const isRecovered = writes !== 'tried' && serving.length >= (state.usualNodes ?? 1)

@@ -57,10 +57,10 @@ import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
 import { html, lines, NEWLINE, ownLines } from './markup.ts'
 import { messageFigures } from './message-figures.ts'
+import { outageChartOf } from './outage-chart.ts'
 import { outageFigure, outageSentences } from './outages.ts'
 import { partitionPictures } from './partition-picture.ts'
 import { risks } from './risks.ts'
-import { serviceChartOf } from './service-chart.ts'
 import { serviceFigure, serviceSteps } from './service-steps.ts'
 import { servicesPicture } from './services-picture.ts'
 import { safetySummary } from './settings.ts'
@@ -150,7 +150,7 @@ function pictures(
   const backlog = (record.app ? serviceFigure : backlogFigure)(record, history, faults, colour)
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
   const example = diagnosis && !isOfOutage && !backlog && causePicture(record, history, diagnosis, colour)
-  const hasLossChart = serviceChartOf(record)?.lost !== undefined
+  const hasLossChart = outageChartOf(record)?.lost !== undefined
   const messages = isOwnCode(record.scenario)
     ? messageFigures(record, history, faults, colour, diagnosis?.lead.anomaly.key)
     : []

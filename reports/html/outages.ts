@@ -13,7 +13,7 @@ import { phasesOf } from './chart-frame.ts'
 import { faultLabels } from './fault-labels.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
-import { rateAxis, serviceChart, serviceChartOf } from './service-chart.ts'
+import { outageChart, outageChartOf, rateAxis } from './outage-chart.ts'
 import { boxEntry, legend, lineEntry, svgText } from './svg.ts'
 import { type Column, table } from './table.ts'
 
@@ -33,7 +33,7 @@ export function outageSentences(record: RunRecord): Content {
 }
 
 export function outageFigure(record: RunRecord, history: History, colour: BandColour): Content {
-  const chart = serviceChartOf(record)
+  const chart = outageChartOf(record)
   if (chart === undefined || record.durationNs === 0) return undefined
   const { durationNs, service } = record
   // Clients send nothing while the cluster recovers. Without a mark, that gap would look like an outage.
@@ -46,7 +46,7 @@ export function outageFigure(record: RunRecord, history: History, colour: BandCo
     recovery && lineEntry('load-end', 'end of the main phase'),
   ])
   const label = `Successes over ${seconds(durationNs, 1)}, with the faults and the outages`
-  const plot = serviceChart(chart, label, recovery && recovery.atNs / durationNs)
+  const plot = outageChart(chart, label, recovery && recovery.atNs / durationNs)
   return html`${stretchedFigure(record, colour, [plot, rateAxis(record)], key)}${outageTable(record)}`
 }
 

@@ -10,7 +10,7 @@ import {
 import { count, counted, duration } from '../format.ts'
 import { note, scrollable, tag } from '../html/blocks.ts'
 import { type Content, html, type Markup } from '../html/markup.ts'
-import { serviceChart } from '../html/service-chart.ts'
+import { outageChart } from '../html/outage-chart.ts'
 import { type Column, table } from '../html/table.ts'
 import { countText, STATUS_SYMBOL, secondsOf, totalsOfRuns } from './rows.ts'
 
@@ -127,7 +127,7 @@ function outageCell({ runs, seed }: Row): Content {
 
 function chartCell({ runs }: Row): Content {
   const run = withLongestOutage(runs)
-  return run?.figures?.chart && serviceChart(run.figures.chart, `Successes over time with seed ${run.seed}`)
+  return run?.figures?.chart && outageChart(run.figures.chart, `Successes over time with seed ${run.seed}`)
 }
 
 export function timeText(runs: readonly TimedRun[]): string {

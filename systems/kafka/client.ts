@@ -18,7 +18,7 @@ import { codesIn, errorOf } from './error-codes.ts'
 import { classify, UNACKNOWLEDGED } from './outcomes.ts'
 import { polled } from './records.ts'
 import { type Library, senderOf } from './sender.ts'
-import { type Batch, brokerAt, type Sender, Session, type SessionOptions } from './session.ts'
+import { type Batch, brokerAt, ProducerSession, type Sender, type SessionOptions } from './session.ts'
 import { createTopic } from './topics.ts'
 
 const OFFSET_OUT_OF_RANGE = 1
@@ -29,12 +29,12 @@ const CREATE_MS = 60_000
 /** Tracks an operation's progress. A timeout is a definite failure as long as the record cannot have been sent. */
 type Stage = { isLate: boolean; maySend: boolean }
 
-type Open = { readonly session: Session; readonly sender: Sender; readonly target: string }
+type Open = { readonly session: ProducerSession; readonly sender: Sender; readonly target: string }
 
 /** Opens a client for the Kafka node at `target`, which is an address with a port. */
 export function openClient(target: string, options: SessionOptions, library: Library = 'platformatic'): AsyncClient {
   return new KafkaClient(() => {
-    const session = new Session(target, options)
+    const session = new ProducerSession(target, options)
     return { session, target, sender: senderOf(library, session, target, options) }
   }, options)
 }

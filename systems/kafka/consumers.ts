@@ -3,7 +3,7 @@ import { setTimeout as later } from 'node:timers/promises'
 import type { Json } from '../../harness/core/json.ts'
 import { type Consumer, type LibraryOptions, type Offsets, POLL_MS, type PollAnswer, REQUEST_MS } from './library.ts'
 import { polled, writtenValue } from './records.ts'
-import { Session } from './session.ts'
+import { ProducerSession } from './session.ts'
 
 type Records = readonly (readonly [number, Json])[]
 
@@ -36,7 +36,7 @@ abstract class PositionedConsumer implements Consumer {
 export class FetchingConsumer extends PositionedConsumer {
   readonly #options: LibraryOptions
   /** Each topic has its own connections, so that an error on one topic does not disturb the others. */
-  readonly #sessions = new Map<string, Session>()
+  readonly #sessions = new Map<string, ProducerSession>()
 
   constructor(options: LibraryOptions) {
     super()
@@ -46,7 +46,8 @@ export class FetchingConsumer extends PositionedConsumer {
   protected async read(log: string, from: number): Promise<{ readonly records: Records; readonly next: number }> {
     const { target, readCommitted } = this.#options
     const session =
-      this.#sessions.get(log) ?? new Session(target, { acks: -1, idempotent: false, retries: false, readCommitted })
+      this.#sessions.get(log) ??
+      new ProducerSession(target, { acks: -1, idempotent: false, retries: false, readCommitted })
     this.#sessions.set(log, session)
     const silence = later(REQUEST_MS / 2, undefined, { ref: false })
     const answer = await Promise.race([session.fetch(log, from).catch(() => undefined), silence])

@@ -13,10 +13,10 @@ import {
   brokerAt,
   LONG_MS,
   PARTITION,
+  type ProducerSession,
   RETRIES,
   RETRY_AFTER_MS,
   type Sender,
-  type Session,
   type SessionOptions,
 } from './session.ts'
 
@@ -27,7 +27,7 @@ export type Library = 'platformatic' | 'kafkajs' | 'java'
 const REQUESTS_IN_FLIGHT = 5
 const BATCH_MIN = 100
 
-export function senderOf(library: Library, session: Session, target: string, options: SessionOptions): Sender {
+export function senderOf(library: Library, session: ProducerSession, target: string, options: SessionOptions): Sender {
   if (library === 'kafkajs') return kafkajsSender(target, options)
   if (library === 'java') {
     invariant(options.program !== undefined, 'the Java client is started with its cluster')

@@ -7,7 +7,7 @@
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { serverLost } from '../server-lost.ts'
-import { Session } from './session.ts'
+import { ProducerSession } from './session.ts'
 
 const RETRY_FOR_MS = 10_000
 const POLL_MS = 50
@@ -53,8 +53,8 @@ export function serverView(target: string): ServerView {
   }
 }
 
-function open(target: string): Session {
-  return new Session(target, { acks: -1, idempotent: false, retries: false, readCommitted: true })
+function open(target: string): ProducerSession {
+  return new ProducerSession(target, { acks: -1, idempotent: false, retries: false, readCommitted: true })
 }
 
 function isTheOnlyRecord(seen: Json, value: number): boolean {

@@ -57,7 +57,7 @@ export const RETRY_AFTER_MS = 500
 /** This timeout exceeds every operation's deadline, because ordeal's client enforces deadlines itself. */
 export const LONG_MS = 3_600_000
 
-export class Session {
+export class ProducerSession {
   readonly #producer: Producer<Buffer, Buffer, Buffer, Buffer>
   readonly #target: string
   readonly #options: SessionOptions

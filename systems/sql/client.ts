@@ -12,10 +12,10 @@ import { isRolledBack } from './outcomes.ts'
  * Both functions send SQL and reject after the deadline. SQL that can commit the operation's writes must go through
  * `commit`, because an error after it may mean `info`.
  */
-export type Session = { readonly send: Send; readonly commit: Send }
+export type SqlSession = { readonly send: Send; readonly commit: Send }
 
 /** Performs an operation and resolves with the value for its `ok` completion. */
-export type Perform = (request: ClientRequest, session: Session) => Promise<Json>
+export type Perform = (request: ClientRequest, session: SqlSession) => Promise<Json>
 
 export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
   let connection: Connection | undefined

@@ -1,7 +1,7 @@
 /** Runs the statements of a workload as one SQL transaction. */
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Access, Query } from './access.ts'
-import type { Perform, Session } from './client.ts'
+import type { Perform, SqlSession } from './client.ts'
 import type { Rows } from './connection.ts'
 import { parseValue } from './tables.ts'
 
@@ -37,7 +37,7 @@ export function transaction({ begin, access, isBatch = false, hold }: Transactio
   }
 }
 
-function atOnce(texts: readonly string[], { commit }: Session): Promise<readonly Rows[]> {
+function atOnce(texts: readonly string[], { commit }: SqlSession): Promise<readonly Rows[]> {
   return commit([...texts, 'COMMIT'].join('; '))
 }
 
@@ -45,7 +45,7 @@ function atOnce(texts: readonly string[], { commit }: Session): Promise<readonly
  * Sends the statements one by one and stops at the first error. COMMIT must never follow an error, because PostgreSQL
  * would then roll back without reporting it.
  */
-async function oneByOne(texts: readonly string[], { send, commit }: Session): Promise<readonly Rows[]> {
+async function oneByOne(texts: readonly string[], { send, commit }: SqlSession): Promise<readonly Rows[]> {
   const results: Rows[] = []
   for (const sql of texts) results.push(...(await send(sql)))
   await commit('COMMIT')

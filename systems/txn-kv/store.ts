@@ -12,7 +12,7 @@ export const CONFLICTS = {
   READ_CONFLICT: 'a key that was read has changed since the snapshot',
 }
 
-export type Ending = 'committed' | keyof typeof CONFLICTS
+export type CommitResult = 'committed' | keyof typeof CONFLICTS
 
 export class Store {
   readonly #rules: Rules
@@ -32,7 +32,7 @@ export class Store {
   }
 
   /** Runs the transaction's next statement, or its commit. Returns undefined while the transaction is still open. */
-  advance(transaction: Transaction): Ending | undefined {
+  advance(transaction: Transaction): CommitResult | undefined {
     const statement = transaction.statements[transaction.results.length]
     if (statement !== undefined && !isWrite(statement)) {
       transaction.results.push(['r', statement[1], this.#read(transaction, statement[1])])
@@ -61,7 +61,7 @@ export class Store {
     return found?.value ?? null
   }
 
-  #write(transaction: Transaction, statement: Write): Ending | undefined {
+  #write(transaction: Transaction, statement: Write): CommitResult | undefined {
     const [, key] = statement
     if ((this.#locks.get(key) ?? transaction) !== transaction) return 'LOCKED'
     if (this.#rules.validatesWrites && this.#hasChanged(key, transaction)) return 'WRITE_CONFLICT'
@@ -76,7 +76,7 @@ export class Store {
    * Validates and commits a transaction. A read-only transaction takes effect at its snapshot, so it needs no
    * validation.
    */
-  #commit(transaction: Transaction): Ending {
+  #commit(transaction: Transaction): CommitResult {
     const { node, statements, isReadOnly, writes } = transaction
     const isOutdated = ([, key]: Statement) =>
       this.#locks.get(key) !== transaction && this.#hasChanged(key, transaction)

@@ -4,7 +4,7 @@ import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { serverLost } from '../server-lost.ts'
 import { openClient, pathOf } from './client.ts'
-import { Session } from './session.ts'
+import { ZooKeeperSession } from './session.ts'
 import { create, getData, sync } from './znodes.ts'
 
 const DEADLINE_MS = 10_000
@@ -29,7 +29,7 @@ export const zookeeperClient: CheckedClient = {
 }
 
 function viewOf(target: string, path: (key: string) => string, valueIn: (read: Json) => Json): ServerView {
-  const session = new Session(target)
+  const session = new ZooKeeperSession(target)
   const ask = <Result>(question: () => Promise<Result>) =>
     session.within(DEADLINE_MS, question).catch((error: unknown) => {
       throw serverLost(`the server does not answer past the proxy: ${messageOf(error)}`)

@@ -6,7 +6,7 @@ import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { openLock } from './lock.ts'
-import { Session, ZooKeeperError } from './session.ts'
+import { ZooKeeperError, ZooKeeperSession } from './session.ts'
 import { ANY_VERSION, checkByQuorum, create, getData, setData, sync } from './znodes.ts'
 
 export type Reads = 'quorum' | 'sync' | 'local'
@@ -20,12 +20,12 @@ export function pathOf(key: string): string {
  * with the same server.
  */
 export function openClient(target: string, reads: Reads): AsyncClient {
-  let session: Session | undefined
+  let session: ZooKeeperSession | undefined
   const lock = openLock(target)
   return {
     async invoke(request, deadlineMs) {
       if (['campaign', 'renew', 'commit'].includes(request.f)) return lock.invoke(request, deadlineMs)
-      if (session === undefined || session.isEnded) session = new Session(target, session?.zxid)
+      if (session === undefined || session.isEnded) session = new ZooKeeperSession(target, session?.zxid)
       const key = new Key(session, pathOf(request.key ?? ''))
       try {
         return { type: 'ok', value: await session.within(deadlineMs, () => perform(request, key, reads)) }
@@ -84,10 +84,10 @@ function conflict(): never {
 class Key {
   /** This is true if a write was sent and the server has not refused it. */
   mayHaveChanged = false
-  readonly #session: Session
+  readonly #session: ZooKeeperSession
   readonly #path: string
 
-  constructor(session: Session, path: string) {
+  constructor(session: ZooKeeperSession, path: string) {
     this.#session = session
     this.#path = path
   }

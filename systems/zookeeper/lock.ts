@@ -7,7 +7,7 @@ import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { LockAnswer } from '../../harness/contracts/lock-client.ts'
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import { electionClient } from '../coordination/client.ts'
-import { newSession, Session } from './session.ts'
+import { newSession, ZooKeeperSession } from './session.ts'
 import { checkByQuorum, create, createEphemeralSequential, getChildren, setDataWhile } from './znodes.ts'
 
 const ELECTION = '/ordeal.election'
@@ -18,7 +18,7 @@ const entryOf = (token: number) => `${ELECTION}/n-${String(token).padStart(DIGIT
 const tokenOf = (entry: string) => Number(entry.slice(-DIGITS))
 
 export function openLock(target: string): AsyncClient {
-  let current: Session | undefined
+  let current: ZooKeeperSession | undefined
   /** The sequence number of this session's znode. It is 'unknown' if the request to create the znode got no reply. */
   let own: number | 'unknown' | undefined
 
@@ -26,15 +26,15 @@ export function openLock(target: string): AsyncClient {
    * Returns a connection that resumes the session, as ZooKeeper's own client does. A session that may own an unknown
    * znode is left to expire, because that znode would block all other candidates.
    */
-  function connected(): Session {
+  function connected(): ZooKeeperSession {
     if (current !== undefined && !current.isEnded) return current
     const grant = own === 'unknown' ? undefined : current?.grant
     if (grant === undefined) own = undefined
-    current = new Session(target, current?.zxid, grant ?? newSession(SESSION_TIMEOUT_MS))
+    current = new ZooKeeperSession(target, current?.zxid, grant ?? newSession(SESSION_TIMEOUT_MS))
     return current
   }
 
-  async function campaign(session: Session, name: string): Promise<LockAnswer> {
+  async function campaign(session: ZooKeeperSession, name: string): Promise<LockAnswer> {
     if (typeof own !== 'number') {
       own = 'unknown'
       const entry = await createEphemeralSequential(session, `${ELECTION}/n-`, name)
@@ -47,7 +47,7 @@ export function openLock(target: string): AsyncClient {
     return { ...(await renew(session, token)), messages: 2 }
   }
 
-  async function renew(session: Session, token: number): Promise<LockAnswer> {
+  async function renew(session: ZooKeeperSession, token: number): Promise<LockAnswer> {
     if (own !== token) return { token: null }
     // The holder relies on only half of the session timeout. The leader expires sessions, and a follower reports their
     // activity only when the leader pings it (Learner.ping), so the leader may know only of the previous renewal.
@@ -66,7 +66,7 @@ export function openLock(target: string): AsyncClient {
   )
 }
 
-async function commit(session: Session, { token, value }: Proposal): Promise<Commit | null> {
+async function commit(session: ZooKeeperSession, { token, value }: Proposal): Promise<Commit | null> {
   const position = await setDataWhile(session, entryOf(token), ELECTION, String(value))
   return position === undefined ? null : { token, position }
 }

@@ -43,7 +43,7 @@ export function serverError(status: number): ZooKeeperError {
   return new ZooKeeperError(code, `the server answered ${code}`)
 }
 
-export class Session {
+export class ZooKeeperSession {
   /** Resolves when the server has created the session, which requires a quorum. */
   readonly #established: Promise<void>
   /** The highest transaction id (zxid) seen in any reply. */
@@ -82,7 +82,7 @@ export class Session {
   }
 
   /** Runs `work` once the session is established. At the deadline the connection is closed, so that all calls reject. */
-  async within<Result>(deadlineMs: number, work: (session: Session) => Promise<Result>): Promise<Result> {
+  async within<Result>(deadlineMs: number, work: (session: ZooKeeperSession) => Promise<Result>): Promise<Result> {
     const late = () => this.#end(new ZooKeeperError('NO_ANSWER', `no answer within ${deadlineMs} ms`))
     const timer = setTimeout(late, deadlineMs)
     try {

@@ -5,7 +5,7 @@ import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { CLIENT_PORT } from './container.ts'
-import { Session } from './session.ts'
+import { ZooKeeperSession } from './session.ts'
 
 export function targetOf({ address, port = CLIENT_PORT }: NodeAddress): string {
   return `${address}:${port}`
@@ -13,7 +13,7 @@ export function targetOf({ address, port = CLIENT_PORT }: NodeAddress): string {
 
 /** Resolves if the server can create a session, which requires a quorum. */
 export async function ready(node: NodeAddress, deadlineMs: number): Promise<void> {
-  await new Session(targetOf(node)).within(deadlineMs, (session) => session.close())
+  await new ZooKeeperSession(targetOf(node)).within(deadlineMs, (session) => session.close())
 }
 
 /**

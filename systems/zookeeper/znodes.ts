@@ -3,7 +3,7 @@
  * zookeeper.jute.
  */
 import type { Field, Reader } from './jute.ts'
-import { type Session, serverError, ZooKeeperError } from './session.ts'
+import { serverError, ZooKeeperError, type ZooKeeperSession } from './session.ts'
 
 const [CREATE, GET_DATA, SET_DATA, GET_CHILDREN, SYNC, CHECK, MULTI, END] = [1, 4, 5, 8, 9, 13, 14, -1]
 /** This access control list has one entry, which gives everyone all permissions. */
@@ -14,18 +14,22 @@ export const ANY_VERSION = -1
 export type Znode = { readonly data: string; readonly version: number }
 
 /** Reads a znode from the server's own, possibly stale, copy. Returns undefined if the znode does not exist. */
-export async function getData(session: Session, path: string): Promise<Znode | undefined> {
+export async function getData(session: ZooKeeperSession, path: string): Promise<Znode | undefined> {
   const reply = await unless(['NONODE'], session.call(GET_DATA, path, false))
   return reply && { data: reply.text(), version: versionIn(reply) }
 }
 
 /** Creates a znode and returns its version, 0. Returns undefined if it already exists. */
-export async function create(session: Session, path: string, data: string): Promise<number | undefined> {
+export async function create(session: ZooKeeperSession, path: string, data: string): Promise<number | undefined> {
   return (await unless(['NODEEXISTS'], session.call(CREATE, path, data, ...OPEN_ACL, PERSISTENT))) && 0
 }
 
 /** Writes a znode and returns its new version. Returns undefined if the znode is missing or has a different version. */
-export async function setData(session: Session, path: string, { data, version }: Znode): Promise<number | undefined> {
+export async function setData(
+  session: ZooKeeperSession,
+  path: string,
+  { data, version }: Znode,
+): Promise<number | undefined> {
   const reply = await unless(['NONODE', 'BADVERSION'], session.call(SET_DATA, path, data, version))
   return reply && versionIn(reply)
 }
@@ -33,7 +37,7 @@ export async function setData(session: Session, path: string, { data, version }:
 /**
  * Makes the server catch up with the node that it believes to be the leader. No quorum is involved (ZOOKEEPER-1675).
  */
-export async function sync(session: Session): Promise<void> {
+export async function sync(session: ZooKeeperSession): Promise<void> {
   await session.call(SYNC, '/')
 }
 
@@ -42,14 +46,14 @@ export async function sync(session: Session): Promise<void> {
  * undefined if the parent is missing.
  */
 export async function createEphemeralSequential(
-  session: Session,
+  session: ZooKeeperSession,
   prefix: string,
   data: string,
 ): Promise<string | undefined> {
   return (await unless(['NONODE'], session.call(CREATE, prefix, data, ...OPEN_ACL, EPHEMERAL_SEQUENTIAL)))?.text()
 }
 
-export async function getChildren(session: Session, path: string): Promise<string[]> {
+export async function getChildren(session: ZooKeeperSession, path: string): Promise<string[]> {
   const reply = await session.call(GET_CHILDREN, path, false)
   return Array.from({ length: reply.int() }, () => reply.text())
 }
@@ -58,13 +62,13 @@ export async function getChildren(session: Session, path: string): Promise<strin
  * Returns true if the znode exists. It uses a transaction that changes nothing, so that a quorum is involved as in a
  * write.
  */
-export async function checkByQuorum(session: Session, path: string): Promise<boolean> {
+export async function checkByQuorum(session: ZooKeeperSession, path: string): Promise<boolean> {
   return (await unless(['NONODE'], guarded(session, path, []))) !== undefined
 }
 
 /** Writes a znode only if the znode `guard` exists. Returns the new version, or undefined if the write was refused. */
 export async function setDataWhile(
-  session: Session,
+  session: ZooKeeperSession,
   guard: string,
   path: string,
   data: string,
@@ -81,7 +85,7 @@ const HEADER_BYTES = 9
 /**
  * Sends a multi request that first checks that the znode `guard` exists. Returns a reader for the remaining results.
  */
-async function guarded(session: Session, guard: string, then: readonly Field[]): Promise<Reader> {
+async function guarded(session: ZooKeeperSession, guard: string, then: readonly Field[]): Promise<Reader> {
   const reply = await session.call(MULTI, ...header(CHECK), guard, ANY_VERSION, ...then, ...header(END))
   if (reply.take(HEADER_BYTES).readInt32BE() !== CHECK) throw serverError(reply.int())
   return reply

@@ -12,10 +12,10 @@ import { ciFiles, GITLAB_JOBS, GITLAB_PIPELINE } from './init/ci-files.ts'
 import { findSubject, type Subject } from './init/find-subject.ts'
 import { initTest } from './init/own-test.ts'
 import { findPackageManager, NPM } from './init/package-manager.ts'
-import { findRepository, installProblem, type Service, serviceOf } from './init/repository.ts'
+import { type CiProvider, ciProviderOf, findRepository, installProblem } from './init/repository.ts'
 import { templateAt, writeIfNew } from './templates.ts'
 
-export type InitOptions = { readonly system?: string; readonly ci?: Service; readonly test?: string }
+export type InitOptions = { readonly system?: string; readonly ci?: CiProvider; readonly test?: string }
 
 type Facts = {
   readonly hasLeader: boolean
@@ -38,7 +38,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
   const { system, compose, notes } = subject
   const { hasLeader, isCluster, needsEngine, seconds } = factsOf(subject)
   const isNew = !existsSync(SUITE)
-  const service = ci ?? serviceOf(repository)
+  const provider = ci ?? ciProviderOf(repository)
   const fill = (text: string): string =>
     text
       .replace('npx', (npx) => (manager === NPM ? npx : manager.exec))
@@ -52,13 +52,13 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
   const files = {
     [SUITE]: templateAt('harness/templates/init.suite.yaml.txt', fill),
     'plan.yaml': templateAt('harness/templates/init.plan.yaml.txt', fill),
-    ...ciFiles(service ?? 'github', repository, manager, needsEngine),
+    ...ciFiles(provider ?? 'github', repository, manager, needsEngine),
   }
   for (const [file, text] of Object.entries(files))
     print(writeIfNew(file, text) ? `wrote ${file}\n` : `kept  ${file}, which was there already\n`)
   if (isNew && notes.length > 0) print(`\n${pasteable(withPagePaths(notes.join('\n')))}\n`)
-  if (service === undefined) print('\nThe CI file is for GitHub. For GitLab, add --ci gitlab.\n')
-  if (service === 'gitlab') adviseInclude(`${repository.top}${GITLAB_PIPELINE}`)
+  if (provider === undefined) print('\nThe CI file is for GitHub. For GitLab, add --ci gitlab.\n')
+  if (provider === 'gitlab') adviseInclude(`${repository.top}${GITLAB_PIPELINE}`)
   const problem = installProblem(repository, manager)
   if (problem !== undefined) printMessage(`\nwarning: ${problem}`)
   print(

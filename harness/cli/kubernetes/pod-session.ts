@@ -47,7 +47,7 @@ export type PodNews =
   | { readonly finished: boolean }
   | { readonly error: ErrorData }
 
-export type Session = {
+export type PodSession = {
   readonly kubectl: Kubectl
   readonly archive: Buffer
   readonly signal: AbortSignal
@@ -67,7 +67,7 @@ trap "kill $!" EXIT
 mkdir files && head -c "$0" | tar -xzoC files && node --disable-warning=ExperimentalWarning "$@" 3>&1 >&2`
 
 /** Resolves when the shard has finished. Rejects with EnvironmentError POD_LOST, or with the error that ended the shard. */
-export async function runInPod(pod: Pod, order: PodOrder, session: Session): Promise<void> {
+export async function runInPod(pod: Pod, order: PodOrder, session: PodSession): Promise<void> {
   const ending = new AbortController()
   const signal = AbortSignal.any([session.signal, ending.signal])
   const open: JournalEntry[] = []
@@ -111,7 +111,7 @@ export async function runInPod(pod: Pod, order: PodOrder, session: Session): Pro
 
 function connect(
   { name, node }: Pod,
-  { kubectl, archive, signal, onMessage, onProgress }: Session,
+  { kubectl, archive, signal, onMessage, onProgress }: PodSession,
   ending: AbortController,
 ) {
   const main = fileURLToPath(entryPoint('harness/cli/kubernetes/pod-main'))

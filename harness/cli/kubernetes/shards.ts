@@ -15,11 +15,11 @@ import type { ReadyCell, ReadySuite } from '../../suite/suite-plan.ts'
 import { headingOf, type SuiteOptions, type scheduleOf, shareOf } from '../commands/suite.ts'
 import type { Terminal } from '../terminal/interruptible.ts'
 import { savedImages } from './local-images.ts'
-import { keyOf, type PodOrder, runInPod, type Session } from './pod-session.ts'
+import { keyOf, type PodOrder, type PodSession, runInPod } from './pod-session.ts'
 import { type Pod, type Pods, podLost } from './pods.ts'
 
 type Work = Pick<PodOrder, 'path' | 'variables'> &
-  Pick<Session, 'kubectl' | 'archive'> & {
+  Pick<PodSession, 'kubectl' | 'archive'> & {
     readonly ready: ReadySuite
     readonly options: SuiteOptions
     readonly schedule: ReturnType<typeof scheduleOf>
@@ -149,7 +149,7 @@ export class Shards {
     return directory
   }
 
-  #supplierOf({ name, node }: Pod, onProgress: Session['onProgress']): Session['supply'] {
+  #supplierOf({ name, node }: Pod, onProgress: PodSession['onProgress']): PodSession['supply'] {
     const { kubectl, ready, images } = this.#work
     const sent = new Set<string>()
     return async (index, signal) => {

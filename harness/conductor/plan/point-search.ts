@@ -5,7 +5,7 @@
  */
 import { itemOfPoint, pointsOf, stallNsOf, USUAL_STALL_NS } from '../../core/crash-points.ts'
 import type { Action, PointChoice } from '../../core/plan/step.ts'
-import type { CrashPoint, Service, ServiceLink, TriedPoint } from '../../core/results/crash-points.ts'
+import type { CrashPoint, ServiceLink, ServiceNode, TriedPoint } from '../../core/results/crash-points.ts'
 import { standInsOf } from '../../core/roles.ts'
 import { linksOf, packetsBetween, type Traffic } from '../../core/traffic.ts'
 import type { Task } from '../ask.ts'
@@ -37,7 +37,7 @@ export type SearchParts = {
   readonly interpreter: Interpreter
   readonly log: StepLog
   readonly scope: Scope
-  readonly services: readonly Service[]
+  readonly services: readonly ServiceNode[]
   readonly work: WorkWatch
   readonly stallNs: number | undefined
 }

@@ -5,7 +5,7 @@ import type { Op } from '../../core/history/op.ts'
 import type { Steering } from '../../core/outages/steering.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
-import type { Service } from '../../core/results/crash-points.ts'
+import type { ServiceNode } from '../../core/results/crash-points.ts'
 import type { Roles } from '../../core/roles.ts'
 import type { Host, Task } from '../ask.ts'
 import type { Holder } from '../fault-steps.ts'
@@ -41,7 +41,7 @@ export type PlanSetting = {
   /** How late a step may begin. If set, it overrides the tolerance of every plan and step. */
   readonly toleranceNs?: number | undefined
   /** The services that `--nemesis crash-points` tests (absent in a dry run) and, with `--workload eventually`, the consumer count. */
-  readonly application?: { readonly services: readonly Service[]; readonly consumers: number | undefined }
+  readonly application?: { readonly services: readonly ServiceNode[]; readonly consumers: number | undefined }
   /** The instances of the user's service, and what carries out `--nemesis service-steps`, which a dry run lacks. */
   readonly instances?: readonly string[]
   readonly serviceSteps?: ServiceSteps | undefined

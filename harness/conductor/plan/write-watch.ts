@@ -2,7 +2,7 @@
 
 import { isClientOp, type Op } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
-import { serviceOf } from '../../core/outages/requests.ts'
+import { outageKindOf } from '../../core/outages/requests.ts'
 import { isPlainRead, SEEDED, type Steering } from '../../core/outages/steering.ts'
 
 export class WriteWatch {
@@ -20,7 +20,7 @@ export class WriteWatch {
     if (!isClientOp(op)) return
     if (op.type === 'invoke') {
       // Taking a message needs a commit too.
-      if (serviceOf(op, this.#steering) && !isPlainRead(op, this.#steering)) this.#open.set(op.process, op.time)
+      if (outageKindOf(op, this.#steering) && !isPlainRead(op, this.#steering)) this.#open.set(op.process, op.time)
       return
     }
     const sentNs = this.#open.get(op.process)

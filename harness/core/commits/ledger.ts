@@ -9,18 +9,18 @@ export type Transaction = Call & { readonly statements: readonly Statement[] }
 export type Read = Call & { readonly value: Statement[2] }
 
 /** The positions of a node's first and last successful transaction after the last heal. */
-export type Service = { readonly first: number; readonly last: number }
+export type ServingSpan = { readonly first: number; readonly last: number }
 
-export class Ledger {
+export class CommitLedger {
   /** The writes of each key, whatever their outcome. */
   readonly writes = new Map<number, Write[]>()
-  readonly services = new Map<string, Service>()
+  readonly spans = new Map<string, ServingSpan>()
   readonly #reads = new Map<number, Read[]>()
 
   constructor(transactions: Iterable<Transaction>, healedAt: number) {
     for (const { statements, node, start, end, outcome } of transactions) {
       const isServed = outcome === 'ok' && start > healedAt
-      if (isServed) this.services.set(node, servedAt(end, this.services.get(node)))
+      if (isServed) this.spans.set(node, servedAt(end, this.spans.get(node)))
       for (const [f, key, value] of statements) {
         if (f !== 'r') add(this.writes, key, { node, start, end, outcome, f, value })
         else if (isServed) add(this.#reads, key, { node, start, end, outcome, value })
@@ -35,14 +35,17 @@ export class Ledger {
   }
 }
 
-export function servedAt(position: number, { first = position, last = position }: Partial<Service> = {}): Service {
+export function servedAt(
+  position: number,
+  { first = position, last = position }: Partial<ServingSpan> = {},
+): ServingSpan {
   return { first: Math.min(first, position), last: Math.max(last, position) }
 }
 
 /** Some stores serve only through their leader. So a node no longer counts if it fell silent before another one began to serve. */
-export function servingNodes(services: ReadonlyMap<string, Service>): readonly string[] {
-  const newest = Math.max(...[...services.values()].map(({ first }) => first))
-  return [...services].flatMap(([node, { last }]) => (last >= newest ? [node] : []))
+export function servingNodes(spans: ReadonlyMap<string, ServingSpan>): readonly string[] {
+  const newest = Math.max(...[...spans.values()].map(({ first }) => first))
+  return [...spans].flatMap(([node, { last }]) => (last >= newest ? [node] : []))
 }
 
 function add<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {

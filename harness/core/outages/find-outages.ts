@@ -13,12 +13,12 @@ import {
   HELD_NS,
   IDLE_NS,
   isSuccess,
+  outageKindAsked,
   PROBE_HELD_NS,
   queuesAsked,
   RECEIVES,
   SHORTEST_OUTAGE_NS,
   sentByNs,
-  serviceAsked,
 } from './requests.ts'
 
 /** A possible outage. `asked` lists the requests since the last success. `servedNs` is when the newest successful request was sent. */
@@ -75,7 +75,7 @@ export function findOutages(
     const op = process[index] === NEMESIS && history.op(index)
     if (op && isFaultOp(op) && op.value.phase === 'planned') evidence.faultsNs.push(op.time)
     if (op && isPhaseOp(op) && op.value.phase === 'final') finalNs = op.time
-    const of = serviceAsked(history, index, rules)
+    const of = outageKindAsked(history, index, rules)
     if (of === undefined || isIgnored?.(process[index] as number)) continue
     const n = node[index] as number
     note(index, NO_NAME, { of })

@@ -31,7 +31,7 @@ export type Outage = Period & {
 export type Scope = Pick<Outage, 'of' | 'key'>
 
 /** What the workload has declared about its service. */
-export type ServiceRules = {
+export type OutageRules = {
   readonly retirement?: Retirement
   readonly windows?: Windows
   /** The fields `service` and `unchanged` of the op schema. */
@@ -47,7 +47,7 @@ export type ServiceRules = {
   readonly hasSetUp: boolean
 }
 
-export type Service = {
+export type OutageSummary = {
   /** The longest outages, the longest first. */
   readonly outages: readonly Outage[]
   /** A histogram of the successful requests, over equal time slices of the run. */
@@ -55,13 +55,13 @@ export type Service = {
 }
 
 /** Chart data. `all` and `writes` are success curves (space-separated y values). Outage and fault spans are in 1/1000 of the run. */
-export type ServiceChart = {
+export type OutageChart = {
   readonly all: string
   readonly writes: string
   /** The curve of the acknowledged writes that were lost. */
   readonly lost?: string
   readonly outages: readonly (readonly [from: number, length: number])[]
-  readonly faults: readonly ServiceChart['outages'][]
+  readonly faults: readonly OutageChart['outages'][]
 }
 
 /** The connected majority. If there is none, `possibly` is the one found by ignoring single-port cuts and dead auxiliary services. */
@@ -85,7 +85,7 @@ export type Conditions = {
   readonly notLeading?: readonly (Period & { readonly node: string })[]
   /** The exits of servers that no fault had killed or stopped. Only runs with a limit look for them. */
   readonly exits?: readonly { readonly node: string; readonly timeNs: number }[]
-  readonly rules?: ServiceRules
+  readonly rules?: OutageRules
 }
 
 export const LONG_OUTAGE = 'long-outage'

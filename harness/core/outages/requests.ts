@@ -7,7 +7,7 @@ import { isProbeKey } from '../probes.ts'
 import { seriesOf } from '../retirement.ts'
 import { READ_LEFTOVERS } from '../service.ts'
 import { clientOf, type Windows } from '../windows.ts'
-import type { Conditions, Outage, ServiceRules } from './outage.ts'
+import type { Conditions, Outage, OutageRules } from './outage.ts'
 
 /** Setup and maintenance operations. Outage detection ignores them, since many succeed without a working cluster. */
 const NO_SERVICE = /^(declare|subscribe|assign|assign-from-beginning|crash|compact|defragment|watch-stream)$/
@@ -39,10 +39,10 @@ export function showsOutages(functions: readonly string[]): boolean {
 }
 
 export type Call = { readonly f: string; readonly value: Json }
-type Declared = Pick<ServiceRules, 'functions'>
+type Declared = Pick<OutageRules, 'functions'>
 
 /** Classifies a request as a read or a write. Returns undefined if it only prepares or maintains. */
-export function serviceOf(call: Call, rules?: Declared): Outage['of'] | undefined {
+export function outageKindOf(call: Call, rules?: Declared): Outage['of'] | undefined {
   const declared = rules?.functions[call.f]?.service
   if (declared !== undefined) return declared === 'none' ? undefined : declared
   if (NO_SERVICE.test(call.f)) return undefined
@@ -67,8 +67,8 @@ function matches(value: unknown, pattern: Json): boolean {
   return Object.entries(pattern).every(([name, field]) => matches(Object(value)[name], field))
 }
 
-/** Classifies an op like `serviceOf`. It also returns undefined for a fault, and for both ops of a write that changed nothing. */
-export function serviceAsked({ columns }: History, index: number, rules?: Declared): Outage['of'] | undefined {
+/** Classifies an op like `outageKindOf`. It also returns undefined for a fault, and for both ops of a write that changed nothing. */
+export function outageKindAsked({ columns }: History, index: number, rules?: Declared): Outage['of'] | undefined {
   const { process, pair, type, value } = columns
   if (process[index] === NEMESIS) return undefined
   const f = columns.functions[columns.f[index] as number] as string
@@ -77,11 +77,11 @@ export function serviceAsked({ columns }: History, index: number, rules?: Declar
   const mayBeUnchanged = OP_TYPES[type[answer] as number] === 'ok' && rules?.functions[f]?.unchanged !== undefined
   if (mayBeUnchanged && changedNothing({ f, value: valueAt(value, answer) ?? null }, rules)) return undefined
   const hasStatements = f === TRANSACTION || f === 'txn'
-  return serviceOf({ f, value: hasStatements ? (valueAt(value, index) ?? null) : null }, rules)
+  return outageKindOf({ f, value: hasStatements ? (valueAt(value, index) ?? null) : null }, rules)
 }
 
 /** Returns the topics or queues whose service an op shows. A run's only queue is left out, because its outages equal the cluster's. */
-export function queuesAsked(history: History, index: number, rules?: ServiceRules): readonly string[] {
+export function queuesAsked(history: History, index: number, rules?: OutageRules): readonly string[] {
   const { key, keys, f, functions, value } = history.columns
   const [name, queue] = [functions[f[index] as number] as string, keys[key[index] as number]]
   const hasSeveral = (rules?.retirement?.atOnce ?? keys.length) > 1

@@ -1,8 +1,8 @@
 /** Faults wait for writes, and the load keeps reads flowing. So what counts as a write steers a run, and shapes its history. */
-import type { ServiceRules } from './outage.ts'
-import { type Call, hasSucceeded, serviceOf, TAKES } from './requests.ts'
+import type { OutageRules } from './outage.ts'
+import { type Call, hasSucceeded, outageKindOf, TAKES } from './requests.ts'
 
-export type Steering = Pick<ServiceRules, 'functions'> & { readonly hasSucceeded: typeof hasSucceeded }
+export type Steering = Pick<OutageRules, 'functions'> & { readonly hasSucceeded: typeof hasSucceeded }
 
 const SEEDED_WRITES = [
   ...['consume', 'drain', 'dequeue', 'pop', 'peek', 'get', 'holder', 'txn'],
@@ -21,5 +21,5 @@ export function steeringOf(functions: Steering['functions'], isReal: boolean): S
 
 /** Returns true for a read that takes no message. A node that is cut off may answer it from its own state. */
 export function isPlainRead(call: Call, steering: Steering): boolean {
-  return serviceOf(call, steering) === 'read' && !TAKES.test(call.f)
+  return outageKindOf(call, steering) === 'read' && !TAKES.test(call.f)
 }

@@ -41,7 +41,7 @@ export type CrashPointsRecord = {
   readonly outside: Damage
 }
 
-export type Service = {
+export type ServiceNode = {
   readonly name: string
   readonly node: string
   readonly hasClients: boolean
@@ -50,7 +50,7 @@ export type Service = {
 }
 
 export type Application = CrashPointsRecord & {
-  readonly services: readonly Service[]
+  readonly services: readonly ServiceNode[]
   readonly links: readonly ServiceLink[]
   /** The injected crashes that caused requests to be lost or handled twice, the worst first. */
   readonly damaging: CrashPointsRecord['points']
@@ -61,7 +61,7 @@ type Nodes = Pick<Scenario, 'nodes' | 'attached' | 'roles'>
 const NO_DAMAGE: Damage = { lost: [], twice: [] }
 
 /** Lists one service per node. It takes the name of the node's role, such as `worker`, or of the node if several share that role. */
-export function servicesOf(scenario: Nodes): readonly Service[] {
+export function servicesOf(scenario: Nodes): readonly ServiceNode[] {
   const { roles = [] } = scenario
   return nodesOfScenario(scenario).map((node, i) => {
     const { role, clients } = roles[i] ?? {}
@@ -76,7 +76,7 @@ export function servicesOf(scenario: Nodes): readonly Service[] {
 }
 
 /** Resolves a name that the user gave to one service, or to all replicas of a replicated service. */
-export function servicesNamed(services: readonly Service[], given: string): readonly string[] {
+export function servicesNamed(services: readonly ServiceNode[], given: string): readonly string[] {
   return services.filter(({ name, replicaOf }) => name === given || replicaOf === given).map(({ name }) => name)
 }
 

@@ -9,7 +9,7 @@ import type { AppliedDetail } from '../faults/applied-detail.ts'
 import type { OwnFamilies } from '../faults/conduct.ts'
 import type { FaultPhase, PlannedFault } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
-import type { Conditions, Service } from '../outages/outage.ts'
+import type { Conditions, OutageSummary } from '../outages/outage.ts'
 import type { Terms } from '../raft/terms.ts'
 import type { Scenario } from '../scenario.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
@@ -109,7 +109,7 @@ export type RunRecord = {
   /** What became of the user's service, in a run with `--app`. */
   readonly app?: ServiceRecord
   /** The outages and the successes over the whole run. It is absent for elections, and in the records of earlier releases. */
-  readonly service?: Service
+  readonly service?: OutageSummary
   /** When a connected majority was alive. It is absent for the cases of campaigns, and in the records of earlier releases. */
   readonly conditions?: Conditions
   /** The availability to clients during each fault. It is absent if no fault was in force. */

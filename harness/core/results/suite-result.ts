@@ -1,6 +1,6 @@
 /** The result of a suite, written as result.json. All of its reports are made from this value. */
 
-import type { ServiceChart } from '../outages/outage.ts'
+import type { OutageChart } from '../outages/outage.ts'
 import type { Verdict } from '../verdict.ts'
 import { standsFor } from './anomaly-groups.ts'
 import type { Totals } from './totals.ts'
@@ -50,7 +50,7 @@ export type RunFigures = {
   readonly risks?: readonly string[]
   /** Sentences on what ordeal could not observe at the end of the run. */
   readonly notChecked?: readonly string[]
-  readonly chart?: ServiceChart
+  readonly chart?: OutageChart
 }
 
 export type Failure = {

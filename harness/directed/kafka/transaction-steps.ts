@@ -23,7 +23,7 @@ import { NAMED_CLIENT_SCHEMA } from '../../workloads/log-steps/schema.ts'
 import { logIn } from '../evidence-of.ts'
 import { READY } from './log-steps.ts'
 
-export type Ending = 'commit' | 'abort'
+export type TransactionEnd = 'commit' | 'abort'
 
 const LOGS = ['a', 'b']
 const CALL_MS = 15_000
@@ -59,7 +59,7 @@ export function beginTransaction(
   node: string,
   client: string,
   sends: readonly (readonly [log: string, value: number])[],
-  ending: Ending,
+  ending: TransactionEnd,
 ): Step<number> {
   const value = [...sends.map((each) => ['send', ...each]), ...(ending === 'abort' ? [['abort']] : [])]
   return begin(node, { f: 'txn', key: client, value }, TRANSACTION_MS)

@@ -12,7 +12,7 @@ import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { isClientOp, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
 import type { OpSchema } from '../../core/history/op-schema.ts'
-import { hasSucceeded, serviceOf } from '../../core/outages/requests.ts'
+import { hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
 import type { CheckResult } from '../../core/verdict.ts'
 
 /** Adds default assertions to the scenario's own (`stated`), if any. An empty list never passes, as evidence may have been missing. */
@@ -74,7 +74,7 @@ function clientsServed(history: History, results: readonly CheckResult[], functi
     if (isPhaseOp(op) && op.value.phase !== 'main') break
     if (!isClientOp(op) || !hasSucceeded(op)) continue
     served += 1
-    if (serviceOf(op, { functions }) === 'write') changes += 1
+    if (outageKindOf(op, { functions }) === 'write') changes += 1
   }
   if (changes === 0)
     return refuted(

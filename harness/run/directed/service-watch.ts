@@ -5,7 +5,7 @@ import { NotReached } from '../../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../../contracts/script-runtime.ts'
 import { type ClientOp, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
-import { serviceOf } from '../../core/outages/requests.ts'
+import { outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { isMissExcused, STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
 import type { Attempted } from './attempt-clients.ts'
@@ -76,7 +76,7 @@ export class ServiceWatch {
     const { system, isConvicted } = this.#attempt
     if (!this.hasServed || this.skipsProbes || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
-    const hasWriteFailed = this.#failures.some((op) => serviceOf(op) === 'write')
+    const hasWriteFailed = this.#failures.some((op) => outageKindOf(op) === 'write')
     return hasWriteFailed || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
   }
 
@@ -150,7 +150,7 @@ export class ServiceWatch {
       this.beginOutage()
     }
     if (!isClientOp(op) || op.type === 'invoke') return
-    const isWrite = serviceOf(op) === 'write'
+    const isWrite = outageKindOf(op) === 'write'
     if (op.type !== 'ok') this.#failures.push(op)
     else if (!isWrite) this.#readNs = op.time
     else this.#noteWrite(op)

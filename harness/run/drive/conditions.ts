@@ -4,7 +4,7 @@
  */
 import type { PortStep } from '../../contracts/ports.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
-import type { Conditions, Majority, Period, ServiceRules } from '../../core/outages/outage.ts'
+import type { Conditions, Majority, OutageRules, Period } from '../../core/outages/outage.ts'
 import { areNumberedAlike, nodesLedBy, nodesWithClients, nodesWithRole, type Roles } from '../../core/roles.ts'
 import type { LeaderLog } from './leader-log.ts'
 
@@ -29,7 +29,7 @@ export class ConditionLog {
   readonly #changes: (Change & { readonly timeNs: number })[] = []
   readonly #pauses: Period[] = []
   readonly #startingUntilNs: Record<number, number> = {}
-  readonly #rules: ServiceRules | undefined
+  readonly #rules: OutageRules | undefined
   /** The effects of the faults that are in force now. */
   readonly #harms = new Map<string, Harm>()
   #reachable: readonly string[] | undefined
@@ -37,7 +37,7 @@ export class ConditionLog {
   /** The time that a new client of a real cluster is allowed for its start. It is undefined until a client has answered. */
   clientStartNs: number | undefined
 
-  constructor(nodes: readonly string[], roles: Roles | undefined, rules?: ServiceRules) {
+  constructor(nodes: readonly string[], roles: Roles | undefined, rules?: OutageRules) {
     this.#rules = rules
     this.#nodes = nodes
     this.#roles = roles

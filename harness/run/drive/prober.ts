@@ -6,8 +6,8 @@ import type { Probe, Probing } from '../../conductor/protocol.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
 import type { ClientOp, RunPhase } from '../../core/history/op.ts'
 import { schemaProblem } from '../../core/history/op-schema.ts'
-import { LONG_NS, type Scope, type ServiceRules } from '../../core/outages/outage.ts'
-import { changedNothing, hasSucceeded, serviceOf } from '../../core/outages/requests.ts'
+import { LONG_NS, type OutageRules, type Scope } from '../../core/outages/outage.ts'
+import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
 import { isPlainRead, SEEDED } from '../../core/outages/steering.ts'
 import { FIRST_PROBE, isProbe } from '../../core/probes.ts'
 import { seriesOf, successorAt } from '../../core/retirement.ts'
@@ -43,13 +43,13 @@ type Target = Scope & {
 }
 
 /** Returns what counts as service in this run. The record stores it, so that no later reader needs the workload. */
-export function serviceRulesOf({ workload, scenario }: Subject, isReal: boolean): ServiceRules {
+export function serviceRulesOf({ workload, scenario }: Subject, isReal: boolean): OutageRules {
   const { schema, queues = [], retirement } = workload
   const declared = Object.entries(schema).filter(([, each]) => each.service || each.unchanged !== undefined)
   const functions = Object.fromEntries(declared.map(([f, { service, unchanged }]) => [f, { service, unchanged }]))
-  const prepares = Object.keys(schema).some((f) => serviceOf({ f, value: null }, { functions }) === undefined)
+  const prepares = Object.keys(schema).some((f) => outageKindOf({ f, value: null }, { functions }) === undefined)
   const probed = probesOf({ workload, scenario }, FIRST_PROBE).map(({ key, ...request }) => ({
-    of: serviceOf(request, { functions }) ?? 'write',
+    of: outageKindOf(request, { functions }) ?? 'write',
     ...(key !== undefined && queues.includes(key) && { key: seriesOf(key, retirement) }),
   }))
   const windows = windowsOf(scenario)
@@ -74,7 +74,7 @@ export class Prober implements Probing {
   readonly #subject: Subject
   readonly #nodes: readonly string[]
   readonly #conditions: ConditionLog
-  readonly #rules: ServiceRules
+  readonly #rules: OutageRules
   readonly #targets: readonly Target[]
   readonly #limitNs: number
   readonly #intervalNs: number
@@ -99,7 +99,7 @@ export class Prober implements Probing {
   }
 
   note(op: ClientOp): void {
-    const of = serviceOf(op, this.#rules)
+    const of = outageKindOf(op, this.#rules)
     if (of === undefined) return
     const isServed = hasSucceeded(op) && !changedNothing(op, this.#rules)
     for (const target of this.#targets) {

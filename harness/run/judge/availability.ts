@@ -4,8 +4,8 @@ import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { type History, NEMESIS, OP_TYPES } from '../../core/history/history.ts'
 import { lowerBound } from '../../core/lower-bound.ts'
 import { findOutages } from '../../core/outages/find-outages.ts'
-import { type Conditions, type Outage, overlapNs, type Service } from '../../core/outages/outage.ts'
-import { isSuccess, serviceAsked, showsOutages } from '../../core/outages/requests.ts'
+import { type Conditions, type Outage, type OutageSummary, overlapNs } from '../../core/outages/outage.ts'
+import { isSuccess, outageKindAsked, showsOutages } from '../../core/outages/requests.ts'
 import { isOwnCode } from '../../core/own-code.ts'
 import { isProbe } from '../../core/probes.ts'
 import type { ErrorClass, FaultAvailability, Served } from '../../core/results/availability.ts'
@@ -46,10 +46,10 @@ export function serviceFields(
   }
 }
 
-function successesOf(history: History, endNs: number, conditions?: Conditions): Service['successes'] {
+function successesOf(history: History, endNs: number, conditions?: Conditions): OutageSummary['successes'] {
   const bins = { write: new Array(BINS).fill(0), read: new Array(BINS).fill(0) }
   history.columns.time.forEach((timeNs, index) => {
-    const of = isSuccess(history, index) && serviceAsked(history, index, conditions?.rules)
+    const of = isSuccess(history, index) && outageKindAsked(history, index, conditions?.rules)
     if (of) bins[of][Math.min(BINS - 1, Math.floor((BINS * timeNs) / endNs))] += 1
   })
   return bins

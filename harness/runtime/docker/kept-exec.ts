@@ -37,8 +37,8 @@ export class KeptExec {
   readonly #container: Docker.Container
   readonly #command: readonly string[]
   readonly #asked = new Set<Promise<unknown>>()
-  #session: Promise<Session> | undefined
-  #latest: Session | undefined
+  #session: Promise<ExecSession> | undefined
+  #latest: ExecSession | undefined
   #isClosed = false
 
   constructor(container: Docker.Container, command: readonly string[]) {
@@ -84,12 +84,12 @@ export class KeptExec {
     }
   }
 
-  async #start(): Promise<Session> {
+  async #start(): Promise<ExecSession> {
     const forget = () => {
       this.#session = undefined
     }
     return this.#openPatiently().then(
-      (stream) => new Session(stream, forget),
+      (stream) => new ExecSession(stream, forget),
       (error: unknown) => {
         forget()
         throw error
@@ -126,7 +126,7 @@ export class KeptExec {
 }
 
 /** One exec of the long-running program in the container, with the requests that await its replies. */
-export class Session {
+export class ExecSession {
   isHung = false
   stray = ''
   readonly #stream: Duplex

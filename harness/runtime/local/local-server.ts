@@ -6,7 +6,7 @@ import { chownSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readS
 import { dirname } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { LocalNode, ProcessSpec } from '../../contracts/container-system.ts'
-import type { Ending } from '../../contracts/watch.ts'
+import type { ExitDetails } from '../../contracts/watch.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
@@ -31,7 +31,7 @@ export class LocalServer {
   /** The file to which the server's output is appended. */
   readonly log: string
   /** These listeners are called at each start and each exit of the server. */
-  readonly listeners: ((change: 'start' | 'exit', ending?: Ending) => void)[] = []
+  readonly listeners: ((change: 'start' | 'exit', ending?: ExitDetails) => void)[] = []
   readonly #spec: ProcessSpec
   readonly #owner: Owner | undefined
   readonly #onProcess: OnProcess

@@ -1,5 +1,5 @@
 /** Reports the simulation's starts, exits, coverage marks and messages to a plan's triggers, without changing any event. */
-import type { Ending, Watched, WatchedEvent } from '../../contracts/watch.ts'
+import type { ExitDetails, Watched, WatchedEvent } from '../../contracts/watch.ts'
 import { eventOfMessage } from '../../core/raft/watched-message.ts'
 import type { Process } from './process.ts'
 import type { Traffic } from './traffic.ts'
@@ -36,7 +36,7 @@ export class Watches {
     for (const { name, notify } of this.#ofMarks) if (name === mark) notify({ node })
   }
 
-  report(event: 'start' | 'exit', { name }: Process, ending?: Ending): void {
+  report(event: 'start' | 'exit', { name }: Process, ending?: ExitDetails): void {
     for (const { on, notify } of this.#ofProcesses) if (on === event) notify({ node: name, ...(ending && { ending }) })
   }
 }

@@ -4,7 +4,7 @@
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
-import { Ledger, type Service, servedAt, servingNodes, type Transaction } from '../../core/commits/ledger.ts'
+import { CommitLedger, type ServingSpan, servedAt, servingNodes, type Transaction } from '../../core/commits/ledger.ts'
 import { lostUpdatesAt, showsAll, type Write } from '../../core/commits/missing-writes.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
 import type { Statement } from '../../core/isolation.ts'
@@ -42,7 +42,7 @@ type Round = {
   readonly isWhole: (read: Statement) => boolean
   readonly endNs: number
   readonly readers: ReadonlyMap<string, Reader>
-  readonly services: ReadonlyMap<string, Service>
+  readonly spans: ReadonlyMap<string, ServingSpan>
   readonly position: number
   readonly open: number
   /** Some stores move their readers' snapshot on only with a later commit. So a read that lacks a commit leads to a write of `freshKey`. */
@@ -83,7 +83,7 @@ function noted(plan: Plan, seen: Seen, { f, type, worker, value }: GeneratorEven
 function firstRound(plan: Plan, { past, position, healedAt }: Seen, workers: readonly Worker[], timeNs: number): Round {
   const transactions: Transaction[] = []
   for (let link = past; link !== undefined; link = link.before) transactions.push(link.transaction)
-  const ledger = new Ledger(transactions, healedAt)
+  const ledger = new CommitLedger(transactions, healedAt)
   const mayErase = lostUpdatesAt(plan.isolation)
   const isWhole = ([, key, value]: Statement) => showsAll(ledger.writes.get(key) ?? [], value, mayErase)
   const keys = [...ledger.writes.keys()].sort((a, b) => a - b)
@@ -100,8 +100,9 @@ function firstRound(plan: Plan, { past, position, healedAt }: Seen, workers: rea
     return [node, { due, taken: 0, again: [], failures: 0, pauseNs: 0, notBeforeNs: timeNs }]
   }
   const readers = new Map([...new Set(workers.map((worker) => nodeOf(plan, worker)))].map(readerOf))
-  const [{ services }, endNs] = [ledger, timeNs + plan.patienceNs]
-  return { plan, isWhole, endNs, readers, services, position, open: 0, owesWrite: false, freshKey: highest + 1 }
+  const { spans } = ledger
+  const endNs = timeNs + plan.patienceNs
+  return { plan, isWhole, endNs, readers, spans, position, open: 0, owesWrite: false, freshKey: highest + 1 }
 }
 
 function readsOfKeys(keys: readonly number[]): Statements {
@@ -117,7 +118,7 @@ function reading(round: Round): Generator {
   })
   return {
     next({ free, timeNs }) {
-      const serving = servingNodes(round.services)
+      const serving = servingNodes(round.spans)
       const isAwaited = ([node, { due, taken, again, failures }]: [string, Reader]) =>
         taken < due.length + again.length &&
         (failures < FAILURES_MAX || (serving.includes(node) && timeNs < round.endNs))
@@ -149,7 +150,7 @@ function reading(round: Round): Generator {
 }
 
 function answered(round: Round, { type, worker, value, timeNs }: GeneratorEvent): Round {
-  const { plan, readers, services, position } = round
+  const { plan, readers, spans, position } = round
   const [node, statements, isOk] = [nodeOf(plan, worker), value as Statements, type === 'ok']
   if (statements.some(([f]) => f !== 'r')) return round
   const reader = readers.get(node) as Reader
@@ -162,7 +163,7 @@ function answered(round: Round, { type, worker, value, timeNs }: GeneratorEvent)
   return {
     ...round,
     readers: new Map(readers).set(node, { ...reader, again, failures, pauseNs, notBeforeNs: timeNs + pauseNs }),
-    services: isOk ? new Map(services).set(node, servedAt(position, services.get(node))) : services,
+    spans: isOk ? new Map(spans).set(node, servedAt(position, spans.get(node))) : spans,
     owesWrite: round.owesWrite || (isOk && left.length > 0),
   }
 }

@@ -61,7 +61,7 @@ export type Release = {
 }
 
 /** Identifies a client's command, so that it takes effect only once however often it is proposed. See sessions.ts. */
-export type Session = {
+export type CommandIdentity = {
   readonly id: string
   /** The command's number within its session. The numbers increase. */
   readonly serial: number

@@ -4,20 +4,20 @@
  * machines and results.
  */
 import type { Json } from '../../../harness/core/json.ts'
-import type { Command, Session } from './command.ts'
+import type { Command, CommandIdentity } from './command.ts'
 import { execute } from './execute.ts'
 import { hashSum } from './hash.ts'
 import { type Query, readStore } from './query.ts'
 import { type Result, SESSION_EXPIRED, STALE_SESSION } from './result.ts'
 import { MACHINE_RULES, type MachineRules } from './rules.ts'
-import { emptySessions, pastOf, type Sessions, withEntry } from './sessions.ts'
+import { emptySessions, pastOf, type SessionTable, withEntry } from './sessions.ts'
 import { bytesOfStore, emptyStore, type Store } from './store.ts'
 
 export type Machine = {
   /** The log index of the last applied entry. */
   readonly appliedIndex: number
   readonly store: Store
-  readonly sessions: Sessions
+  readonly sessions: SessionTable
 }
 
 /** These limits must be the same on all nodes, or their state machines diverge. */
@@ -55,7 +55,7 @@ export function applyCommand(
   machine: Machine,
   index: number,
   command: Command,
-  session: Session | undefined,
+  session: CommandIdentity | undefined,
   rules: MachineRules = MACHINE_RULES,
 ): Applied {
   const { store, sessions } = machine

@@ -10,7 +10,7 @@
  * dropped, so its commands are not applied and its client must open a new session.
  */
 import { shortList } from '../../../harness/core/short-list.ts'
-import type { Session } from './command.ts'
+import type { CommandIdentity } from './command.ts'
 import { hashOf, hashOfText, hashReplaced, KIND } from './hash.ts'
 import { PersistentMap } from './persistent-map.ts'
 import type { Result } from './result.ts'
@@ -31,7 +31,7 @@ type SessionRecord = {
  */
 type Kept = { readonly serial: number; readonly result: Result; readonly hash: number }
 
-export type Sessions = {
+export type SessionTable = {
   readonly byId: PersistentMap<SessionRecord>
   readonly count: number
   readonly max: number
@@ -51,12 +51,16 @@ const SESSION_BYTES = 32
 const KEPT_BYTES = 40
 const FRESH: SessionRecord = { lastIndex: 0, ackedBelow: 0, kept: [], hash: 0 }
 
-export function emptySessions(max: number): Sessions {
+export function emptySessions(max: number): SessionTable {
   return { byId: PersistentMap.empty(), count: 0, max, forgottenAt: 0, hash: 0, bytes: 0 }
 }
 
 /** Looks up whether a command was applied before. The cost is linear in the session's stored results. */
-export function pastOf(sessions: Sessions, { id, serial, openedAt = 0 }: Session, rules: MachineRules): Past {
+export function pastOf(
+  sessions: SessionTable,
+  { id, serial, openedAt = 0 }: CommandIdentity,
+  rules: MachineRules,
+): Past {
   const session = sessions.byId.get(id)
   if (session === undefined) return rules.isExpired(openedAt, sessions.forgottenAt) ? 'expired' : 'none'
   if (rules.isAcknowledged(serial, session.ackedBelow)) return 'gone'
@@ -70,11 +74,11 @@ export function pastOf(sessions: Sessions, { id, serial, openedAt = 0 }: Session
  * be evicted.
  */
 export function withEntry(
-  sessions: Sessions,
+  sessions: SessionTable,
   index: number,
-  { id, serial, ackedBelow }: Session,
+  { id, serial, ackedBelow }: CommandIdentity,
   result: Result | undefined,
-): Sessions {
+): SessionTable {
   const known = sessions.byId.get(id)
   const { byId, count, max, forgottenAt, hash, bytes } =
     known === undefined && sessions.count >= sessions.max ? withoutOldest(sessions) : sessions
@@ -104,7 +108,7 @@ export function withEntry(
 }
 
 /** Evicts the least recently used session. Recency follows the log order, so every node evicts the same session. */
-function withoutOldest(sessions: Sessions): Sessions {
+function withoutOldest(sessions: SessionTable): SessionTable {
   let oldest: readonly [string, SessionRecord] | undefined
   for (const entry of sessions.byId.entries())
     if (oldest === undefined || entry[1].lastIndex < oldest[1].lastIndex) oldest = entry

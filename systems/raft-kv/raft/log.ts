@@ -8,7 +8,7 @@
 import { invariant } from '../../../harness/core/errors.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView } from '../../../harness/core/raft/view.ts'
-import type { Command, Session } from '../machine/command.ts'
+import type { Command, CommandIdentity } from '../machine/command.ts'
 import type { Configuration } from './configuration.ts'
 
 /**
@@ -16,7 +16,7 @@ import type { Configuration } from './configuration.ts'
  * (Raft paper, section 6).
  */
 export type Entry =
-  | { readonly type: 'command'; readonly term: number; readonly command: Command; readonly session: Session }
+  | { readonly type: 'command'; readonly term: number; readonly command: Command; readonly session: CommandIdentity }
   | { readonly type: 'no-op'; readonly term: number }
   | { readonly type: 'configuration'; readonly term: number; readonly configuration: Configuration }
 

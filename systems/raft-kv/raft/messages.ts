@@ -4,7 +4,7 @@
  * in etcd, heartbeats are separate messages. They carry the commit index, capped at the follower's match index, and a
  * `round` for ReadIndex (6.4).
  */
-import type { Command, Session } from '../machine/command.ts'
+import type { Command, CommandIdentity } from '../machine/command.ts'
 import type { Entry } from './log.ts'
 import type { Snapshot } from './snapshot.ts'
 
@@ -88,7 +88,7 @@ export type InstallSnapshot = { readonly type: 'install-snapshot'; readonly term
 export type TimeoutNow = { readonly type: 'timeout-now'; readonly term: number }
 
 /** Forwards a client's command to the leader. A receiver that is not the leader drops it silently. */
-export type Propose = { readonly type: 'propose'; readonly command: Command; readonly session: Session }
+export type Propose = { readonly type: 'propose'; readonly command: Command; readonly session: CommandIdentity }
 
 /**
  * Forwards a client's read to the leader, which replies with the index that must be applied before the read is served.

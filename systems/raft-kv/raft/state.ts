@@ -6,7 +6,7 @@
 import { invariant } from '../../../harness/core/errors.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
-import type { Command, Session } from '../machine/command.ts'
+import type { Command, CommandIdentity } from '../machine/command.ts'
 import { emptyMachine, type Machine } from '../machine/machine.ts'
 import type { Query } from '../machine/query.ts'
 import type { Stream } from '../watch/streams.ts'
@@ -103,7 +103,12 @@ export type Role =
 
 /** A client request that this node has received and not yet answered. `value` is the request's value. */
 export type ClientWait = { readonly value: Json; readonly untilUs: number } & (
-  | { readonly type: 'command'; readonly command: Command; readonly session: Session; readonly retryAtUs: number }
+  | {
+      readonly type: 'command'
+      readonly command: Command
+      readonly session: CommandIdentity
+      readonly retryAtUs: number
+    }
   | { readonly type: 'read'; readonly query: Query; readonly retryAtUs: number }
   /** A watch waits until there is an event to report. */
   | { readonly type: 'watch'; readonly query: Query }

@@ -1,7 +1,7 @@
 /** Provides short builders for raft-kv's entries, logs, disks and messages in tests. */
 
 import type { DiskImage, StoredRecord } from '../../../harness/contracts/sim-system.ts'
-import type { Session } from '../../../systems/raft-kv/machine/command.ts'
+import type { CommandIdentity } from '../../../systems/raft-kv/machine/command.ts'
 import { emptyMachine } from '../../../systems/raft-kv/machine/machine.ts'
 import type { Configuration } from '../../../systems/raft-kv/raft/configuration.ts'
 import { type Entry, Log } from '../../../systems/raft-kv/raft/log.ts'
@@ -18,8 +18,8 @@ import type { Snapshot } from '../../../systems/raft-kv/raft/snapshot.ts'
 import type { LogRecord } from '../../../systems/raft-kv/raft/storage.ts'
 
 /** Builds an entry that writes `value` to 'k'. It has its own session unless one is given. */
-export function write(term: number, value: number, session: Partial<Session> = {}): Entry {
-  const whose: Session = { id: `c${value}`, serial: 1, ackedBelow: 1, openedAt: 0, ...session }
+export function write(term: number, value: number, session: Partial<CommandIdentity> = {}): Entry {
+  const whose: CommandIdentity = { id: `c${value}`, serial: 1, ackedBelow: 1, openedAt: 0, ...session }
   return { type: 'command', term, command: { type: 'write', key: 'k', value }, session: whose }
 }
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { Session } from '../../../systems/raft-kv/machine/command.ts'
+import type { CommandIdentity } from '../../../systems/raft-kv/machine/command.ts'
 import type { Propose } from '../../../systems/raft-kv/raft/messages.ts'
 import { RETRY_US } from '../../../systems/raft-kv/timing.ts'
 import { accepted, heartbeatReply, write } from './made.ts'
 import { OneNode } from './one-node.ts'
 
 /** Builds the proposal of n3's first write, as the leader receives it. */
-const proposal = (value = 5, session: Partial<Session> = {}): Propose => ({
+const proposal = (value = 5, session: Partial<CommandIdentity> = {}): Propose => ({
   type: 'propose',
   command: { type: 'write', key: 'k', value },
   session: { id: 'n3.1', serial: 1, ackedBelow: 1, openedAt: 0, ...session },

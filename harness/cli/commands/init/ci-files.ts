@@ -2,7 +2,7 @@
 import { quoted } from '../../../core/replay-command.ts'
 import { templateAt } from '../templates.ts'
 import { NPM, type PackageManager } from './package-manager.ts'
-import type { Repository, Service } from './repository.ts'
+import type { CiProvider, Repository } from './repository.ts'
 
 export const GITLAB_PIPELINE = '.gitlab-ci.yml'
 /** The jobs have a file of their own, so that an existing pipeline needs only one more line. */
@@ -10,13 +10,13 @@ export const GITLAB_JOBS = '.gitlab/ordeal.yml'
 
 /** Returns the text of each CI file by its path. GitHub and GitLab look for these files only from the repository's root. */
 export function ciFiles(
-  service: Service,
+  provider: CiProvider,
   { top, folder }: Repository,
   { install, exec }: PackageManager,
   needsEngine: boolean,
 ): Record<string, string> {
   const managed = (text: string): string => text.replaceAll(NPM.install, install).replaceAll(NPM.exec, exec)
-  if (service === 'github')
+  if (provider === 'github')
     return {
       [`${top}.github/workflows/ordeal.yml`]: templateAt('docs/examples/ci/github.yml', (text) =>
         managed(githubIn(folder, text)),

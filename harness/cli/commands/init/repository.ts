@@ -1,11 +1,11 @@
-/** Reads from the user's project what its CI needs: where the repository is, which service it uses, and how ordeal is installed. */
+/** Reads from the user's project what its CI needs: where the repository is, which provider it uses, and how ordeal is installed. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { pathInPackage } from '../../../execute/package-paths.ts'
 import type { PackageManager } from './package-manager.ts'
 
-export type Service = 'github' | 'gitlab'
+export type CiProvider = 'github' | 'gitlab'
 
 export type Repository = {
   /** The path from the working folder to the top of the repository. It is empty or ends with a slash. */
@@ -25,13 +25,13 @@ export function findRepository(): Repository {
   return { top: git('rev-parse', '--show-cdup'), folder: git('rev-parse', '--show-prefix') }
 }
 
-/** Returns the CI service that the repository has files for. If it has files for neither or both, its remote's host decides. */
-export function serviceOf({ top }: Repository): Service | undefined {
+/** Returns the CI provider that the repository has files for. If it has files for neither or both, its remote's host decides. */
+export function ciProviderOf({ top }: Repository): CiProvider | undefined {
   const hasGitlab = existsSync(`${top}.gitlab-ci.yml`)
   if (hasGitlab !== existsSync(`${top}.github/workflows`)) return hasGitlab ? 'gitlab' : 'github'
   const remote = git('remote', 'get-url', 'origin') || git('remote', 'get-url', git('remote').split('\n')[0] ?? '')
   const [, host = ''] = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^:/]*)/.exec(remote) ?? []
-  return (['gitlab', 'github'] as const).find((service) => host.includes(service))
+  return (['gitlab', 'github'] as const).find((provider) => host.includes(provider))
 }
 
 /** Returns why the package manager would not install ordeal on a hosted runner, and what to do, or undefined if nothing speaks against it. */

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import { setTimeout as later } from 'node:timers/promises'
 import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'
-import { Session } from '../kept-exec.ts'
+import { ExecSession } from '../kept-exec.ts'
 import { planPatch } from './patch.ts'
 
 export type Reading = { readonly offsetUs: number; readonly ratePpm: number }
@@ -34,10 +34,10 @@ const POLL_MS = 10
 /** All methods reject if the program has ended or does not answer. */
 export class ClockProgram {
   hasEnded = false
-  readonly #session: Session
+  readonly #session: ExecSession
 
   constructor(stream: Duplex) {
-    this.#session = new Session(stream, () => {
+    this.#session = new ExecSession(stream, () => {
       this.hasEnded = true
     })
   }

@@ -3,7 +3,7 @@
  * conflict.
  */
 import fc from 'fast-check'
-import type { Command, Compare, MicroOp, Session } from '../../../../systems/raft-kv/machine/command.ts'
+import type { Command, CommandIdentity, Compare, MicroOp } from '../../../../systems/raft-kv/machine/command.ts'
 
 const key = fc.constantFrom('a', 'b', 'c')
 const value = fc.integer({ min: -2, max: 4 })
@@ -40,14 +40,14 @@ const command: fc.Arbitrary<Command> = fc.oneof(
  * Generates any session data that a client might send, including repeated and out-of-order serials and premature
  * acknowledgements.
  */
-const session: fc.Arbitrary<Session> = fc.record({
+const session: fc.Arbitrary<CommandIdentity> = fc.record({
   id: fc.constantFrom('n1/1', 'n1/2', 'n2/1', 'n3/1'),
   serial: fc.nat(6),
   ackedBelow: fc.nat(4),
   openedAt: fc.nat(20),
 })
 
-export type LoggedCommand = { readonly command: Command; readonly session: Session | undefined }
+export type LoggedCommand = { readonly command: Command; readonly session: CommandIdentity | undefined }
 
 export const log: fc.Arbitrary<readonly LoggedCommand[]> = fc.array(
   fc.record({ command, session: fc.option(session, { nil: undefined }) }),

@@ -3,7 +3,7 @@
  * scratch. Tests compare the real machine's incremental results with it.
  */
 import type { Json } from '../../../../harness/core/json.ts'
-import type { Command, Compare, Session } from '../../../../systems/raft-kv/machine/command.ts'
+import type { Command, CommandIdentity, Compare } from '../../../../systems/raft-kv/machine/command.ts'
 import { hashOf, hashOfText, hashSum, KIND } from '../../../../systems/raft-kv/machine/hash.ts'
 
 type Versioned<Value> = { revision: number; value: Value }
@@ -23,7 +23,7 @@ export class ReferenceStore {
     this.#maxSessions = maxSessions
   }
 
-  apply(index: number, command: Command, session: Session | undefined): Json {
+  apply(index: number, command: Command, session: CommandIdentity | undefined): Json {
     if (session === undefined) return this.#execute(index, command)
     let known = this.sessions.get(session.id)
     if (known === undefined) {

@@ -1,11 +1,11 @@
 /** Provides helpers that apply the log entries of client sessions in order and collect their results. */
 import type { Json } from '../../../../harness/core/json.ts'
-import type { Command, Session } from '../../../../systems/raft-kv/machine/command.ts'
+import type { Command, CommandIdentity } from '../../../../systems/raft-kv/machine/command.ts'
 import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import { MACHINE_RULES, type MachineRules } from '../../../../systems/raft-kv/machine/rules.ts'
 
 export const append = (value: number): Command => ({ type: 'append', key: 'k', value })
-export const stamp = (id: string, serial: number, ackedBelow = 0, openedAt = 0): Session => ({
+export const stamp = (id: string, serial: number, ackedBelow = 0, openedAt = 0): CommandIdentity => ({
   id,
   serial,
   ackedBelow,
@@ -19,7 +19,7 @@ export const items = (machine: Machine): Json =>
  * which entries took effect.
  */
 export function applySteps(
-  steps: readonly (readonly [session: Session, value: number])[],
+  steps: readonly (readonly [session: CommandIdentity, value: number])[],
   { sessions = 10, ...rules }: { readonly sessions?: number } & Partial<MachineRules> = {},
 ): { readonly machine: Machine; readonly results: readonly Json[] } {
   let machine = emptyMachine({ sessions, events: 10 })

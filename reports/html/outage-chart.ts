@@ -1,6 +1,6 @@
 /** Draws the successes of a run over time, with its faults shaded and its outages marked. The chart stretches to any box. */
 
-import type { ServiceChart } from '../../harness/core/outages/outage.ts'
+import type { OutageChart } from '../../harness/core/outages/outage.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { lossTimesOf, totalsOf } from '../../harness/core/results/totals.ts'
 import { faultViews, fromItsBeginning } from '../fault-view.ts'
@@ -41,7 +41,7 @@ export function rateAxis(record: RunRecord): Content {
 }
 
 /** Returns the chart's shapes as plain data, for reuse in a suite's table. It is undefined if there is nothing to draw. */
-export function serviceChartOf(record: RunRecord): ServiceChart | undefined {
+export function outageChartOf(record: RunRecord): OutageChart | undefined {
   const { all, write, lost, most } = slicesOf(record)
   const hasLoss = lost.some(Boolean)
   if (record.service === undefined && !hasLoss) return undefined
@@ -64,12 +64,12 @@ export function serviceChartOf(record: RunRecord): ServiceChart | undefined {
 }
 
 /** The style sheet gives the class `service` its size. A dashed line marks `loadEnd`, which is a fraction of the run. */
-export function serviceChart(
-  { all, writes, lost, faults, outages }: ServiceChart,
+export function outageChart(
+  { all, writes, lost, faults, outages }: OutageChart,
   label: string,
   loadEnd?: number,
 ): Markup {
-  const boxes = (spans: ServiceChart['outages'], top: number, bottom: number) =>
+  const boxes = (spans: OutageChart['outages'], top: number, bottom: number) =>
     [...new Set(spans.map(([x, width]) => `M${x} ${top}h${width}V${bottom}H${x}Z`))].join('')
   const area = (heights: string) =>
     `M0 ${BASE}${heights
