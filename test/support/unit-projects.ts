@@ -33,6 +33,7 @@ const OWN_PROCESS = [
   'test/harness/plugins/isolation.test.ts',
   'test/harness/plugins/one-name.slow.test.ts',
   'test/harness/plugins/roles.test.ts',
+  'test/harness/run/servers/attempts.test.ts',
   'test/harness/run/servers/whole-runs.test.ts',
   'test/harness/run/closing/entries.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',

@@ -18,7 +18,8 @@ function supervised(more = {}, exitsWhenCutOff = false) {
     nodes: ['n1', 'n2'],
     ports: {
       async perform({ port, do: what, nodes }) {
-        if (port === 'process') for (const node of nodes) dead[what === 'start' ? 'delete' : 'add'](node)
+        if (port === 'process' && what !== 'pause' && what !== 'resume')
+          for (const node of nodes) dead[what === 'start' ? 'delete' : 'add'](node)
       },
       measure: async ({ nodes: [node] }) => ({ holds: dead.has(node), detail: { [node]: 'dead, exit code 1' } }),
     },
@@ -119,6 +120,17 @@ it.each([true, false])(
     await exit('n1')
     expect(dead.has('n1')).toBe(true)
     await perform({ port: 'links', do: 'restore', fault: 1 })
+    expect(dead.has('n1')).toBe(!isDeclared)
+  },
+)
+
+it.each([true, false])(
+  'a server that exits after a pause is started again only if its system declares that: %s',
+  async (isDeclared) => {
+    const { perform, exit, dead } = supervised({}, isDeclared)
+    await perform(onN1('pause'))
+    await perform(onN1('resume'))
+    await exit('n1')
     expect(dead.has('n1')).toBe(!isDeclared)
   },
 )

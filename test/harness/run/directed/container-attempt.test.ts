@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -118,6 +118,51 @@ describe('the tries of an attempt', () => {
     const cluster = { ...scriptCluster(3), clockDoubts: async () => ['n1 ran without its helper'] }
     const { record } = await attempt(scenario(sampleScript), cluster)
     expect(record).toMatchObject({ verdict: 'unknown', stopped: 'n1 ran without its helper' })
+  })
+})
+
+describe('the watch on the servers of an attempt', () => {
+  /** Reports every kill as an engine does, also ordeal's own before it copies the logs. n3 crashes at the first start. */
+  function watched(crashes: boolean): ScriptCluster {
+    const cluster = scriptCluster(3)
+    const watchers = []
+    const report = (change, node) => {
+      const ending = { how: 'exit code 2', stamps: { fromMs: 0, toMs: Infinity } }
+      for (const [{ on }, notify] of watchers) if (on === change) notify({ node, ending })
+    }
+    async function perform(step) {
+      if (step.do === 'kill') report('exit', 'n2')
+      if (step.do === 'start' && crashes) report('exit', 'n3')
+      await cluster.ports.perform(step)
+    }
+    return {
+      ...cluster,
+      ports: { ...cluster.ports, perform },
+      watch: (...watcher) => watchers.push(watcher) > 0,
+      saveRaftLogs(directory) {
+        for (const node of cluster.nodes) report('exit', node)
+        return cluster.saveRaftLogs(directory)
+      },
+      async saveLogs(directory) {
+        mkdirSync(join(directory, 'n3'), { recursive: true })
+        writeFileSync(join(directory, 'n3/server.log'), 'serving\npanic: bad index\n')
+      },
+    }
+  }
+
+  it("expects the script's kills, and ordeal's own at the end", async () => {
+    const { record } = await attempt(scenario(sampleScript), watched(false))
+    expect([record.verdict, record.exits, record.notChecked]).toEqual(['valid', undefined, undefined])
+  })
+
+  it('quotes the saved log of a server that crashed, and allows no other try', async () => {
+    const { record } = await attempt(scenario(sampleScript, 'refuted'), watched(true))
+    expect(record.doubts.at(-1)).toEqual({
+      code: 'unexpected-exit',
+      sentence: expect.stringMatching(/^n3 exited at .* with exit code 2/),
+      log: { node: 'n3', lines: ['serving', 'panic: bad index'] },
+    })
+    expect(startServers).toHaveBeenCalledOnce()
   })
 })
 

@@ -3,10 +3,9 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { doubtsOf } from '../../../../harness/core/doubts/doubt.ts'
 import { run } from '../../../../harness/run-from-code.ts'
-import { knownSystem } from '../../../../systems/index.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
+import { crashing } from '../../../support/sick-store/raft-kv.ts'
 
-const RAFT_KV = knownSystem('raft-kv')
 const ran = (options) =>
   run({
     system: 'raft-kv',
@@ -21,12 +20,10 @@ const ran = (options) =>
 
 describe('a simulated run', () => {
   it('does not pass if a node crashes at its restart, nor does a later check', async () => {
-    const step = (state, event, context) => ({
-      ...RAFT_KV.step(state, event, context),
-      ...(context.life === 2 && { effects: [{ type: 'exit', reason: 'panic' }] }),
-    })
-    const { record, directory } = await ran({ system: { ...RAFT_KV, name: 'crashing', step } })
-    expect(doubtsOf(record)).toMatchObject([{ code: 'unexpected-exit', log: { node: 'n2', lines: ['panic'] } }])
+    const { record, directory } = await ran({ system: crashing })
+    expect(doubtsOf(record)).toMatchObject([
+      { code: 'unexpected-exit', log: { node: 'n2', lines: ['panic: bad index'] } },
+    ])
     for (const only of [[], ['--checker', 'linearizability']])
       expect(JSON.parse((await ordealHere(['check', directory, '--json', ...only])).stdout).verdict).toBe('unknown')
   })

@@ -1,0 +1,51 @@
+/** These are copies of raft-kv that fall ill when a node restarts. Unlike the sick store, they have leaders and replicas. */
+import { knownSystem } from '../../../systems/index.ts'
+
+const RAFT_KV = knownSystem('raft-kv')
+
+export const healthy = { ...RAFT_KV, name: 'healthy' }
+
+/** Each node panics at its first restart, and works once the simulator has started it again. */
+export const crashing = {
+  ...RAFT_KV,
+  name: 'crashing',
+  step: (state, event, context) => ({
+    ...RAFT_KV.step(state, event, context),
+    ...(context.life === 2 && { effects: [{ type: 'exit', reason: 'panic: bad index' }] }),
+  }),
+}
+
+/** The nodes that have restarted in the cluster that was started last. */
+const restarted = new Set()
+
+function init(context) {
+  if (context.life === 1) restarted.clear()
+  else restarted.add(context.node)
+  return RAFT_KV.init(context)
+}
+
+export const readOnly = {
+  ...RAFT_KV,
+  name: 'read-only',
+  init,
+  step(state, event, context) {
+    if (restarted.size === 0 || event.type !== 'request' || event.body.f === 'read')
+      return RAFT_KV.step(state, event, context)
+    const completion = { type: 'fail', value: event.body.value, error: { code: 'FULL', message: 'the disk is full' } }
+    return { state, effects: [{ type: 'reply', request: event.request, completion }] }
+  },
+}
+
+/** The first node that restarts reports that it has applied nothing. Its clients notice no difference. */
+export const lagging = {
+  ...RAFT_KV,
+  name: 'lagging',
+  init,
+  raft: {
+    ...RAFT_KV.raft,
+    status: (node, state) => ({
+      ...RAFT_KV.raft.status(node, state),
+      ...(node === [...restarted][0] && { appliedIndex: 0 }),
+    }),
+  },
+}
