@@ -179,11 +179,11 @@ export function failureOfScript(
   all: readonly FormAttempts[] = [attempts],
 ): Failure {
   const [broken] = record.verdict === 'invalid' ? brokenIn(record).filter((each) => !isKnown(each, known)) : []
-  const open =
-    leadFinding(record)?.sentence ?? record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
+  const finding = leadFinding(record) && whyUnknown({ ...record, reasons: [] })
+  const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
   return {
     kind: broken?.name ?? record.verdict,
-    cause: broken?.sentence ?? [outcomeWord(record), open ?? []].flat().join(': '),
+    cause: broken?.sentence ?? finding ?? [outcomeWord(record), open ?? []].flat().join(': '),
     // The report's path is left out, because it changes when shards are merged.
     witness: [...diagnosisParagraphs(all), formText(attempts, false, false, []).trimEnd()].join('\n'),
     repeat: record.replay,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { NotReached } from '../../../../harness/contracts/script.ts'
-import { kill, ready, SCRIPT_KEY, start, succeed } from '../../../../harness/contracts/script-steps.ts'
+import { kill, pause, ready, resume, SCRIPT_KEY, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
 import { guarantee } from '../../../../harness/vitest.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
@@ -25,6 +25,8 @@ const restarts = {
   *script({ nodes, form }) {
     const words = executions.shift() ?? (form === 'usual' ? 'restart' : 'miss')
     yield* succeed('n1', { f: 'write', key: SCRIPT_KEY, value: 1 }, 10_000)
+    yield* pause('n3')
+    yield* resume('n3')
     if (words.includes('restart')) {
       yield* kill('n2')
       yield* start('n2')
@@ -74,8 +76,8 @@ describe('an attempt with an unexplained exit', () => {
   })
 
   it('fails the command from an optional form, also after many attempts that only missed', async () => {
-    // The simulator executes an attempt again to keep its files.
-    executions = [...Array(22).fill('nothing'), ...Array(2 * 20).fill('miss'), 'restart, miss', 'restart, miss']
+    // The simulator keeps the files of 20 attempts, and executes each but the first one again for that.
+    executions = [...Array(22).fill('nothing'), ...Array(1 + 2 * 19 + 1).fill('miss'), 'restart, miss', 'restart, miss']
     const { exitCode, stdout, out, folders } = await guarantees('restarts', '--repeat', '22')
     expect([exitCode, stdout]).toEqual([5, expect.stringMatching(/exited in 1 of 22.*optional.*n2 log: panic/s)])
     expect(read(out, 'guarantees.html')).toContain(`<pre>${PANIC}`)
