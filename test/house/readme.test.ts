@@ -41,3 +41,8 @@ describe('the commands of the README', () => {
     expect(readFileSync(join(ROOT, 'docs/examples/kv/client.py'), 'utf8')).toBe(code)
   })
 })
+
+it('the guide to Raft stores shows the definition of the example store', () => {
+  const guide = pages().find(({ path }) => path === 'docs/guide/validate-your-raft-store.md')
+  expect(guide.text).toContain(readFileSync(join(ROOT, 'docs/examples/raft/store.ts'), 'utf8'))
+})

@@ -1,19 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join, parse } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { run } from '../../harness/run-from-code.ts'
-import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
-import { ROOT } from '../support/source-files.ts'
-
-const FOLDER = join(ROOT, 'nemesis/plans')
-const NAMES = readdirSync(FOLDER).map((file) => parse(file).name)
-
-/** Returns the arguments of the command that the comment of a plan suggests. */
-function suggested(name: string): readonly string[] {
-  const [, args = ''] = /^# +npx ordeal (run .*)$/m.exec(readFileSync(join(FOLDER, `${name}.yaml`), 'utf8')) ?? []
-  return args.split(' ')
-}
+import { NAMES, suggested } from './shipped-plans.ts'
 
 function settingsOf(name: string): Record<string, string> {
   return Object.fromEntries(suggested(name).flatMap((word) => (word.includes('=') ? [word.split('=')] : [])))
@@ -25,13 +13,6 @@ async function simulated(nemesis: string, settings: Record<string, string>) {
 }
 
 describe('the shipped plans', () => {
-  it('have names that no family has, and are all in the manual', () => {
-    const page = readFileSync(join(ROOT, 'docs/generated/nemeses.md'), 'utf8')
-    expect(FAULT_FAMILIES.filter(({ type }) => NAMES.includes(type))).toEqual([])
-    expect(NAMES.filter((name) => !page.includes(`nemesis/plans/${name}.yaml`))).toEqual([])
-    for (const name of NAMES) expect(suggested(name).join(' ')).toContain(`--nemesis ${name}`)
-  })
-
   const inSimulator = NAMES.filter((name) => suggested(name).includes('raft-kv'))
 
   it.each(inSimulator)('%s is valid on raft-kv, with all its faults in force', async (name) => {

@@ -27,10 +27,6 @@ function runExample(command, exitCode, edit = (source) => source) {
 describeWithEngine(
   'the example store on hashicorp/raft',
   () => {
-    it('has the definition that the page shows', () => {
-      expect(PAGE).toContain(readFileSync(join(ROOT, 'docs/examples/raft/store.ts'), 'utf8'))
-    })
-
     it('commits the write of an isolated leader later, when it runs from its compose file', () => {
       const command = `${lineWith('guarantees --compose')} ${FORM}`
       expect(runExample(command, 0)).toMatchObject({ outcome: 'held', verdict: 'valid', evidence: 'markers' })

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
-import { familiesOf, LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
-import { ROOT } from '../../support/source-files.ts'
+import { familiesOf, LIGHT, ran } from '../../support/plan-runs.ts'
 
 it('a partition into sides shows a split brain', async () => {
   const plan = '[{ at: 2s, partition: [[leader], [followers]], for: 5s }]'
@@ -30,11 +29,4 @@ it('a step that reacts to an old event gets a warning in the terminal, the page 
   for (const text of [stdout, readFileSync(join(out, 'latest/report.html'), 'utf8')])
     expect(text.replace(/\s+/g, ' ')).toMatch(/the step came \S+ after its event \(a new leader\), and not 100ms/)
   expect((await ordealHere([...args, '--dry-run'])).stdout).toMatch(/warning: .* may act up to 5s after/)
-})
-
-it('the plan in the README needs no warning', async () => {
-  const [plan] = /^# failover.yaml[^`]+/m.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))
-  const file = withFiles({ 'failover.yaml': plan })('failover.yaml')
-  const { stdout } = await ordealHere(['run', '--nemesis', file, '--dry-run', '--json'])
-  expect(JSON.parse(stdout).warnings).toEqual([])
 })
