@@ -1,4 +1,5 @@
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
+import { BACKGROUND_TESTS, BACKGROUND_TIMEOUT_MS } from './test/support/background-tests.ts'
 import { unitProjects } from './test/support/unit-projects.ts'
 import {
   BUILT_IMAGES,
@@ -20,8 +21,9 @@ const config: ViteUserConfig = defineConfig({
         ...FROM_SOURCE,
         test: { name: 'house', include: [HOUSE_TESTS], env: NO_IMAGES, testTimeout: 180_000, maxWorkers: MAX_WORKERS },
       },
-      ...unitProjects('quick', 'test/**/*.test.ts', [SLOW_TESTS]),
-      ...unitProjects('slow', SLOW_TESTS),
+      ...unitProjects('quick', { include: ['test/**/*.test.ts'], exclude: [SLOW_TESTS] }),
+      ...unitProjects('slow', { include: [SLOW_TESTS], exclude: BACKGROUND_TESTS }),
+      ...unitProjects('slow-background', { include: BACKGROUND_TESTS }, BACKGROUND_TIMEOUT_MS),
       // The next two inherit the user's choice of how to get images. Projects begin in the order of their names, so the images
       // are built beside the quick tests. The runs wait until both have freed the cores.
       { ...FROM_SOURCE, test: { name: 'images', include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },

@@ -1,8 +1,9 @@
 /**
  * Prepares a clone before `npm start` and the tests. It installs the packages and finds a container engine, which
  * `npm start` puts off with --no-engine until it has shown a result. With --images, for the slow tests, it also builds the
- * cluster images, and installs compose and a browser. Steps that are already done are skipped. The script runs before
- * anything is installed, so it is plain JavaScript for Node 18 or later and imports only built-in modules.
+ * cluster images, and installs compose and a browser. With --tools it installs those two, and builds nothing. Steps that
+ * are already done are skipped. The script runs before anything is installed, so it is plain JavaScript for Node 18 or
+ * later and imports only built-in modules.
  *
  * Without an engine it prints a note and continues, because the simulator needs none. With ORDEAL_CONTAINERS=required
  * it exits with 3 instead. It changes the machine outside the clone only as root, and announces each change first.
@@ -21,11 +22,13 @@ const COMPOSE = 'docker-compose=5.5.1'
 const containersRequired = process.env.ORDEAL_CONTAINERS === 'required'
 
 installPackages()
-if (!process.argv.includes('--no-engine') && findEngine() && process.argv.includes('--images')) {
-  buildImages()
-  installCompose()
+const wantsImages = process.argv.includes('--images')
+const wantsTools = wantsImages || process.argv.includes('--tools')
+if (!process.argv.includes('--no-engine') && findEngine()) {
+  if (wantsImages) buildImages()
+  if (wantsTools) installCompose()
 }
-if (process.argv.includes('--images')) installBrowser()
+if (wantsTools) installBrowser()
 
 /** npm writes node_modules/.package-lock.json last, so an interrupted installation is repeated. */
 function installPackages() {

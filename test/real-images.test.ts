@@ -10,6 +10,7 @@ it.concurrent.for(['etcd', 'rabbitmq', 'kafka'])(
   { timeout: NO_TIMEOUT },
   async (system, context) => {
     const { image } = await imagesOrSkip(system, context)
+    context.task.meta.image = image
     expect(await imageExists((await connectEngine()).docker, image)).toBe(true)
   },
 )

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { expect, it } from 'vitest'
+import { CHECKS } from '../../scripts/gate/schedule.ts'
 import { ROOT } from '../support/source-files.ts'
 
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
@@ -22,4 +23,8 @@ it('every test file runs once, either in npm test or in npm run test:slow', () =
   })
   expect([...quick, ...filesOf('test:slow')].sort()).toEqual(all.sort())
   expect(quick.filter((file) => /\.slow\.|^test\/containers\//.test(file))).toEqual([])
+})
+
+it('the gate runs every part of npm run check', () => {
+  expect([...CHECKS, 'check:house']).toEqual(scripts.check.match(/check:\w+/g))
 })

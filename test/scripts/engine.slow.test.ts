@@ -379,21 +379,18 @@ describe('ORDEAL_HOST_CHANGES', () => {
   it.each([
     ['yes', {}],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }],
-  ])(
-    'is passed as %s to the quick and the slow tests when .ci/run starts with the environment %j',
-    async (value, env) => {
-      const machine = machineWith()
-      for (const tool of ['bash', 'mktemp', 'tee', 'awk']) symlinkSync(realPath(tool), join(machine.root, 'bin', tool))
-      machine.write(
-        'bin/npm',
-        '#!/bin/sh\necho "npm $* $ORDEAL_HOST_CHANGES" >>"$MACHINE/calls"\necho 1 passed, 0 failed\n',
-        0o755,
-      )
-      expect((await machine.run(env, [join(machine.root, 'bin/bash'), join(ROOT, '.ci/run')])).exitCode).toBe(0)
-      expect(machine.calls().slice(-2)).toEqual([`npm test ${value}`, `npm run test:slow ${value}`])
-      expect(machine.calls().some((call) => call.startsWith('apt-get'))).toBe(
-        value === 'yes' && process.getuid?.() === 0,
-      )
-    },
-  )
+  ])('is passed as %s to all tests when .ci/run starts with the environment %j', async (value, env) => {
+    const machine = machineWith()
+    symlinkSync(realPath('bash'), join(machine.root, 'bin/bash'))
+    machine.write(
+      'bin/npm',
+      '#!/bin/sh\necho "npm $* $ORDEAL_HOST_CHANGES" >>"$MACHINE/calls"\necho 1 passed, 0 failed\n',
+      0o755,
+    )
+    expect((await machine.run(env, [join(machine.root, 'bin/bash'), join(ROOT, '.ci/run')])).exitCode).toBe(0)
+    expect(machine.calls().slice(-2)).toEqual(
+      ['pretest:all', 'test:all'].map((script) => `npm run --silent ${script} ${value}`),
+    )
+    expect(machine.calls().some((call) => call.startsWith('apt-get'))).toBe(value === 'yes' && process.getuid?.() === 0)
+  })
 })

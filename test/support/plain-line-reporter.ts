@@ -4,6 +4,15 @@
  */
 import type { Reporter, SerializedError, TestModule } from 'vitest/node'
 
+declare module 'vitest' {
+  interface TaskMeta {
+    /** The test was skipped for this reason (prerequisites.ts). */
+    missing?: string
+    /** A test that gets an image names it here, so that the gate lists the image's time. */
+    image?: string
+  }
+}
+
 export type Tally = { readonly passed: number; readonly failed: number; readonly skipped: number }
 
 export function tallyLine({ passed, failed, skipped }: Tally): string {
@@ -32,7 +41,8 @@ const MOST_NAMED = 4
 export function skippedText(modules: readonly Pick<TestModule, 'children' | 'relativeModuleId'>[]): string {
   const skipped = modules.flatMap(({ children, relativeModuleId: file }) =>
     [...children.allTests('skipped')].flatMap((test) => {
-      const reason = test.result().note ?? test.meta().missing
+      const result = test.result()
+      const reason = (result.state === 'skipped' ? result.note : undefined) ?? test.meta().missing
       return reason === undefined ? [] : [{ reason, file, title: `${file}: ${test.fullName}` }]
     }),
   )

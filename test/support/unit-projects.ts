@@ -51,8 +51,6 @@ function mocksModules(path: string): boolean {
 }
 
 const common = {
-  // The limit only ends a test that hangs. It leaves room for a machine that is many times slower than usual.
-  testTimeout: 180_000,
   maxWorkers: MAX_WORKERS,
   // The workers, and the processes that they start, share the compile cache of the command `ordeal`.
   env: { ...NO_IMAGES, NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/ordeal') },
@@ -61,16 +59,21 @@ const common = {
 }
 const native = { ...common, experimental: { viteModuleRunner: false, nodeLoader: false } }
 
+type Files = { readonly include: readonly string[]; readonly exclude?: readonly string[] }
+
+/** The limit only ends a test or a hook that hangs. It leaves room for a machine that is many times slower than usual. */
+const TIMEOUT_MS = 180_000
+
 /** Returns three projects, whose names begin with `name`, for the files that match `include` but not `exclude`. */
 export function unitProjects(
   name: string,
-  include: string,
-  exclude: readonly string[] = [],
+  { include, exclude = [] }: Files,
+  timeoutMs: number = TIMEOUT_MS,
 ): readonly ViteUserConfig[] {
   const files = globSync(include, { cwd: ROOT, exclude: [...NOT_UNIT, ...exclude] })
   const mocking = files.filter(mocksModules)
   const own = files.filter((path) => OWN_PROCESS.includes(path) && !mocking.includes(path))
-  const shared = { include: [include], exclude: [...NOT_UNIT, ...exclude, ...mocking, ...own] }
+  const shared = { include: [...include], exclude: [...NOT_UNIT, ...exclude, ...mocking, ...own] }
   return [
     { ...common, name: `${name} (mocking)`, include: mocking },
     { ...native, name: `${name} (own process)`, include: own },
@@ -81,5 +84,5 @@ export function unitProjects(
       isolate: false,
       setupFiles: ['./test/support/shared-process.ts'],
     },
-  ].map((test) => ({ ...FROM_SOURCE, test }))
+  ].map((test) => ({ ...FROM_SOURCE, test: { ...test, testTimeout: timeoutMs, hookTimeout: timeoutMs } }))
 }

@@ -4,6 +4,7 @@
  */
 import * as porcupine from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
+import { BACKGROUND_TIMEOUT_MS } from '../../support/background-tests.ts'
 import { type Checker, disagreement, failing, OBJECTS } from '../support/search-battery.ts'
 
 /** The number of histories for each object. `npm run test:nightly` sets a higher one. */
@@ -11,7 +12,7 @@ const HISTORIES = Number(process.env['SEARCH_HISTORIES'] ?? 1200)
 
 describe.each(OBJECTS)('for the model $model.name', (object) => {
   it('the optimized search agrees with a plain reference search on random histories', {
-    timeout: 60_000 + 200 * HISTORIES,
+    timeout: BACKGROUND_TIMEOUT_MS + 200 * HISTORIES,
   }, () => {
     const tally = { linearizable: 0, violation: 0, undecided: 0, crashed: 0, wide: 0, widest: 0 }
     expect(disagreement(porcupine as unknown as Checker, object, 8, HISTORIES, tally)).toBe(undefined)

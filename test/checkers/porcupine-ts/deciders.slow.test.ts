@@ -5,6 +5,7 @@
  */
 import { checkOperations } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
+import { BACKGROUND_TIMEOUT_MS } from '../../support/background-tests.ts'
 import { DECIDERS, type DeciderUnderTest, deciderDisagreement } from '../support/decider-battery.ts'
 import { DECIDER_PLANTS } from '../support/decider-plants.ts'
 import { HELD_VALUE_PLANTS } from '../support/held-value-plants.ts'
@@ -16,7 +17,7 @@ import { TAKER_PLANTS } from '../support/taker-plants.ts'
 const HISTORIES = Number(process.env['DECIDER_HISTORIES'] ?? 10_000)
 
 describe.each(DECIDERS)('the fast decider for $name', (decider: DeciderUnderTest) => {
-  it('agrees with the general search on random histories', { timeout: 60_000 + HISTORIES * 20 }, () => {
+  it('agrees with the general search on random histories', { timeout: BACKGROUND_TIMEOUT_MS + HISTORIES * 20 }, () => {
     const tally = { linearizable: 0, violation: 0, declined: 0, crashed: 0, unsearched: 0 }
     expect(deciderDisagreement(decider, decider.decide, HISTORIES, tally)).toBe(undefined)
     if (decider.isPartial === undefined) {

@@ -5,6 +5,7 @@
  */
 import { SHIPPED_MODELS } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
+import { BACKGROUND_TIMEOUT_MS } from '../../support/background-tests.ts'
 import { type Case, judged, longCases, smallCases } from '../support/shipped-battery.ts'
 import { SHIPPED } from '../support/shipped-objects.ts'
 
@@ -34,7 +35,9 @@ it('the random tests have a history generator for every shipped model', () => {
 })
 
 describe.each(SHIPPED)('for the model $name', ({ name, objects }) => {
-  it('the checker agrees with brute-force enumeration on small histories', { timeout: 30_000 + 100 * SMALL }, () => {
+  it('the checker agrees with brute-force enumeration on small histories', {
+    timeout: BACKGROUND_TIMEOUT_MS + 100 * SMALL,
+  }, () => {
     const { linearizable, violation, undecided } = verdictsOf(smallCases(name, SMALL))
     expect(undecided).toBe(0)
     expect(linearizable).toBeGreaterThan(SMALL / 2)
@@ -42,7 +45,7 @@ describe.each(SHIPPED)('for the model $name', ({ name, objects }) => {
   })
 
   it('the checker decides long histories with unique values correctly within the step limit', {
-    timeout: 30_000 + 1000 * LONG,
+    timeout: BACKGROUND_TIMEOUT_MS + 1000 * LONG,
   }, () => {
     expect(verdictsOf(longCases(name, false, LONG))).toEqual({
       linearizable: Math.ceil(LONG / 2),
@@ -53,7 +56,7 @@ describe.each(SHIPPED)('for the model $name', ({ name, objects }) => {
 
   it.runIf(objects.some(({ values }) => values > 0))(
     'the checker never gives a wrong verdict on long histories with repeated values',
-    { timeout: 30_000 + 2000 * LONG },
+    { timeout: BACKGROUND_TIMEOUT_MS + 2000 * LONG },
     () => {
       const { linearizable, violation } = verdictsOf(longCases(name, true, LONG))
       expect(linearizable + violation).toBeGreaterThan(0)

@@ -7,7 +7,7 @@ const STALE = { nemesis: 'partition', time: '8s', settings: { reads: 'serializab
 const GATE = '--baseline ~/main --fail-on-new'
 const ending = (exitCode, text) => ({ exitCode, stdout: expect.stringContaining(text) })
 
-describe('--fail-on-new', { timeout: 120_000 }, () => {
+describe('--fail-on-new', () => {
   let folder = ''
   beforeEach(() => {
     folder = temporaryFolder()

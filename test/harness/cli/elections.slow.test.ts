@@ -10,7 +10,7 @@ import { electionsPage } from '../../../reports/elections/page.ts'
 import { electionsMarkdown, electionsText } from '../../../reports/elections/tables.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-describe('ordeal elections', { timeout: 180_000 }, () => {
+describe('ordeal elections', () => {
   it('writes a table whose commands reproduce its figures and findings', async () => {
     const out = temporaryFolder()
     const run = async (command = '') =>

@@ -14,7 +14,7 @@ describe('a long run', () => {
   })
 
   // The heap is limited to 120 MB. Without log compaction, this run of 60 s would need about 300 MB.
-  it('stays within a small heap if its logs are compacted', { timeout: 180_000 }, async () => {
+  it('stays within a small heap if its logs are compacted', async () => {
     const args = ['run', '--time', '60s', '--nemesis', 'none', '--set', 'snapshots=1000', '--out', temporaryFolder()]
     // The default young generation is so large that, under this limit, most garbage collections would be full ones.
     const env = { NODE_OPTIONS: '--max-old-space-size=120 --max-semi-space-size=16' }

@@ -25,5 +25,5 @@ describe('docs/guide/write-a-nemesis-scenario.md', () => {
     expect(outputOf('--nemesis ./edited.yaml')).toContain('INVALID')
     expect(readFileSync(join(folder, 'edited.yaml'), 'utf8')).toContain('partition:')
     expect(readFileSync(join(folder, 'runs/latest/shrunk.yaml'), 'utf8')).toContain('partition:')
-  }, 240_000)
+  })
 })

@@ -68,7 +68,7 @@ describe('the report of a failing run', () => {
   beforeAll(() => {
     for (const [name, make] of Object.entries(MAKERS)) runs.set(name, make())
     return () => runs.clear()
-  }, 400_000)
+  })
 
   const textOf = ({ record, history }) => {
     const { what, why } = diagnosisOf(record, history)

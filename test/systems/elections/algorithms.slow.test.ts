@@ -22,7 +22,7 @@ function run(options: ScenarioOptions, seed = 1) {
   return figuresOf(results)
 }
 
-describe.each(ALGORITHMS)('the election algorithm $name', { timeout: 120_000 }, ({ name: system, defects, roles }) => {
+describe.each(ALGORITHMS)('the election algorithm $name', ({ name: system, defects, roles }) => {
   it('keeps its guarantees under mixed faults', () => {
     const { runs, violations, figures } = runSeeds({ system, first: 1, count: 20 })
     expect({ runs, violations }).toEqual({ runs: { valid: 20, invalid: 0, unknown: 0 }, violations: [] })

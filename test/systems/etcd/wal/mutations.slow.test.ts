@@ -156,7 +156,6 @@ describe('a damaged WAL', () => {
       }
       expect(problems).toEqual([])
     },
-    30_000,
   )
 
   it('is read differently from the intact WAL, whichever single bit is flipped', () => {
