@@ -1,7 +1,6 @@
 /** Finds when each message of a test with `cluster()` was first sent, acknowledged and handled (harness/core/own-code.ts). */
 import { topicsOf } from '../harness/core/deliveries.ts'
 import type { History } from '../harness/core/history/history.ts'
-import { isClientOp } from '../harness/core/history/op.ts'
 
 /** The times in ns, in ascending order, by the message's id. A retry or a duplicate thus counts once. */
 export type FirstTimes = Map<unknown, number>
@@ -16,20 +15,21 @@ export type MessageFlow = {
 }
 
 export function messageFlows(history: History): readonly MessageFlow[] {
-  const flows = new Map<string, MessageFlow>()
-  for (const { key: topic, rules } of topicsOf(history)) {
-    // A further recorder of a topic shares the first one's sends.
-    const { sent, acknowledged } = flows.get(rules.topic ?? topic) ?? { sent: new Map(), acknowledged: new Map() }
-    flows.set(topic, { topic, hasConsumer: rules.consumer, sent, acknowledged, handled: new Map() })
+  const timesOf = (indices: readonly (readonly [id: string, index: number])[]): FirstTimes => {
+    const times: FirstTimes = new Map()
+    for (const [id, index] of indices.toSorted((a, b) => a[1] - b[1]))
+      if (!times.has(id)) times.set(id, history.columns.time[index] as number)
+    return times
   }
-  for (const { f, type, key: topic = '', value, time } of history.ops().filter(isClientOp)) {
-    const flow = flows.get(topic)
-    if (flow === undefined) continue
-    const note = (times: FirstTimes, id: unknown) => times.set(id, times.get(id) ?? time)
-    const values = [value].flat()
-    if (f === 'produce') note(type === 'ok' ? flow.acknowledged : flow.sent, values[0])
-    if (type === 'ok' && f === (flow.hasConsumer ? 'receive' : 'read-all'))
-      for (const id of values) if (flow.sent.has(id)) note(flow.handled, id)
-  }
-  return [...flows.values()].filter(({ sent }) => sent.size > 0)
+  const used = topicsOf(history).filter(({ sent }) => sent.size > 0)
+  return used.map(({ key, rules, sent, acknowledged, received, found }) => {
+    const handled = rules.consumer ? received.map(({ id, invocation }) => [id, invocation] as const) : [...found]
+    return {
+      topic: key,
+      hasConsumer: rules.consumer,
+      sent: timesOf([...sent].map(([id, { first }]) => [id, first])),
+      acknowledged: timesOf([...acknowledged].map(([id, { completion }]) => [id, completion])),
+      handled: timesOf(handled.filter(([id]) => sent.has(id))),
+    }
+  })
 }

@@ -15,14 +15,16 @@ import {
   topicsOf,
 } from '../../harness/core/deliveries.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
+import { finalReadOf } from '../../harness/core/final-read.ts'
 import type { History } from '../../harness/core/history/history.ts'
+import type { FinalReadOf } from '../../harness/core/own-code.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { lossTimes } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { DELIVERY_ANOMALIES } from './declared.ts'
-import { doubtAbout } from './doubts.ts'
+import { doubtAbout, doubtAboutFinalRead } from './doubts.ts'
 import { recheckDelivery } from './recheck.ts'
 
 const NAME = 'delivery'
@@ -43,7 +45,7 @@ export const delivery: Checker = {
     const all = (kind: keyof Judged['messages']) => [...new Set(judged.flatMap(({ messages }) => messages[kind]))]
     const kinds = ['sent', 'acknowledged', 'lost', 'notReceived', 'duplicated'] as const
     const stats = Object.fromEntries(kinds.map((kind) => [kind, all(kind).length]))
-    const conclusion = concluded(anomalies, ...judged.map(({ doubt }) => doubt))
+    const conclusion = concluded(anomalies, ...judged.flatMap(({ doubts }) => doubts))
     const lost = all('lost')
     const { acknowledged, notReceived: unread, duplicated } = stats
     const totals = { noun: 'message', acknowledged, lost: lost.length, unread, duplicated }
@@ -53,17 +55,30 @@ export const delivery: Checker = {
 
 type Judged = {
   readonly anomalies: readonly KnownAnomaly[]
-  readonly doubt: Doubt | undefined
+  readonly doubts: readonly Doubt[]
   /** The index of one operation stands for each message. */
   readonly messages: Record<'sent' | 'acknowledged' | 'lost' | 'notReceived' | 'duplicated', readonly number[]>
 }
 
+/** If the kind of the final read is open, only what holds for both kinds counts. A list of results demands more. */
 function judge(history: History, topic: Topic, final: number): Judged {
+  const kind = finalReadOf(topic)
+  const judged = judgeAs(kind ?? 'broker', history, topic, final)
+  if (kind !== undefined) return judged
+  const strict = judgeAs('results', history, topic, final)
+  const further = strict.anomalies.filter(({ name }) => !judged.anomalies.some((each) => each.name === name))
+  const doubts = further.map(({ name, sentence }): Doubt => ({ ...doubtAboutFinalRead(topic, sentence), mayBe: name }))
+  if (judged.doubts.length + doubts.length === 0)
+    doubts.push(...strict.doubts.map(({ sentence }) => doubtAboutFinalRead(topic, sentence)))
+  return { ...judged, doubts: [...judged.doubts, ...doubts] }
+}
+
+function judgeAs(kind: FinalReadOf, history: History, topic: Topic, final: number): Judged {
   const { key, rules, read = topic.broker, sent, acknowledged } = topic
-  const fates = fatesOf(topic, final)
+  const fates = fatesOf(topic, final, kind)
   const { due, arrivals, results, lost = [], waiting = [], unsure = [] } = fates
   const [firsts, again] = [nth(0, arrivals), nth(1, arrivals)]
-  const repeated = again.length > 0 ? again : nth(1, results)
+  const repeated = again.length > 0 ? again : nth(1, results ?? [])
   const duplicated = repeated.map(({ id, invocation }) => sent.get(id)?.first ?? invocation)
   const unsent = firsts.filter(({ id }) => !sent.has(id))
   const swapped = rules.ordered
@@ -81,7 +96,7 @@ function judge(history: History, topic: Topic, final: number): Judged {
   const found = `the final read of '${key}' found`
   const got = rules.consumer ? `the consumer of '${key}' received` : found
   const lacks =
-    rules.consumer && results.length === 0
+    rules.consumer && results === undefined
       ? 'The consumer has not handled, and will not get,'
       : 'The final read did not find'
   report('lost-message', lost, `${shareText(lost, due, key)} lost. ${lacks} ${idsOf(lost)}`, read && [read.invocation])
@@ -102,7 +117,8 @@ function judge(history: History, topic: Topic, final: number): Judged {
     notReceived: indices([...waiting, ...unsure]),
     duplicated,
   }
-  return { anomalies, doubt: doubtAbout(history, topic, fates, final), messages }
+  const doubt = doubtAbout(history, topic, fates, final)
+  return { anomalies, doubts: doubt === undefined ? [] : [doubt], messages }
 }
 
 function indices(messages: readonly Seen[]): readonly number[] {

@@ -53,6 +53,14 @@ export function doubtAbout(history: History, topic: Topic, fates: Fates, final: 
   )
 }
 
+/** `finding` is what follows only if the user's final read lists results. */
+export function doubtAboutFinalRead({ key }: Topic, finding: string): Doubt {
+  return because(
+    'final-read-unclear',
+    `nothing shows whether \`finalRead\` of '${key}' lists results or what the broker still has. If it lists results, ${finding}`,
+  )
+}
+
 /** A handled message that the broker still has for the consumer can come again. */
 function doubtAboutDuplicates(topic: Topic, { due }: Fates): Doubt | undefined {
   const { key, rules, broker } = topic

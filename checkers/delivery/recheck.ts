@@ -17,30 +17,33 @@ export function recheckDelivery(history: History): readonly RecheckFinding[] {
     const asked = ['read-all', ASK_BROKER].flatMap((f) => all(f, 'invoke').slice(-1))
     const answerTo = (f: string) => all(f).find((op) => asked.some(({ index }) => index === began(op)))?.value
     const stored = (answerTo('read-all') ?? []) as readonly string[]
-    const { places = [], unsettled } = (answerTo(ASK_BROKER) ?? {}) as Partial<BrokerAnswer>
-    const isProof =
-      asked.every(({ f, index }) => index > final && answerTo(f) !== undefined) &&
-      !unsettled &&
-      places.every(({ kind, nameless }) => kind === 'other' || nameless === 0)
+    const answer = answerTo(ASK_BROKER) as BrokerAnswer | undefined
+    const { places = [], unsettled } = answer ?? {}
+    const isLegible = !unsettled && places.every(({ kind, nameless }) => kind === 'other' || nameless === 0)
+    const isProof = isLegible && asked.every(({ f, index }) => index > final && answerTo(f) !== undefined)
     const readAt = isProof && asked.length > 0 ? Math.min(...asked.map(({ index }) => index)) : -1
     const arrived = rules.consumer ? all('receive').map(idOf) : stored
-    const results = rules.hasOwnRead && !new Set(stored).isDisjointFrom(new Set(arrived)) ? stored : []
-    const unstored = new Set(
-      results.length > 0
-        ? all('receive')
-            .filter(({ index }) => index < readAt)
-            .map(idOf)
-        : [],
+    const acknowledged = all('produce', 'ok', rules.topic)
+    const sends = all('produce', 'invoke', rules.topic).filter(
+      ({ value }) => !(Array.isArray(value) && value[2] === LATE),
     )
+    const isNotBrokers = () => {
+      const [list, contents] = asked
+      if (!answer || !isLegible || !list || !contents || list.index < contents.index) return false
+      const early = new Set(acknowledged.filter(({ index }) => index < contents.index).map(idOf))
+      for (const send of sends) if (send.index > contents.index) early.delete(idOf(send))
+      return !new Set(stored).isDisjointFrom(new Set(arrived)) && contradicts(answer, stored, early)
+    }
+    const hasResults =
+      rules.consumer && rules.hasOwnRead && (rules.finalReadOf ? rules.finalReadOf === 'results' : isNotBrokers())
+    const results = hasResults ? stored : []
+    const receipts = hasResults ? all('receive') : []
+    const unstored = new Set(receipts.filter(({ index }) => index < readAt).map(idOf))
     const known = new Set([
       ...arrived.filter((id) => !unstored.has(id)),
       ...stored,
       ...places.flatMap(({ inputs }) => inputs),
     ])
-    const acknowledged = all('produce', 'ok', rules.topic)
-    const sends = all('produce', 'invoke', rules.topic).filter(
-      ({ value }) => !(Array.isArray(value) && value[2] === LATE),
-    )
     const sent = new Set(sends.map(idOf))
     const owed = new Set(acknowledged.map(idOf))
     const rank = new Map([...new Set(arrived)].filter((id) => owed.has(id)).map((id, position) => [id, position]))
@@ -53,6 +56,25 @@ export function recheckDelivery(history: History): readonly RecheckFinding[] {
     }
     return Object.entries(found).flatMap(([name, isFound]) => (isFound ? { name, key } : []))
   })
+}
+
+/** Returns true if the list is neither a part of what is left, nor the whole topic. The `early` ids were stored before the broker's answer. */
+function contradicts(
+  { places, groups, passed }: BrokerAnswer,
+  list: readonly string[],
+  early: ReadonlySet<string>,
+): boolean {
+  if (passed === null && groups.length > 0) return false
+  const surplus = new Map<string, number>()
+  const add = (ids: readonly string[], step: number) => {
+    for (const id of ids) if (early.has(id)) surplus.set(id, (surplus.get(id) ?? 0) + step)
+  }
+  const hasSurplus = () => surplus.values().some((count) => count > 0)
+  add(list, 1)
+  for (const { inputs } of places) add(inputs, -1)
+  if (!hasSurplus()) return false
+  add(passed ?? [], -1)
+  return hasSurplus() || !new Set([...(places[0]?.inputs ?? []), ...(passed ?? [])]).isSubsetOf(new Set(list))
 }
 
 /** Walks through the sends. No id may arrive before one that the test had sent for the last time before it began. */

@@ -1,7 +1,7 @@
 /** Collects what a history has about each recorder, and decides what became of each of its messages. */
 import type { History } from './history/history.ts'
 import type { ClientOp } from './history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, LATE } from './own-code.ts'
+import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, type FinalReadOf, LATE } from './own-code.ts'
 import { factsOf } from './service.ts'
 
 /** A message as one operation has it. `invocation` is the index of that operation. */
@@ -17,6 +17,8 @@ export type Topic = {
   readonly sent: Map<string, Sending>
   readonly acknowledged: Map<string, Sent>
   readonly received: Seen[]
+  /** For each id, the index at which the first final read that has it ended. */
+  readonly found: Map<string, number>
   sendError?: string | undefined
   /** Only the last read of each kind counts, because messages may still have been on their way during an earlier one. */
   read?: Answered<readonly string[]>
@@ -32,7 +34,16 @@ export function topicsOf(history: History): readonly Topic[] {
     if (f === 'declare') {
       const rules = value as DeliveryRules
       const { sent = new Map(), acknowledged = new Map() } = topics.get(rules.topic ?? key) ?? {}
-      topics.set(key, { key, sent, acknowledged, received: [], moved: invocation, ...topics.get(key), rules })
+      topics.set(key, {
+        key,
+        sent,
+        acknowledged,
+        received: [],
+        found: new Map(),
+        moved: invocation,
+        ...topics.get(key),
+        rules,
+      })
     }
     const topic = topics.get(key)
     if (topic === undefined) continue
@@ -42,7 +53,9 @@ export function topicsOf(history: History): readonly Topic[] {
       value: isOk ? (value as Value) : undefined,
       error: error?.message ?? 'no answer',
     })
-    const hasGrown = f === 'read-all' && isOk && (value as string[]).length > (topic.read?.value?.length ?? 0)
+    const listed = f === 'read-all' && isOk ? (value as string[]) : []
+    for (const id of listed) if (!topic.found.has(id)) topic.found.set(id, completion)
+    const hasGrown = listed.length > (topic.read?.value?.length ?? 0)
     if (f === 'receive' || (hasGrown && !topic.rules.consumer)) topic.moved = invocation
     if (f === 'receive' && isOk) topic.received.push({ id: value as string, invocation })
     if (f === 'read-all') topic.read = answered()
@@ -63,17 +76,18 @@ export type Fates = { readonly [fate in Fate]?: readonly Sent[] } & {
   readonly due: readonly Sent[]
   /** The ids as the consumer got them, or else as the final read has them. */
   readonly arrivals: readonly Seen[]
-  /** The user's read of the consumer's results. It is empty unless it has some id that the consumer received. */
-  readonly results: readonly Seen[]
+  /** The user's read of the consumer's results. It is undefined if the read lists something else. */
+  readonly results: readonly Seen[] | undefined
 }
 
 /** `final` is the index at which the check began to wait. */
-export function fatesOf({ rules, read, broker, received, acknowledged }: Topic, final: number): Fates {
+export function fatesOf(topic: Topic, final: number, kind: FinalReadOf): Fates {
+  const { rules, read, broker, received, acknowledged } = topic
   const found = read?.value?.map((id) => ({ id, invocation: read.invocation })) ?? []
   const stored = new Set(read?.value)
   const arrivals = rules.consumer ? received : found
   const firsts = new Map(arrivals.toReversed().map(({ id, invocation }) => [id, invocation]))
-  const hasResults = rules.consumer && rules.hasOwnRead === true && received.some(({ id }) => stored.has(id))
+  const hasResults = kind === 'results'
   const facts = factsOf(broker?.value ?? { unsettled: null, places: [] })
   const waiting = new Set(broker?.value?.places.flatMap(({ inputs }) => inputs))
   const reads = [read, broker].filter((each) => each !== undefined)
@@ -91,7 +105,7 @@ export function fatesOf({ rules, read, broker, received, acknowledged }: Topic, 
   }
   // A producer may still be running during the check, and its latest messages cannot have arrived.
   const due = [...acknowledged.values()].filter(({ invocation }) => invocation < final)
-  return { due, arrivals, results: hasResults ? found : [], ...Object.groupBy(due, fateOf) }
+  return { due, arrivals, results: hasResults ? found : undefined, ...Object.groupBy(due, fateOf) }
 }
 
 export const IDS_SHOWN = 5

@@ -24,6 +24,10 @@ export function isOwnCode({ workload }: { readonly workload: string }): boolean 
 export const LATE = 'late'
 export const ASK_BROKER = 'ask-broker'
 
+export const FINAL_READS_OF = ['results', 'broker'] as const
+
+export type FinalReadOf = (typeof FINAL_READS_OF)[number]
+
 export const rulesSchema = v.object({
   /** If false, the final read takes the place of `receive`. A later `declare` may say so. */
   consumer: v.boolean(),
@@ -31,6 +35,8 @@ export const rulesSchema = v.object({
   ordered: v.boolean(),
   /** The final read is the user's, and not ordeal's read of the broker. */
   hasOwnRead: v.exactOptional(v.boolean()),
+  /** What the user's final read lists, if the test says that. */
+  finalReadOf: v.exactOptional(v.picklist(FINAL_READS_OF)),
   /** A further recorder of a topic has its own key, and shares the sends of this one. */
   topic: v.exactOptional(v.string()),
 })

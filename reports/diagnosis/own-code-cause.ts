@@ -2,6 +2,7 @@
 
 import { finalPhaseStart } from '../../checkers/stats.ts'
 import { fatesOf, type Topic, topicsOf } from '../../harness/core/deliveries.ts'
+import { finalReadOf } from '../../harness/core/final-read.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -42,7 +43,8 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
 
 /** Explains the first loss, which the report has as its example. */
 function causeOfLoss({ faults, scenario }: RunRecord, history: History, topic: Topic): Suspicion {
-  const { id = '' } = fatesOf(topic, finalPhaseStart(history) ?? Infinity).lost?.[0] ?? {}
+  const { id = '' } =
+    fatesOf(topic, finalPhaseStart(history) ?? Infinity, finalReadOf(topic) ?? 'broker').lost?.[0] ?? {}
   const { passed, groups = [], isAutoAcked } = topic.broker?.value ?? {}
   const who = listed(groups.map((group) => `the group '${group}'`))
   const early = isAutoAcked ? 'auto-ack' : 'early-commit'
@@ -78,5 +80,5 @@ function causeOfDuplicate(topic: Topic): Suspicion {
 }
 
 function isProducerAlone({ rules }: Topic): boolean {
-  return !rules.consumer && !rules.hasOwnRead
+  return !rules.consumer && (!rules.hasOwnRead || rules.finalReadOf === 'broker')
 }

@@ -69,6 +69,10 @@ export const UNSEEN_END = {
     meaning: 'The final reads are missing or incomplete, so they neither prove nor rule out a loss.',
     remedy: 'Look for the cause in the last operations of the history.',
   },
+  'final-read-unclear': {
+    meaning: "A test's verdict depends on what its `finalRead` lists, and the broker's facts do not show that.",
+    remedy: "Pass `finalReadOf: 'results'` or `finalReadOf: 'broker'` to messages().",
+  },
   'loss-undecided': {
     meaning: 'The last reads miss an acknowledged write, but they may be stale.',
     remedy: 'Treat it as a possible loss. To decide it, run again with reads that must be current.',

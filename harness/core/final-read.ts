@@ -1,0 +1,48 @@
+/**
+ * Decides what the user's `finalRead` lists beside a recorded consumer. A list of results must have every received
+ * message. A list of what the broker still has only tells late messages from lost ones.
+ */
+import type { Topic } from './deliveries.ts'
+import type { FinalReadOf } from './own-code.ts'
+
+/** Returns undefined if neither the test nor the broker's facts say it. */
+export function finalReadOf(topic: Topic): FinalReadOf | undefined {
+  const { rules, read, received } = topic
+  // Without a consumer, a list of either kind takes the place of `received()`.
+  if (!rules.consumer || !rules.hasOwnRead) return 'broker'
+  if (rules.finalReadOf !== undefined) return rules.finalReadOf
+  const listed = new Set(read?.value)
+  // An empty queue is the usual end of a correct test, so such a list only gets a warning.
+  return received.some(({ id }) => listed.has(id)) ? byBrokersFacts(topic) : 'broker'
+}
+
+/**
+ * The list is the broker's if it has what ordeal found there, which is either what is left for the consumer, or the whole
+ * topic. It has results if it can be neither. A mere part of what is left could be both.
+ */
+function byBrokersFacts({ read, broker, sent, acknowledged }: Topic): FinalReadOf | undefined {
+  if (read?.value === undefined || broker?.value === undefined || read.invocation < broker.invocation) return undefined
+  const { unsettled, places, groups, passed } = broker.value
+  const hasUnreadable =
+    places.some(({ kind, nameless }) => kind !== 'other' && nameless > 0) || (groups.length > 0 && passed === null)
+  if (unsettled !== null || hasUnreadable) return undefined
+  // A message that was still being sent may have reached the broker between the two reads.
+  const wasStored = (id: string) =>
+    Math.max(acknowledged.get(id)?.completion ?? Infinity, sent.get(id)?.last ?? Infinity) < broker.invocation
+  const listed = read.value.filter(wasStored)
+  if (listed.length === 0) return undefined
+  const ids = new Set(read.value)
+  const listsAll = (others: readonly string[]) => others.every((id) => ids.has(id))
+  const waiting = places[0]?.inputs ?? []
+  const left = places.flatMap(({ inputs }) => inputs)
+  const consumed = passed ?? []
+  if (isPartOf(listed, [...left, ...consumed]) && listsAll(waiting) && listsAll(consumed)) return 'broker'
+  if (!isPartOf(listed, left)) return 'results'
+  return listsAll(waiting) ? 'broker' : undefined
+}
+
+/** Each copy of an id counts. */
+function isPartOf(part: readonly string[], whole: readonly string[]): boolean {
+  const available = Map.groupBy(whole, (id) => id)
+  return part.every((id) => available.get(id)?.pop() !== undefined)
+}
