@@ -8,8 +8,8 @@ import { ACCESS } from './access.ts'
 import { following, prepare } from './service/broker.ts'
 import { Cluster } from './service/cluster.ts'
 import { Traffic } from './service/traffic.ts'
+import { topicView } from './service/view.ts'
 import { type Claim, controllerClaim, finderOf, leader, READY_LOG } from './status.ts'
-import { topicView } from './topic-view.ts'
 
 const LEADER_MS = 1_000
 

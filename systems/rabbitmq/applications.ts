@@ -1,16 +1,16 @@
 /** Finds the leaders of a user's own queues, reads those queues, and keeps faults away from queues that are too young. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { ApplicationSupport } from '../../harness/contracts/application-support.ts'
 import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
+import { sleep } from '../../harness/contracts/until.ts'
 import { ACCESS, GUEST } from './access.ts'
 import { Elections } from './elections.ts'
 import { type QueueReport, queues, queuesNamed } from './management.ts'
 import { PROBE } from './probe-queue.ts'
-import type { QueueView } from './service/queue-view.ts'
+import type { QueueReader } from './service/queue-reader.ts'
 import { AmqpReader } from './service/reader.ts'
 import { Usage } from './service/usage.ts'
+import { topicView } from './service/view.ts'
 import { leaderAmong } from './status.ts'
-import { topicView } from './topic-view.ts'
 
 const FIRST_ELECTION = /queue '(.+)' in vhost '.+': \w+ -> leader in term: 1\b/
 const LIST_MS = 2_000
@@ -28,7 +28,7 @@ export function applicationSupport(
     elections.forget(queue)
   })
   const elections = new Elections(watch)
-  const views = new Map<string, QueueView>()
+  const readers = new Map<string, QueueReader>()
   // In a compose project only the queues with a known prefix count, and the empty prefix admits all.
   ACCESS.at((nodes()[0] as NodeAddress).address)?.keys.add('')
 
@@ -57,13 +57,13 @@ export function applicationSupport(
     },
     leaderOf,
     leader: leaderOf,
-    view: (queue) => topicView(nodes, views, queue),
+    view: (queue) => topicView(nodes, readers, queue),
     followApp,
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
     async awaitStored() {
       await listQueues()
       const leftMs = Math.max(...firstSeenMs.values()) + storesQueuesWithinMs - performance.now()
-      if (leftMs > 0) await sleep(leftMs, undefined, { signal: stopped })
+      if (leftMs > 0) await sleep(leftMs, stopped)
     },
   }
 }

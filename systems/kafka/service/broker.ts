@@ -1,7 +1,7 @@
 /** Feeds a service's input topic and reads its results. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Connection, murmur2, ProduceAcks, produceV9 } from '@platformatic/kafka'
 import type { Message, ServiceBroker } from '../../../harness/contracts/service-support.ts'
+import { until } from '../../../harness/contracts/until.ts'
 import { EnvironmentError, messageOf } from '../../../harness/core/errors.ts'
 import { CLIENT_PORT } from '../container.ts'
 import { codesIn } from '../error-codes.ts'
@@ -9,15 +9,16 @@ import { classify } from '../outcomes.ts'
 import { createTopic, TOPIC_ALREADY_EXISTS } from '../topics.ts'
 import { Cluster, type Partition, REQUEST_MS } from './cluster.ts'
 import { expire } from './expire.ts'
-import { backlog, leftovers } from './leftovers.ts'
 import { Traffic } from './traffic.ts'
+import { serviceView } from './view.ts'
 
 const PARTITIONS = 3
 const PREPARE_MS = 30_000
 const REFRESH_MS = 250
 
 export async function connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker> {
-  const [cluster, traffic] = [new Cluster(hosts), new Traffic()]
+  const cluster = new Cluster(hosts)
+  const traffic = new Traffic()
   let [inputs] = await Promise.all([prepare(cluster, from), to && prepare(cluster, to)])
   let refreshedAt = 0
   const inputAt = async (partition: number) => {
@@ -38,8 +39,7 @@ export async function connect(hosts: readonly string[], from: string, to: string
       return target !== undefined && send(cluster, input, target)
     },
     results: resultsOf(cluster, to),
-    backlog: () => backlog({ cluster, traffic, from, to }),
-    leftovers: () => leftovers({ cluster, traffic, from, to }),
+    ...serviceView(cluster, traffic, from, to),
     leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
     ...following(cluster, traffic),
   }
@@ -68,18 +68,21 @@ export async function prepare(
     cluster.atCoordinator(kind, topic, async () => {}).catch(() => {})
   const unlessExisting = (error: unknown) => codesIn(error).includes(TOPIC_ALREADY_EXISTS) || Promise.reject(error)
   const create = (at: Connection) => createTopic(at, topic, {}, creation).catch(unlessExisting)
-  for (const deadline = performance.now() + PREPARE_MS; ; await sleep(REFRESH_MS)) {
+  let problem = ''
+  const served = await until({ withinMs: PREPARE_MS, everyMs: REFRESH_MS }, async () => {
     try {
       await cluster.partitions(topic).catch(() => cluster.atAny(create))
       const partitions = await cluster.partitions(topic)
       await Promise.all(partitions.map((partition) => cluster.read(partition, Infinity)))
       return partitions
     } catch (error) {
-      if (performance.now() < deadline) continue
-      cluster.close()
-      throw new EnvironmentError('NOT_READY', `Kafka could not prepare the topic ${topic}: ${messageOf(error)}`)
+      problem = messageOf(error)
+      return undefined
     }
-  }
+  })
+  if (served !== undefined) return served
+  cluster.close()
+  throw new EnvironmentError('NOT_READY', `Kafka could not prepare the topic ${topic}: ${problem}`)
 }
 
 function send(cluster: Cluster, input: Message, { topic, partitionIndex, leaderId }: Partition): Promise<boolean> {

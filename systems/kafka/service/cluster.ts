@@ -85,9 +85,9 @@ export class Cluster {
   }
 
   /** Rejects unless all brokers name the same leaders for the chosen topics, because a deposed leader may still answer. */
-  async agreedPartitions(choose: (topics: readonly string[]) => readonly string[]): Promise<readonly Partition[]> {
+  async agreedPartitions(choose: (all: readonly Partition[]) => readonly string[]): Promise<readonly Partition[]> {
     const answers = await this.atEach((at) => this.#describe(at))
-    const chosen = choose([...new Set(answers.flat().map(({ topic }) => topic))])
+    const chosen = choose(answers.flat())
     const lists = answers.map((all) => all.filter(({ topic }) => chosen.includes(topic)))
     const epochs = lists.map((all) => `${all.map((at) => [at.topicId, at.partitionIndex, at.leaderEpoch]).sort()}`)
     if (new Set(epochs).size > 1) throw new Error('the brokers do not agree on the leaders yet')

@@ -5,9 +5,13 @@ import { subscriptionIn } from './requests.ts'
 
 /** The topics of each member. Kafka does not show them while a classic group rebalances. */
 type Members = readonly (readonly string[] | undefined)[]
-export type Commits = { readonly topics: ReadonlySet<string>; offsetIn(partition: Partition): number }
 /** `topics` are those that the group subscribes to, or has committed on. */
-type ListedGroup = Commits & { readonly id: string; readonly members: Members }
+export type Commits = {
+  readonly id: string
+  readonly topics: ReadonlySet<string>
+  offsetIn(partition: Partition): number
+}
+type ListedGroup = Commits & { readonly members: Members }
 
 export async function listGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
   const lists = await cluster.atEach((at) => kafka.listGroupsV4.api.async(at, [], []))
@@ -16,15 +20,8 @@ export async function listGroups(cluster: Cluster): Promise<readonly ListedGroup
     .filter(([, type]) => type !== 'share')
     .map(async ([id, type]) => {
       const members = type === 'consumer' ? await cluster.atCoordinator('group', id, (at) => membersOf(at, id)) : []
-      return {
-        id,
-        members,
-        ...(await commitsOf(
-          cluster,
-          id,
-          members.flatMap((topics) => topics ?? []),
-        )),
-      }
+      const subscribed = members.flatMap((topics) => topics ?? [])
+      return { ...(await commitsOf(cluster, id, subscribed)), members }
     })
   return Promise.all(groups)
 }
@@ -36,7 +33,7 @@ export async function commitsOf(cluster: Cluster, groupId: string, subscribed: I
   const committed = new Map(answer.groups[0]?.topics.map(({ name, partitions }) => [name, partitions]))
   const offsetIn = ({ topic, partitionIndex: index }: Partition) =>
     Math.max(0, Number(committed.get(topic)?.find((each) => each.partitionIndex === index)?.committedOffset ?? 0))
-  return { topics: new Set([...subscribed, ...committed.keys()]), offsetIn }
+  return { id: groupId, topics: new Set([...subscribed, ...committed.keys()]), offsetIn }
 }
 
 async function membersOf(at: kafka.Connection, id: string): Promise<Members> {

@@ -1,17 +1,18 @@
 /** Gives the test of a service its own access to RabbitMQ. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Channel, Message as Delivery } from 'amqplib'
 import type { Message, ServiceBroker } from '../../../harness/contracts/service-support.ts'
+import { sleep, until } from '../../../harness/contracts/until.ts'
 import { within } from '../../../harness/contracts/within.ts'
 import { NotConnected } from '../connection.ts'
 import { CLIENT_PORT, STORES_QUEUES_WITHIN_MS } from '../container.ts'
-import { backlog, leftovers, serviceQueues } from './leftovers.ts'
+import { queues } from '../management.ts'
 import { publishOptions } from './messages.ts'
 import { Nodes } from './nodes.ts'
 import type { Place } from './place.ts'
-import { QueueView } from './queue-view.ts'
+import { QueueReader } from './queue-reader.ts'
 import { AmqpReader } from './reader.ts'
 import { Usage } from './usage.ts'
+import { serviceView } from './view.ts'
 
 const RETRY_MS = 100
 /** A busy broker may delete a quorum queue that it could not start in time. Until then, a second declaration would seem to succeed. */
@@ -24,24 +25,24 @@ export function serviceBroker(hosts: readonly string[], from: Place, to: Place |
   const [exchange, key] = from.kind === 'queue' ? ['', from.name] : [from.name, from.key ?? '']
   // If inputs and results share an exchange, a copy of an input must not pass for its result.
   const isResult = ({ fields }: Delivery) => fields.exchange !== exchange || fields.routingKey !== key
-  const view = usage.resultQueue === undefined ? undefined : new QueueView(nodes, usage.resultQueue, isResult)
+  const results = usage.resultQueue === undefined ? undefined : new QueueReader(nodes, usage.resultQueue, isResult)
   return {
     addresses: hosts.map((host) => ({ host, port: CLIENT_PORT })),
     partitions: 1,
     partitionOf: () => 0,
     send: (input) => send(nodes, exchange, key, input),
-    results: async () => view?.read() ?? { messages: [], isAtEnd: true },
-    backlog: () => backlog(nodes, usage),
-    leftovers: () => leftovers(nodes, usage),
+    results: async () => results?.read() ?? { messages: [], isAtEnd: true },
+    ...serviceView(nodes, usage),
     async leaderOf() {
       const isInput = (name: string) => (from.kind === 'queue' ? name === from.name : usage.consumed.has(name))
-      return nodes.leaderPosition((await serviceQueues(nodes, usage)).find(({ name }) => isInput(name)))
+      const all = await nodes.ask((host, deadlineMs) => queues(host, deadlineMs))
+      return nodes.leaderPosition(all.find(({ name, exclusive }) => isInput(name) && !exclusive))
     },
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
-    awaitStored: () => sleep(Math.max(0, usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now())),
+    awaitStored: () => sleep(usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now()),
     follow: () => ({ reader: () => new AmqpReader(usage), expire: async () => [] }),
-    habits: () => [...(view?.sawTransient ? usage.habits.add('transient') : usage.habits)],
-    close: async () => void (await Promise.all([nodes.close(), view?.close()])),
+    habits: () => [...(results?.sawTransient ? usage.habits.add('transient') : usage.habits)],
+    close: async () => void (await Promise.all([nodes.close(), results?.close()])),
   }
 }
 
@@ -63,17 +64,19 @@ function send(nodes: Nodes, exchange: string, key: string, input: Message): Prom
 
 /** Outlasts a fault, because a result that passed before its queue exists would look lost. */
 async function declare(nodes: Nodes, declaration: (channel: Channel) => Promise<unknown>): Promise<boolean> {
-  for (let misses = 0; !nodes.isClosed && misses < NOT_FOUND_TRIES; await sleep(RETRY_MS)) {
+  let misses = 0
+  const outcome = await until({ withinMs: Infinity, everyMs: RETRY_MS }, async () => {
+    if (nodes.isClosed || misses === NOT_FOUND_TRIES) return 'given up'
     try {
       await nodes.use(({ channel }) => declaration(channel), DECLARE_MS)
-      return true
+      return 'exists'
     } catch (error) {
       const { code } = error as { readonly code?: unknown }
-      // The name is built in, is exclusive, or exists with other arguments.
-      if (code === 403 || code === 405 || code === 406) return true
       // The service's own declaration may still be on its way.
       if (code === 404) misses++
+      // The name is built in, is exclusive, or exists with other arguments.
+      return code === 403 || code === 405 || code === 406 ? 'exists' : undefined
     }
-  }
-  return false
+  })
+  return outcome === 'exists'
 }

@@ -7,11 +7,11 @@ import { OWN_QUEUES, Usage } from './usage.ts'
 /** `targets` are the queues that may get its dead letters. */
 export type ServiceQueue = QueueReport & { readonly kind: Leftover['kind']; readonly targets: readonly string[] }
 
-export function queuesOf(
-  usage: Usage,
-  queues: readonly QueueReport[],
-  bindings: readonly BindingReport[],
-): readonly ServiceQueue[] {
+export type Topology = readonly [readonly QueueReport[], readonly BindingReport[], readonly ExchangeReport[]]
+
+/** Leaves out exclusive queues, which only their own connection can use, and which end with it. */
+export function queuesOf(usage: Usage, [queues, bindings, exchanges]: Topology): readonly ServiceQueue[] {
+  const typeOf = new Map(exchanges.map(({ name, type }) => [name, type]))
   const argumentsOf = new Map(queues.map((queue) => [queue.name, queue.arguments]))
 
   /** Without a key, this returns every queue that the exchange can reach. */
@@ -20,7 +20,7 @@ export function queuesOf(
     const next = (type: string) => (source: string) =>
       bindings
         .filter((each) => each.source === source && each.destination_type === type)
-        .filter((each) => key === undefined || matches(each.routing_key, key, usage.exchangeTypes.get(source)))
+        .filter((each) => key === undefined || matches(each.routing_key, key, typeOf.get(source)))
         .map((each) => each.destination)
     return reachable([exchange], next('exchange')).flatMap(next('queue'))
   }
@@ -45,21 +45,17 @@ export function queuesOf(
   const own = reachable([...usage.used.queue, ...[...usage.used.exchange].flatMap((name) => routed(name))], targets)
   const deadLetterTargets = new Set(own.flatMap(targets))
   return queues
-    .filter(({ name }) => own.includes(name) && name !== usage.resultQueue && !name.startsWith(OWN_QUEUES))
+    .filter(({ name, exclusive }) => own.includes(name) && !exclusive)
+    .filter(({ name }) => name !== usage.resultQueue && !name.startsWith(OWN_QUEUES))
     .map((queue) => ({ ...queue, kind: kindOf(queue.name), targets: targets(queue.name) }))
 }
 
 /** Returns a queue, and after it those with its retries and dead letters, for an application whose requests are not known. */
-export function queuesAround(
-  name: string,
-  queues: readonly QueueReport[],
-  bindings: readonly BindingReport[],
-  exchanges: readonly ExchangeReport[],
-): readonly ServiceQueue[] {
+export function queuesAround(name: string, topology: Topology): readonly ServiceQueue[] {
   const usage = new Usage({ kind: 'queue', name }, undefined, async () => true)
+  const [queues] = topology
   for (const queue of queues) usage.used.queue.add(queue.name)
-  for (const exchange of exchanges) usage.exchangeTypes.set(exchange.name, exchange.type)
-  const all = queuesOf(usage, queues, bindings).filter(({ exclusive }) => !exclusive)
+  const all = queuesOf(usage, topology)
   const own = all.find((queue) => queue.name === name)
   if (own === undefined) return []
   const near = [...own.targets, ...namedAfter(name, [...usage.used.queue])]

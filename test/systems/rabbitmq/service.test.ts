@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { fromDelivery, publishOptions } from '../../../systems/rabbitmq/service/messages.ts'
 import { parsePlace } from '../../../systems/rabbitmq/service/place.ts'
-import { QueueView } from '../../../systems/rabbitmq/service/queue-view.ts'
+import { QueueReader } from '../../../systems/rabbitmq/service/queue-reader.ts'
 import { AmqpReader } from '../../../systems/rabbitmq/service/reader.ts'
 import { rabbitmqServices } from '../../../systems/rabbitmq/service/support.ts'
 import { queuesOf } from '../../../systems/rabbitmq/service/topology.ts'
@@ -113,7 +113,7 @@ describe("a service's places and messages on RabbitMQ", () => {
       ...['end', 'errors', 'foreign', 'out'].map((name) => ({ name })),
     ]
     const bind = (destination, routing_key) => ({ source: 'x', destination, destination_type: 'queue', routing_key })
-    const found = queuesOf(usage, queues, [bind('end', '*.bad.#'), bind('foreign', '*')])
+    const found = queuesOf(usage, [queues, [bind('end', '*.bad.#'), bind('foreign', '*')], []])
     expect(found.map(({ name, kind }) => `${name} ${kind}`).join(', ')).toBe(
       'in due, retry due, kept other, end dead, errors dead',
     )
@@ -130,7 +130,7 @@ describe("a service's places and messages on RabbitMQ", () => {
       consume: (_, deliver) => bodies.map((body) => deliver({ content: Buffer.from(body), properties: {} })),
     }
     const connection = () => ({ channel: () => ({ channel, lost: new Promise(() => {}) }), close() {} })
-    const view = new QueueView({ ask: () => [{ name: 'out', arguments: given }], connection }, 'out')
+    const view = new QueueReader({ ask: () => [{ name: 'out', arguments: given }], connection }, 'out')
     await view.read()
     await view.close()
     bodies.pop()

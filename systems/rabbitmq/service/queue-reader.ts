@@ -22,7 +22,7 @@ type Consumer = {
   isSubscribed?: true
 }
 
-export class QueueView {
+export class QueueReader {
   /** A classic queue has delivered a message that is not persistent. */
   sawTransient = false
   /** Messages at their delivery limit were last given back at this time, whereupon the queue drops them. */

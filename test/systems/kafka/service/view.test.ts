@@ -1,23 +1,29 @@
 import { describe, expect, it } from 'vitest'
-import { backlog, leftovers } from '../../../../systems/kafka/service/leftovers.ts'
+import { serviceView } from '../../../../systems/kafka/service/view.ts'
 
 /** Every topic has one partition with three records. Each group lists its topics, with null where it has not committed. */
-function service({ groups = [], written = [], headers = {}, unread = 0 }) {
-  const topics = new Set(['orders', 'invoices', 'foreign', ...written])
+function service({ groups = [], written = [], headers = {}, unread = 0, lastGone = -1, isrNodes = [1], unseen = [] }) {
+  const topics = new Set(['orders', 'invoices', 'foreign', ...written, ...unseen])
+  const all = [...topics].map((topic) => ({ topic, partitionIndex: 0, isrNodes, replicaNodes: [1] }))
   const committed = (group) =>
     Object.entries(group)
       .filter(([, offset]) => offset !== null)
       .map(([name, offset]) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: BigInt(offset) }] }))
   const cluster = {
-    partitions: async () => [...topics].map((topic) => ({ topic, partitionIndex: 0 })),
+    partitions: async () => all,
+    agreedPartitions: async (choose) => all.filter(({ topic }) => choose(all).includes(topic)),
+    firstOffsetSince: async () => 0,
     atCoordinator: async (_, id) => ({ groups: [{ topics: committed(groups[id]) }] }),
-    read: async (_, from) => ({ messages: Array(3 - from).fill({ headers }), unread }),
+    read: async (_, from) => {
+      const offsets = [0, 1, 2].slice(from)
+      return { messages: offsets.map(() => ({ headers })), offsets, start: 0, next: 3, unread, lastGone }
+    },
   }
   const traffic = {
     groups: new Map(groups.map((group, id) => [id, { topics: new Set(Object.keys(group)) }])),
     written: new Set(['invoices', ...written]),
   }
-  return { cluster, traffic, from: 'orders', to: 'invoices' }
+  return serviceView(cluster, traffic, 'orders', 'invoices')
 }
 
 const beside = (topic, offset, headers = {}) => ({
@@ -37,17 +43,28 @@ describe('the leftovers of a Kafka service', () => {
     ['include dead letters that a handler has consumed', beside('orders.DLT', 3), ['3 dead'], 0],
     ['show dead letters by a name in camel case', beside('billingDeadLetters'), ['3 dead'], 0],
     ['show dead letters by their headers', beside('failed', undefined, DEAD), ['3 dead'], 0],
+    [
+      'include dead letters that another program has written',
+      { groups: [{ orders: 3 }], unseen: ['orders.DLT'] },
+      ['3 dead'],
+      0,
+    ],
     ['do not take deadlines for dead letters', beside('deadlines'), ['3 other'], 0],
   ])('%s', async (_, state, expected, count) => {
-    expect((await leftovers(service(state))).map(({ kind, messages }) => `${messages.length} ${kind}`)).toEqual(
+    expect((await service(state).leftovers()).map(({ kind, messages }) => `${messages.length} ${kind}`)).toEqual(
       expected,
     )
-    expect(await backlog(service(state))).toBe(count)
+    expect(await service(state).backlog()).toBe(count)
   })
 
   it('are unknown while an open transaction hides records', async () => {
     const hidden = service({ groups: [{ orders: 3 }], unread: 2 })
-    await expect(leftovers(hidden)).rejects.toThrow('the topic orders cannot be read to its end yet')
-    expect(await backlog(hidden)).toBe(2)
+    await expect(hidden.leftovers()).rejects.toThrow('partition 0 of orders gives no record at offset 3')
+    expect(await hidden.backlog()).toBe(2)
   })
+
+  it.each([
+    ['compaction has removed an input', { lastGone: 1 }, 'compaction has removed records'],
+    ['a replica is behind', { isrNodes: [] }, 'not all replicas'],
+  ])('are unknown if %s', (_, state, why) => expect(service(state).leftovers()).rejects.toThrow(why))
 })
