@@ -16,7 +16,7 @@ export function nameAt({ line, column = 1 }: { line: number; column?: number | u
   return column === 1 ? String(line) : `${line}:${column}`
 }
 
-export type Finding = {
+export type ShownAnomaly = {
   readonly name: string
   readonly sentence: string
   readonly why?: string | undefined
@@ -36,7 +36,7 @@ export type Finding = {
 }
 
 /** A linearization of the operations or, for a violation, the longest legal prefix found before the operation `failed`. */
-export type Order<Operation = OperationName> = {
+export type LegalOrder<Operation = OperationName> = {
   readonly operations: readonly Operation[]
   readonly states?: () => readonly string[]
   readonly failed?: { readonly operation: Operation; readonly state: string } | undefined
@@ -64,14 +64,14 @@ export type CheckedFile = FileHead & {
   /** Why the verdict is unknown, if it is. */
   readonly doubts: readonly Doubt[] | undefined
   /** The anomalies found. If the verdict is not invalid, each is permitted, or violates only an isolation level that was not promised. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly ShownAnomaly[]
   readonly notes: readonly string[]
   /** This sentence says how the checker was chosen, if no option named it. */
   readonly choice?: string
   /** How the values were interpreted. It is undefined if the file does not consist of Jepsen's operations. */
   readonly reading: Reading | undefined
   /** Computes the linearization orders on demand, since only the HTML page needs them and they may cost another search. */
-  orders?(): readonly Order[]
+  orders?(): readonly LegalOrder[]
   /** Shortens a line that a long key or value has made too long for a terminal. */
   shortened(line: string): string
   /** Returns the result as JSON: the checker's own fields, which stay compatible with earlier releases, plus those of `common`. */

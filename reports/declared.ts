@@ -11,15 +11,15 @@ import { knownSystem } from '../systems/index.ts'
 
 export { isShipped, knownSystem } from '../systems/index.ts'
 
-export type Tested = Pick<Scenario, 'system' | 'settings' | 'inFlight'> & { readonly workload?: string }
+export type TestedSetup = Pick<Scenario, 'system' | 'settings' | 'inFlight'> & { readonly workload?: string }
 
-export function declaredFor(tested: Tested, stored: Declared | undefined): Declared {
+export function declaredFor(tested: TestedSetup, stored: Declared | undefined): Declared {
   return stored ?? declaredBy(partsNamed(tested), tested)
 }
 
 /** Lists the settings that differ from their defaults, such as 'reads=serializable'. They are often the first explanation of a verdict. */
 export function chosenSettings(
-  tested: Tested,
+  tested: TestedSetup,
   stored: Pick<Declared, 'defaults' | 'inForce'> | undefined,
 ): readonly string[] {
   if (stored?.inForce !== undefined) return stored.inForce.chosen
@@ -30,7 +30,7 @@ export function chosenSettings(
 }
 
 /** Lists those of ordeal's own settings that were applied, defaults included. */
-export function ownSettings({ settings }: Tested, stored: Declared | undefined): readonly string[] {
+export function ownSettings({ settings }: TestedSetup, stored: Declared | undefined): readonly string[] {
   const applied = stored?.inForce?.applied
   return Object.entries(settings)
     .filter(([name]) => applied === undefined || (name in applied && partOf(name) === undefined))
@@ -53,6 +53,6 @@ export function vendorSettings(stored: Declared | undefined): readonly VendorSet
   })
 }
 
-function partsNamed({ system, workload }: Tested) {
+function partsNamed({ system, workload }: TestedSetup) {
   return { system: knownSystem(system), workload: WORKLOADS.find(({ name }) => name === workload) }
 }

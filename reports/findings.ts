@@ -11,7 +11,7 @@ import { count, counted } from './format.ts'
 import { fieldsOf } from './life-lines/operation.ts'
 import { type DistinctAnomaly, distinctAnomalies } from './run-sentences.ts'
 
-export type Finding = {
+export type AnomalyGroup = {
   readonly lead: DistinctAnomaly
   /** Further anomalies of the same kind, mostly on other keys, as far as the checker lists them. */
   readonly elsewhere: readonly DistinctAnomaly[]
@@ -24,7 +24,7 @@ export type Finding = {
 }
 
 /** Returns the findings of a run, the most severe first. */
-export function findingsOf(record: RunRecord): readonly Finding[] {
+export function findingsOf(record: RunRecord): readonly AnomalyGroup[] {
   const all = distinctAnomalies(record).toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const seen = all.filter(({ anomaly }) => anomaly.whiteBox !== true)
   const following = checksFailingWith(all.map(({ anomaly }) => anomaly.name))
@@ -33,7 +33,7 @@ export function findingsOf(record: RunRecord): readonly Finding[] {
   // If no client saw an anomaly, the first anomaly seen inside the nodes becomes the lead.
   let rest = seen.length > 0 ? seen : inside.splice(0, 1)
   const ofLoss = consequencesOfLoss(record.results)
-  const findings: Finding[] = []
+  const findings: AnomalyGroup[] = []
   for (let [lead] = rest; lead !== undefined; [lead] = rest) {
     const kind = kindOf(lead)
     const alike = rest.filter((each) => kindOf(each) === kind)

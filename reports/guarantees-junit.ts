@@ -5,7 +5,7 @@ import { findingLines, leadFinding } from './doubt-sentences.ts'
 import { type Compared, type FormAttempts, formOf, foundIn, totalsLines } from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
 import { evidenceLine } from './guarantee-limits.ts'
-import { type Case, caseLines, countAttributes } from './junit.ts'
+import { caseLines, countAttributes, type JunitCase } from './junit.ts'
 import { LOG_LINES } from './server-log.ts'
 
 /** If the overall result matches `--expect`, every scenario that ran is reported as passed, whatever its own verdict. */
@@ -16,7 +16,7 @@ export function guaranteesJunit(
 ): string {
   const cases = forms.map((form) => caseOf(form, forms))
   const skipped = leftOut.map(
-    ({ name, system, reason, isInterrupted }): Case => ({
+    ({ name, system, reason, isInterrupted }): JunitCase => ({
       name: `${name} on ${system}`,
       ...(isInterrupted ? { result: 'error', type: 'interrupted' } : { result: 'skipped' }),
       message: `${name} ${reason}`,
@@ -24,11 +24,11 @@ export function guaranteesJunit(
   )
   if (compared === undefined) return xmlOf([...cases, ...skipped])
   const { isMet, sentence } = compared
-  const all: readonly Case[] = [
+  const all: readonly JunitCase[] = [
     ...cases,
     { name: 'expectation', result: 'failure', type: 'expectation', message: sentence, text: sentence },
   ]
-  return xmlOf([...(isMet ? all.map((each): Case => ({ ...each, result: 'passed' })) : all), ...skipped])
+  return xmlOf([...(isMet ? all.map((each): JunitCase => ({ ...each, result: 'passed' })) : all), ...skipped])
 }
 
 /** A miss that is retried or optional is reported as skipped, so that it does not fail a build that collects every junit.xml. */
@@ -40,7 +40,7 @@ export function tryJunit(record: ScriptRecord): string {
   return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
 }
 
-function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): Case {
+function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): JunitCase {
   const { plan, results, shown } = form
   const name = [formName(plan), 'on', plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
   const attributes = { time: results.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3) }
@@ -66,7 +66,7 @@ function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): Ca
   return { name, attributes, result: verdict === 'invalid' ? 'failure' : 'error', type, message, text }
 }
 
-function xmlOf(cases: readonly Case[]): string {
+function xmlOf(cases: readonly JunitCase[]): string {
   const counts = countAttributes(cases)
   return `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="ordeal" ${counts}>

@@ -25,7 +25,7 @@ import { serviceCause } from './service-steps.ts'
 import { damagesOf, totalsText } from './total-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
-export type Case = {
+export type JunitCase = {
   readonly name: string
   /** Further XML attributes of the test case, such as `file` and `time`. */
   readonly attributes?: { readonly [name: string]: string | number }
@@ -75,8 +75,8 @@ function nextSteps(record: RunRecord, folder: string | undefined): readonly stri
   return [`The faults as a plan: ${path}`, ...(isWorthShrinking(record) ? [`Shrink: ${shrinkCommand(folder)}`] : [])]
 }
 
-export function countAttributes(cases: readonly Case[]): string {
-  const tally = (result: Case['result']) => cases.filter((testCase) => testCase.result === result).length
+export function countAttributes(cases: readonly JunitCase[]): string {
+  const tally = (result: JunitCase['result']) => cases.filter((testCase) => testCase.result === result).length
   return `tests="${cases.length}" failures="${tally('failure')}" errors="${tally('error')}" skipped="${tally('skipped')}"`
 }
 
@@ -102,7 +102,7 @@ function timestamp({ startedAt }: RunRecord): string {
   return startedAt.replace(/(\.\d+)?Z$/, '')
 }
 
-function casesOf(record: RunRecord): readonly Case[] {
+function casesOf(record: RunRecord): readonly JunitCase[] {
   const hasFinding = (result: CheckResult): number =>
     Number(result.doubts?.some(isFinding) === true && record.verdict === 'unknown')
   const cases = record.results.toSorted((a, b) => hasFinding(b) - hasFinding(a)).map((result) => caseOf(result, record))
@@ -114,7 +114,7 @@ function casesOf(record: RunRecord): readonly Case[] {
   return [...cases, ...runCase(record)]
 }
 
-function caseOf(result: CheckResult, record: RunRecord): Case {
+function caseOf(result: CheckResult, record: RunRecord): JunitCase {
   const { checker: name, verdict, reason } = result
   if (verdict === 'not-applicable') {
     const why = reason ?? 'does not apply to this run'
@@ -161,7 +161,7 @@ function sentences(result: CheckResult): readonly string[] {
  * Adds a test case for the run itself if no checker accounts for its verdict, so that the report is never empty and a
  * failed run never looks passed.
  */
-function runCase(record: RunRecord): readonly Case[] {
+function runCase(record: RunRecord): readonly JunitCase[] {
   const verdicts = record.results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict]))
   if (record.results.length > 0 && record.verdict === mergeVerdicts(verdicts) && verdicts.length > 0) return []
   if (record.expectationMet === true || record.verdict === 'valid') return [{ name: 'run', result: 'passed' }]
@@ -172,7 +172,10 @@ function runCase(record: RunRecord): readonly Case[] {
   return [{ name: 'run', result, type: record.verdict, message, text }]
 }
 
-export function caseLines({ name, attributes = {}, result, type, message, text }: Case, className: string): string {
+export function caseLines(
+  { name, attributes = {}, result, type, message, text }: JunitCase,
+  className: string,
+): string {
   const further = Object.entries(attributes).map(([key, value]) => ` ${key}="${attribute(String(value))}"`)
   const open = `    <testcase name="${attribute(name)}" classname="${attribute(className)}"${further.join('')}`
   if (result === 'passed') {

@@ -157,16 +157,16 @@ export function stoppedLines({ stopped, interruptedNs }: RunRecord): readonly st
   return [`by --stop-on-violation at ${seconds(stopped.timeNs)}, op ${stopped.op}: ${stopped.sentence}`]
 }
 
-export type FoundAnomaly = { readonly checker: string; readonly anomaly: Anomaly }
+export type CheckerAnomaly = { readonly checker: string; readonly anomaly: Anomaly }
 
 /**
  * Returns all anomalies with the checker that found each. The first anomaly of each kind comes before all repeats, so
  * that a truncated list still shows the different kinds.
  */
-export function anomaliesOf(record: Pick<RunRecord, 'results'>): readonly FoundAnomaly[] {
+export function anomaliesOf(record: Pick<RunRecord, 'results'>): readonly CheckerAnomaly[] {
   const all = record.results.flatMap(({ checker, anomalies }) => anomalies.map((anomaly) => ({ checker, anomaly })))
   const seen = new Set<string>()
-  const [first, others]: [FoundAnomaly[], FoundAnomaly[]] = [[], []]
+  const [first, others]: [CheckerAnomaly[], CheckerAnomaly[]] = [[], []]
   for (const found of all) {
     const kind = JSON.stringify([found.checker, found.anomaly.name])
     if (seen.has(kind)) others.push(found)

@@ -9,9 +9,9 @@ import type { ClientFile, Visit } from '../harness/contracts/users-cluster.ts'
 import { EnvironmentError, messageOf, UsageError } from '../harness/core/errors.ts'
 
 export type Tls = { readonly secureContext: SecureContext; readonly rejectUnauthorized: false }
-export type Way = { readonly port: number; readonly tls: Tls | undefined }
+export type PortAndTls = { readonly port: number; readonly tls: Tls | undefined }
 export type Login = { readonly username: string; readonly password: string }
-export type Access<More> = Way & Pick<Visit, 'node' | 'cluster'> & More
+export type Access<More> = PortAndTls & Pick<Visit, 'node' | 'cluster'> & More
 
 /** The deadline of one try to reach a node. */
 export const TRY_MS = 5_000
@@ -45,7 +45,7 @@ export class AccessTable<More> {
    */
   async choose<Answer>(
     { node, cluster }: Visit,
-    candidates: readonly (Way & More)[],
+    candidates: readonly (PortAndTls & More)[],
     ask: () => Promise<Answer>,
   ): Promise<readonly [Access<More>, Answer]> {
     const answers = new Set<string>()
@@ -78,7 +78,7 @@ export function waysTo(
   choices: readonly (Tls | undefined)[],
   usual: readonly number[],
   never: readonly number[] = [],
-): readonly Way[] {
+): readonly PortAndTls[] {
   const likely = [...new Set([...usual, ...ports])].filter((each) => ports.includes(each) && !never.includes(each))
   return (port === undefined ? likely : [port]).flatMap((each) => choices.map((tls) => ({ port: each, tls })))
 }

@@ -6,14 +6,17 @@ import { badEntry, type ConfigEntry, inside, unread } from '../harness/core/conf
 export type Entries = readonly ConfigEntry[]
 
 /** A place where a wrapper keeps settings. `read` gets the entry under the key that the pattern's group `key` has matched. */
-export type Place = readonly [pattern: RegExp, read: (entry: ConfigEntry, tools: Unwrapping) => ConfigEntry | Entries]
+export type ConfigSlot = readonly [
+  pattern: RegExp,
+  read: (entry: ConfigEntry, tools: Unwrapping) => ConfigEntry | Entries,
+]
 
 export const asSetting = (entry: ConfigEntry): ConfigEntry => entry
-export const asFile: Place[1] = (entry, { embedded }) => embedded(entry)
+export const asFile: ConfigSlot[1] = (entry, { embedded }) => embedded(entry)
 export const asForeign = (entry: ConfigEntry): ConfigEntry => ({ ...entry, isForeign: true })
 
 /** These keys name further settings, which the file does not hold. */
-export const REFERENCES: Place = [
+export const REFERENCES: ConfigSlot = [
   /(^EnvironmentFile|existing(Configmap|SecretConfig)|tionExistingSecret|extraEnvVars(CM|Secret)|(envFrom.*|configMap\.)name|^spring\.config\.import)$/i,
   (entry) => ({ ...asForeign(entry), note: 'ordeal follows no reference, so give those settings as a further file' }),
 ]
@@ -22,13 +25,13 @@ const NO_VOLUME =
   "ordeal's nodes keep their data, while your pods lose it when they are replaced; a plan with `wipe` tests that"
 
 /** With these values, a pod of a Helm chart or an operator has no persistent volume. */
-const STORAGE: Place = [
+const STORAGE: ConfigSlot = [
   /((^|\.)(persistence|persistentVolume)\.(enabled|storage)|(^spec|kafka)\.storage\.(volumes\.\d+\.)?type)$/,
   (entry) => asForeign(/^(false|no|0([GM]i)?|ephemeral)$/i.test(entry.value) ? { ...entry, note: NO_VOLUME } : entry),
 ]
 
 /** Reads an entry by the last of the places that matches its key. Later places take precedence. */
-export function readAt(places: readonly Place[], entry: ConfigEntry, tools: Unwrapping): Entries | undefined {
+export function readAt(places: readonly ConfigSlot[], entry: ConfigEntry, tools: Unwrapping): Entries | undefined {
   const at = places.findLastIndex(([pattern]) => pattern.test(entry.key))
   const [pattern, read] = places[at] ?? []
   const key = pattern?.exec(entry.key)?.groups?.['key'] ?? entry.key
@@ -50,7 +53,11 @@ const nameOf = (image = '') => image.replace(/^.*\/|(-native|-amd64)?([:@].*)?$/
 const linesOf = (entries: Entries) => entries.map(({ key, value }) => `${key}=${value}`).join('\n')
 
 /** Returns the reader of the files of a server whose name in images, charts and operators is `program`. In a wrapper, only the `places` count. */
-export function serverFiles(program: string, isServer: UsersCluster['isServer'], places: readonly Place[]): Unwrap {
+export function serverFiles(
+  program: string,
+  isServer: UsersCluster['isServer'],
+  places: readonly ConfigSlot[],
+): Unwrap {
   const isWrapper = ({ key, document }: ConfigEntry) =>
     /^(apiVersion|ExecStart)$/.test(key) || (document.isYaml && OF_WRAPPERS.test(key))
   return (entries, tools) => {

@@ -9,12 +9,12 @@ import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { failureText, opsOf, whoWhen } from '../operation-text.ts'
 import { acknowledgedBy } from '../register-values.ts'
 import { writesSharingRevisions } from './across-keys.ts'
-import { type Miss, type Observation, observationsOf, type Sweep, sawValueOf, type UnwrittenRead } from './sweep.ts'
+import { type Miss, observationsOf, type SeenRevision, type Sweep, sawValueOf, type UnwrittenRead } from './sweep.ts'
 
 /** At most this many anomalies of each kind are reported. All of them are counted. */
 const REPORTED_MAX = 5
 
-export type Findings = {
+export type WriteFindings = {
   readonly anomalies: readonly KnownAnomaly[]
   /** Returns every lost write, of which `anomalies` has only the first few. */
   readonly losses: () => readonly KnownAnomaly[]
@@ -34,7 +34,7 @@ export function findings(
   final: number,
   skipsStale = false,
   hasOneLog = false,
-): Findings {
+): WriteFindings {
   const { keys, pair } = history.columns
   const writes = [...Map.groupBy(misses, ({ key }) => partWith(history, keys[key]))]
     .flatMap(([part, own]) => missedWrites(part, own, final, skipsStale))
@@ -125,7 +125,7 @@ type MissedWrite = {
   readonly proof: Miss
   readonly last: Miss
   readonly count: number
-  readonly shown: Observation | undefined
+  readonly shown: SeenRevision | undefined
 }
 
 function missedWrites(history: History, misses: readonly Miss[], final: number, skipsStale: boolean): MissedWrite[] {
@@ -150,15 +150,15 @@ function missedWrites(history: History, misses: readonly Miss[], final: number, 
 }
 
 /** Finds a later operation that sees the write which earlier reads missed, or else the first that sees at least its revision. */
-function shownAgain(history: History, last: Miss, observations: readonly Observation[]): Observation | undefined {
-  const isLater = ({ invocation, revision }: Observation) =>
+function shownAgain(history: History, last: Miss, observations: readonly SeenRevision[]): SeenRevision | undefined {
+  const isLater = ({ invocation, revision }: SeenRevision) =>
     invocation > last.invocation && revision >= last.due.revision
   const first = observations.find(isLater)
   return first && (observations.find((each) => isLater(each) && isTheWrite(history, each, last)) ?? first)
 }
 
 /** A system that has lost a write may give its revision to another one, so the value must match too. */
-function isTheWrite(history: History, { invocation, revision }: Observation, { due }: Miss): boolean {
+function isTheWrite(history: History, { invocation, revision }: SeenRevision, { due }: Miss): boolean {
   return revision === due.revision && sawValueOf(history, invocation, due.invocation)
 }
 

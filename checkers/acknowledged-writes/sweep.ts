@@ -15,13 +15,13 @@ import { acknowledgedBy, observedBy, replacedBy, writtenBy } from '../register-v
 export type Acknowledged = { readonly revision: number; readonly invocation: number }
 
 /** The revision that an ok read or a refused compare-and-set saw, with the index of that operation's invocation. */
-export type Observation = { readonly invocation: number; readonly revision: number }
+export type SeenRevision = { readonly invocation: number; readonly revision: number }
 
 /**
  * An operation that missed the acknowledged write `due`. A read should have seen that revision or a later one, and a
  * write or compare-and-set should have created a later one. `key` is the key's number in the key column.
  */
-export type Miss = Observation & { readonly due: Acknowledged; readonly key: number; readonly isChange: boolean }
+export type Miss = SeenRevision & { readonly due: Acknowledged; readonly key: number; readonly isChange: boolean }
 
 /**
  * A read of a value that nobody had tried to write by then, apart from the operations in `failed`, which definitely
@@ -131,9 +131,9 @@ function registerOf(registers: Map<number, Register>, key: number): Register {
  * Returns for each key the revisions that ok reads and refused compare-and-sets saw, in order of invocation. This is a
  * separate pass because only invalid runs need it.
  */
-export function observationsOf(history: History): ReadonlyMap<number, readonly Observation[]> {
+export function observationsOf(history: History): ReadonlyMap<number, readonly SeenRevision[]> {
   const { key, f, functions, value } = history.columns
-  const observations = new Map<number, Observation[]>()
+  const observations = new Map<number, SeenRevision[]>()
   for (const { invocation, completion, outcome } of history.operations()) {
     if (outcome !== 'ok' || completion === undefined) continue
     const seen = observedBy(functions[f[completion] as number] as string, valueAt(value, completion) as Json)

@@ -19,7 +19,7 @@ import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { concluded, undecided } from '../../harness/core/verdict.ts'
 import { hiddenByProbes, restsOnFailingProbes } from './misleading-probes.ts'
 import { recheckOutages } from './recheck.ts'
-import { longestDoubt, type Doubt as PossibleOutage } from './upper-bounds.ts'
+import { type DoubtfulPeriod, longestDoubt } from './upper-bounds.ts'
 
 const NAME = 'availability'
 const MOST_ANOMALIES = 10
@@ -130,7 +130,7 @@ function hiddenOutage(outage: Outage): Doubt {
   )
 }
 
-function undecidedLimit(doubt: PossibleOutage, limitMs: number, conditions: Conditions): Doubt {
+function undecidedLimit(doubt: DoubtfulPeriod, limitMs: number, conditions: Conditions): Doubt {
   const length = boundsText({ leastNs: 0, ...(doubt.countedNs < Infinity && { mostNs: doubt.countedNs }) })
   return because(
     'outage-undecided',
@@ -140,7 +140,7 @@ function undecidedLimit(doubt: PossibleOutage, limitMs: number, conditions: Cond
   )
 }
 
-function adviceOn(doubt: PossibleOutage, conditions: Conditions): string {
+function adviceOn(doubt: DoubtfulPeriod, conditions: Conditions): string {
   if (conditions.pauses.some((pause) => overlapNs(pause, doubt) > 0))
     return 'Ordeal’s own process stood still meanwhile, so run it again on a less busy machine'
   if (doubt.countedNs === Infinity) return 'The run ended before any of them succeeded again'

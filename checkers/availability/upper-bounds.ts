@@ -2,15 +2,15 @@
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isPhaseOp, type RunPhase } from '../../harness/core/history/op.ts'
 import { findOutages, majorityTimer } from '../../harness/core/outages/find-outages.ts'
-import { type Conditions, isProbed, type Period, type Scope } from '../../harness/core/outages/outage.ts'
+import { type Conditions, isProbed, type OutageScope, type Period } from '../../harness/core/outages/outage.ts'
 import { IDLE_NS, isSuccess, outageKindAsked, RECEIVES } from '../../harness/core/outages/requests.ts'
 import { seriesOf } from '../../harness/core/retirement.ts'
 
 /** `countedNs` is the part of the period in which a connected majority was reachable. */
-export type Doubt = Scope & Period & { readonly countedNs: number; readonly isSetUp?: true }
+export type DoubtfulPeriod = OutageScope & Period & { readonly countedNs: number; readonly isSetUp?: true }
 
-export function longestDoubt(history: History, conditions: Conditions): Doubt | undefined {
-  const scopes: readonly Scope[] = [
+export function longestDoubt(history: History, conditions: Conditions): DoubtfulPeriod | undefined {
+  const scopes: readonly OutageScope[] = [
     { of: 'write' },
     { of: 'read' },
     ...(conditions.rules?.probed.filter(({ key }) => key !== undefined) ?? []),
@@ -23,7 +23,7 @@ export function longestDoubt(history: History, conditions: Conditions): Doubt | 
 }
 
 /** An outage may have begun before the first request failed, and may have lasted through a pause of ordeal's own process. */
-function aroundOutages(history: History, conditions: Conditions): readonly Doubt[] {
+function aroundOutages(history: History, conditions: Conditions): readonly DoubtfulPeriod[] {
   const count = majorityTimer({ ...conditions, pauses: [] })
   const recoveryNs = startOf(history, 'recovery')
   const finalNs = startOf(history, 'final')
@@ -46,12 +46,12 @@ function aroundOutages(history: History, conditions: Conditions): readonly Doubt
  * Returns the longest time between two successes of the main phase, even if no request failed in it. Where the workload has no probe, its
  * clients may rest for any time, so only the time counts in which a request waited.
  */
-function longestSilence(history: History, conditions: Conditions, scope: Scope): Doubt | undefined {
+function longestSilence(history: History, conditions: Conditions, scope: OutageScope): DoubtfulPeriod | undefined {
   const { time, pair, key, keys, f, functions } = history.columns
   const count = majorityTimer(conditions)
   const hasProbe = isProbed(scope, conditions)
   const endNs = startOf(history, 'recovery')
-  let longest: Doubt | undefined
+  let longest: DoubtfulPeriod | undefined
   const note = (period: Period): void => {
     const countedNs = count(period)
     if (countedNs > (longest?.countedNs ?? 0)) longest = { ...scope, ...period, countedNs }

@@ -19,7 +19,7 @@ import { type EffectsHistory, effectsHistory, type Input, namesNodes, placeText 
 import { lostIn, missingIn, overdueIn, STUCK, watchedMs, whyUnsettled } from './missing.ts'
 import { recheckEventually } from './recheck.ts'
 import { whyRevived } from './revived.ts'
-import { type Finding, type Scan, scan } from './scan.ts'
+import { type EffectFinding, type Scan, scan } from './scan.ts'
 
 /** At most this many anomalies of each kind are reported for one key. The statistics still count every request. */
 const REPORTED_MAX = 5
@@ -132,7 +132,7 @@ function delaysNs({ history }: EffectsHistory, scans: readonly Scan[]): Float64A
 }
 
 /** Keeps one finding of each kind for each request, however many nodes and consumers show it. */
-function firstFew(found: readonly Finding[]): readonly Finding[] {
+function firstFew(found: readonly EffectFinding[]): readonly EffectFinding[] {
   const reported = new Map<string, Set<number>>()
   return found.filter(({ name, view, number }) => {
     const numbers = reported.get(`${name} ${view.key}`) ?? new Set()
@@ -142,7 +142,7 @@ function firstFew(found: readonly Finding[]): readonly Finding[] {
   })
 }
 
-export function anomalyOf(effects: EffectsHistory, finding: Finding): KnownAnomaly {
+export function anomalyOf(effects: EffectsHistory, finding: EffectFinding): KnownAnomaly {
   const { history, inputs } = effects
   const { name, number, view, read, earlier, overtaker } = finding
   const invocations = [inputs.get(number), read, earlier, overtaker].flatMap((each) => each?.invocation ?? [])
@@ -154,7 +154,7 @@ export function anomalyOf(effects: EffectsHistory, finding: Finding): KnownAnoma
   }
 }
 
-function sentenceOf(effects: EffectsHistory, { name, number, view, read, earlier, overtaker }: Finding): string {
+function sentenceOf(effects: EffectsHistory, { name, number, view, read, earlier, overtaker }: EffectFinding): string {
   const { history, inputs, rules } = effects
   const { time, keys } = history.columns
   const input = inputs.get(number)

@@ -3,7 +3,7 @@ import type { RunFacts } from '../../harness/contracts/checker.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { NO_NAME } from '../../harness/core/history/history.ts'
 import { type EffectsHistory, type Input, namesNodes, placeText, type Read, type View } from './effects-history.ts'
-import type { Finding, Scan } from './scan.ts'
+import type { EffectFinding, Scan } from './scan.ts'
 
 export const STUCK = 'a consumer seems stuck'
 
@@ -15,7 +15,7 @@ export function missingIn({ final, brokers }: EffectsHistory, { view, firstShown
 }
 
 /** Returns accepted requests whose results the last read lacks although any deadline had passed. They are lost if the system is idle. */
-export function lostIn(effects: EffectsHistory, scan: Scan): readonly Finding[] {
+export function lostIn(effects: EffectsHistory, scan: Scan): readonly EffectFinding[] {
   const { view } = scan
   const read = view.reads.at(-1) as Read
   const isDue = (input: Input) =>
@@ -101,9 +101,9 @@ function dueNs({ history, rules, final }: EffectsHistory, { completion = 0 }: In
 }
 
 /** Returns the accepted requests whose results are missing from the first read that began after their time limit. */
-export function overdueIn(effects: EffectsHistory, view: View): readonly Finding[] {
+export function overdueIn(effects: EffectsHistory, view: View): readonly EffectFinding[] {
   if (effects.rules.withinMs === undefined) return []
-  const findings: Finding[] = []
+  const findings: EffectFinding[] = []
   let next = 0
   for (const read of view.reads) {
     const beganNs = effects.history.columns.time[read.invocation] as number

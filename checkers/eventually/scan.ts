@@ -2,7 +2,7 @@
 import type { AnomalyName } from '../../harness/core/results/anomaly-kinds.ts'
 import { byCompletion, type EffectsHistory, type Input, type Read, type View } from './effects-history.ts'
 
-export type Finding = {
+export type EffectFinding = {
   readonly name: Exclude<Extract<AnomalyName, `${string}-effect` | 'lost-input'>, 'stale-effect'>
   readonly number: number
   readonly view: View
@@ -18,7 +18,7 @@ export type Scan = {
   /** Maps each message's number to the earliest-completing read that returned it. */
   readonly firstShown: ReadonlyMap<number, Read>
   readonly repeated: ReadonlySet<number>
-  readonly findings: readonly Finding[]
+  readonly findings: readonly EffectFinding[]
   /** The history index of the last read that found the list of processed messages changed. The first final read counts as a change. */
   readonly changedAt: number
 }
@@ -27,9 +27,9 @@ export function scan(effects: EffectsHistory, view: View): Scan {
   const { inputs, rules, final } = effects
   const firstShown = new Map<number, Read>()
   const repeated = new Set<number>()
-  const findings: Finding[] = []
+  const findings: EffectFinding[] = []
   let [changedAt, finalLength] = [-1, -1]
-  let [vanished, reordered]: (Finding | undefined)[] = []
+  let [vanished, reordered]: (EffectFinding | undefined)[] = []
   const reads = view.reads.toSorted(byCompletion)
   /** For each read of `reads`, the number of distinct messages that it and the earlier reads have returned. */
   const known: number[] = []
@@ -66,7 +66,7 @@ export function scan(effects: EffectsHistory, view: View): Scan {
   return { view, firstShown, repeated, changedAt, findings: findings.concat(vanished ?? [], reordered ?? []) }
 }
 
-function withoutCause(input: Input | undefined, { key }: View, read: Read): Finding['name'] | undefined {
+function withoutCause(input: Input | undefined, { key }: View, read: Read): EffectFinding['name'] | undefined {
   if (input === undefined || input.key !== key || input.invocation > read.completion) return 'unexpected-effect'
   return input.outcome === 'fail' ? 'refused-effect' : undefined
 }
@@ -87,7 +87,7 @@ function vanishedIn(
   read: Read,
   shown: ReadonlySet<number>,
   firstShown: ReadonlyMap<number, Read>,
-): Finding | undefined {
+): EffectFinding | undefined {
   for (const [number, earlier] of firstShown)
     if (earlier.completion < read.invocation && !shown.has(number))
       return { name: 'vanished-effect', number, view, read, earlier }
@@ -100,7 +100,7 @@ function reorderedIn(
   view: View,
   read: Read,
   shown: ReadonlySet<number>,
-): Finding | undefined {
+): EffectFinding | undefined {
   let overtaker: Input | undefined
   for (const number of shown) {
     const input = inputs.get(number)

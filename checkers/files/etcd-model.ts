@@ -6,7 +6,7 @@ import { ILLEGAL, type Model } from 'porcupine-ts'
 
 type Range = { readonly start: string; readonly end: string; readonly limit: number; readonly isKeysOnly: boolean }
 
-export type Step =
+export type EtcdStep =
   | ({ readonly type: 'range' } & Range)
   | { readonly type: 'put'; readonly key: string; readonly value: string; readonly lease: string | undefined }
   | { readonly type: 'delete'; readonly key: string }
@@ -18,8 +18,8 @@ export type EtcdRequest =
   | {
       readonly type: 'txn'
       readonly conditions: readonly Condition[]
-      readonly success: readonly Step[]
-      readonly failure: readonly Step[]
+      readonly success: readonly EtcdStep[]
+      readonly failure: readonly EtcdStep[]
     }
   | { readonly type: 'grant' | 'revoke'; readonly lease: string }
 
@@ -27,20 +27,20 @@ export type EtcdRequest =
 export const NOT_READ = '?'
 
 /** An entry has the version 0 if it comes from an older report, which records no versions. */
-export type Entry = {
+export type EtcdEntry = {
   readonly key: string
   readonly value: string
   readonly revision: number
   readonly version: number
 }
-export type StepResult = { readonly entries: readonly Entry[]; readonly count: number; readonly deleted: number }
+export type StepResult = { readonly entries: readonly EtcdEntry[]; readonly count: number; readonly deleted: number }
 export type EtcdResponse = {
   readonly revision: number
   readonly hasFailed: boolean
   readonly results: readonly StepResult[]
 }
 
-type Held = Entry & { readonly lease: string | undefined }
+type Held = EtcdEntry & { readonly lease: string | undefined }
 /** The entries are sorted by key, and the leases by id, so that equal states have equal text. */
 type State = { readonly revision: number; readonly entries: readonly Held[]; readonly leases: readonly string[] }
 
@@ -100,7 +100,7 @@ function afterTransaction(
   return revision === state.revision ? state : { ...state, revision, entries }
 }
 
-function shows(result: StepResult | undefined, entries: readonly Entry[], { start, end, limit }: Range): boolean {
+function shows(result: StepResult | undefined, entries: readonly EtcdEntry[], { start, end, limit }: Range): boolean {
   const within = entries.filter(({ key }) => (end === '' ? key === start : key >= start && (end === '\0' || key < end)))
   const due = limit > 0 ? within.slice(0, limit) : within
   if (result?.count !== within.length || result.entries.length !== due.length) return false
@@ -117,7 +117,7 @@ function shows(result: StepResult | undefined, entries: readonly Entry[], { star
 
 function requestText(request: EtcdRequest): string {
   if (request.type !== 'txn') return `${request.type} lease ${request.lease}`
-  const stepText = (step: Step) => {
+  const stepText = (step: EtcdStep) => {
     if (step.type === 'range') return step.end === '' ? `get ${step.start}` : `range ${step.start} to ${step.end}`
     return step.type === 'put' ? `put ${step.key}=${step.value}` : `delete ${step.key}`
   }
@@ -135,6 +135,6 @@ function responseText({ revision, hasFailed, results }: EtcdResponse): string {
   return `${hasFailed ? 'else, ' : ''}${entries.length === 0 ? '' : `${entriesText(entries)}, `}revision ${revision}`
 }
 
-function entriesText(entries: readonly Entry[]): string {
+function entriesText(entries: readonly EtcdEntry[]): string {
   return `{${entries.map(({ key, value, revision }) => `${key}=${value}@${revision}`).join(' ')}}`
 }

@@ -6,7 +6,7 @@ import { checkOperations, JsonReader, MalformedHistory, type Operation, type Val
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { noWriteDoubt } from '../no-writes.ts'
-import { ETCD, type EtcdRequest, type EtcdResponse, NOT_READ, type Step, type StepResult } from './etcd-model.ts'
+import { ETCD, type EtcdRequest, type EtcdResponse, type EtcdStep, NOT_READ, type StepResult } from './etcd-model.ts'
 import { etcdAnswering, revisionGoingBack, withUnreadValuesAlike } from './etcd-revisions.ts'
 import { type CountedVerdict, RAN_OUT, verdictOf } from './workload.ts'
 
@@ -135,7 +135,7 @@ function requestOf(request: Fields, line: number): EtcdRequest | undefined {
   }
 }
 
-function stepOf({ Type: type, Range: range, Put: put, Delete: deletion }: Fields, line: number): Step {
+function stepOf({ Type: type, Range: range, Put: put, Delete: deletion }: Fields, line: number): EtcdStep {
   if (type === 'range-operation' && range !== undefined) return rangeOf(fieldsOf(range), line)
   if (type === 'delete-operation' && deletion !== undefined)
     return { type: 'delete', key: textOf(fieldsOf(deletion)['Key']) }
@@ -147,7 +147,7 @@ function stepOf({ Type: type, Range: range, Put: put, Delete: deletion }: Fields
 function rangeOf(
   { Start: start, End: end, Limit: limit, KeysOnly: keysOnly, Revision: _, ...others }: Fields,
   line: number,
-): Step {
+): EtcdStep {
   // An option that is not known here could change what the answer must be.
   const option = Object.keys(others).find((name) => others[name])
   if (option !== undefined) throw notKnown(line, `the option ${option}`)
@@ -172,7 +172,7 @@ function responseOf({ Revision: revision, Range: range = null, Txn: txn }: Field
   return { revision: numberOf(revision), hasFailed, results: steps.map((each, nth) => resultOf(each, asked[nth])) }
 }
 
-function resultOf({ KVs: found, Count: count, Deleted: deleted }: Fields, step: Step | undefined): StepResult {
+function resultOf({ KVs: found, Count: count, Deleted: deleted }: Fields, step: EtcdStep | undefined): StepResult {
   const entries = listOf(found).map(({ Key: key, Value: value, ModRevision: revision, Version: version }) => ({
     key: textOf(key),
     value: step?.type === 'range' && step.isKeysOnly ? NOT_READ : storedOf(value),

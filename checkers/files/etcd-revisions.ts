@@ -3,7 +3,7 @@
  * every subset of the writes that returned an error and may still have taken effect.
  */
 import { ILLEGAL, type Operation } from 'porcupine-ts'
-import { type Entry, ETCD, type EtcdRequest, type EtcdResponse, NOT_READ, type Step } from './etcd-model.ts'
+import { ETCD, type EtcdEntry, type EtcdRequest, type EtcdResponse, type EtcdStep, NOT_READ } from './etcd-model.ts'
 
 type EtcdOperation = Operation<EtcdRequest, EtcdResponse>
 
@@ -30,7 +30,7 @@ export function revisionGoingBack<Each extends EtcdOperation>(
  */
 export function withUnreadValuesAlike(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   const read = new Set(entriesShown(operations).map(({ value }) => value))
-  const alike = (step: Step): Step =>
+  const alike = (step: EtcdStep): EtcdStep =>
     step.type === 'put' && !read.has(step.value) ? { ...step, value: 'unread' } : step
   return operations.map((operation) => {
     const { input, output } = operation
@@ -39,17 +39,17 @@ export function withUnreadValuesAlike(operations: readonly EtcdOperation[]): rea
   })
 }
 
-function entriesShown(operations: readonly EtcdOperation[]): readonly Entry[] {
+function entriesShown(operations: readonly EtcdOperation[]): readonly EtcdEntry[] {
   return operations.flatMap(({ output }) => output?.results.flatMap(({ entries }) => entries) ?? [])
 }
 
 /** Returns an etcd model in which a write that returned an error may take effect only at a revision that fits the other responses. */
 export function etcdAnswering(operations: readonly EtcdOperation[]): typeof ETCD {
   const shown = entriesShown(operations)
-  const shownAt = new Map<number, Entry>()
+  const shownAt = new Map<number, EtcdEntry>()
   for (const entry of shown)
     if (entry.value !== NOT_READ || !shownAt.has(entry.revision)) shownAt.set(entry.revision, entry)
-  const nameOf = ({ key, value }: Pick<Entry, 'key' | 'value'>) => `${value} ${key}`
+  const nameOf = ({ key, value }: Pick<EtcdEntry, 'key' | 'value'>) => `${value} ${key}`
   const revisionOf = new Map(shown.map((entry) => [nameOf(entry), entry.revision]))
   const puts = operations.flatMap(({ input }) => (input.type === 'txn' ? [...input.success, ...input.failure] : []))
   const tries = Map.groupBy(
@@ -69,7 +69,7 @@ export function etcdAnswering(operations: readonly EtcdOperation[]): typeof ETCD
       const isElsewhere = written
         .map(nameOf)
         .some((name) => tries.get(name)?.length === 1 && (revisionOf.get(name) ?? next.revision) !== next.revision)
-      const isDue = ({ key, value }: Entry) => key === due?.key && (due.value === NOT_READ || value === due.value)
+      const isDue = ({ key, value }: EtcdEntry) => key === due?.key && (due.value === NOT_READ || value === due.value)
       return taken.has(next.revision) || isElsewhere || (due !== undefined && !written.some(isDue)) ? ILLEGAL : next
     },
   }

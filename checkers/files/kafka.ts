@@ -9,16 +9,16 @@ import { totalDamage } from '../log/damage.ts'
 import { type JudgedSteps, judgeSteps } from '../log/judge-steps.ts'
 import { logChecker } from '../log/log.ts'
 import { firstAtLeast } from '../log/log-table.ts'
-import { type Finding, findingsOf } from '../log/oddity.ts'
+import { findingsOf, type LogFinding } from '../log/oddity.ts'
 import { recheckSteps } from '../log/recheck-steps.ts'
 import {
   areKeys,
   areSteps,
   KEY_FUNCTIONS,
+  type LogStep,
   NONE,
   REBALANCES,
   STEP_FUNCTIONS,
-  type Step,
   type StepOperation,
 } from '../log/steps.ts'
 import { lacksPollAnswer } from './poll-answers.ts'
@@ -35,7 +35,7 @@ import {
 const STEPS = 'a list of [:send key value] and [:poll {key [[offset value] ...]}]'
 /** Added to an event's time to search for strictly later events. It is smaller than the gap between any two distinct times. */
 const TICK = 1 / 64
-const COMMIT: Step = ['commit']
+const COMMIT: LogStep = ['commit']
 const GIVE_FOLDER = "Maelstrom writes them to history.txt, so give the test's folder with both files."
 
 export const KAFKA_FILES: FileWorkload = {
@@ -90,8 +90,8 @@ export function totalsIn({ logs, figures, doubt }: JudgedSteps): Totals {
 }
 
 /** The text shows only a few anomalies, so one of each kind comes before all the others. */
-function worstFirst(findings: readonly Finding[]): readonly Finding[] {
-  const rank = ({ name }: Finding) => (name === 'torn-transaction' ? -1 : severityOf(name))
+function worstFirst(findings: readonly LogFinding[]): readonly LogFinding[] {
+  const rank = ({ name }: LogFinding) => (name === 'torn-transaction' ? -1 : severityOf(name))
   const kinds = [
     ...Map.groupBy(
       findings.toSorted((a, b) => rank(a) - rank(b)),
@@ -142,7 +142,7 @@ export class CommitHabit {
   #hasTransactions = false
   #hasOwnSteps = false
 
-  note(f: string, steps: readonly Step[]): void {
+  note(f: string, steps: readonly LogStep[]): void {
     this.#hasTransactions ||= f === 'txn' || steps.length > 1
     this.#hasOwnSteps ||= steps.some((step) => step[0] !== 'send' && step[0] !== 'poll')
   }
@@ -152,7 +152,7 @@ export class CommitHabit {
   }
 }
 
-export function stepsIn(operation: FileOperation, values: Numbering, habit: CommitHabit): readonly Step[] {
+export function stepsIn(operation: FileOperation, values: Numbering, habit: CommitHabit): readonly LogStep[] {
   const steps = STEP_FUNCTIONS.includes(operation.f) ? stepsOf(asEnded(operation), values) : NONE
   habit.note(operation.f, steps)
   return steps
@@ -160,7 +160,7 @@ export function stepsIn(operation: FileOperation, values: Numbering, habit: Comm
 
 export function stepOperationOf(
   operation: FileOperation,
-  steps: readonly Step[],
+  steps: readonly LogStep[],
   commitsPolls: boolean,
   began: number,
   end: number,
@@ -191,7 +191,7 @@ function asEnded(operation: FileOperation): FileOperation {
   return { ...operation, recorded: { ...recorded, completion, answered } }
 }
 
-function stepsOf(operation: FileOperation, values: Numbering): readonly Step[] {
+function stepsOf(operation: FileOperation, values: Numbering): readonly LogStep[] {
   const { asked, answered = asked } = operation.recorded
   if (!Array.isArray(answered)) throw notUnderstood(operation, STEPS)
   // After an error, some clients omit the sends and polls that got no response. Take those from the invocation.
@@ -199,7 +199,7 @@ function stepsOf(operation: FileOperation, values: Numbering): readonly Step[] {
   const whole: readonly Value[] = isShort ? answered.concat(asked.slice(answered.length)) : answered
   const steps: unknown = areSteps(whole) ? whole : whole.map((step) => numbered(step, values))
   if (steps !== whole && !areSteps(steps)) throw notUnderstood(operation, STEPS)
-  return steps as readonly Step[]
+  return steps as readonly LogStep[]
 }
 
 /** Replaces each record value in a send or a poll with a numeric id. */
@@ -216,9 +216,9 @@ function numbered(step: Value, values: Numbering): unknown {
 }
 
 /** Parses a rebalance log, also in the older form `{:before [...], :during [...]}`. An event without `:keys` may affect any key. */
-function rebalancesIn(log: Value | undefined): Step[] {
+function rebalancesIn(log: Value | undefined): LogStep[] {
   if (typeof log !== 'object' || log === null) return []
-  const steps: Step[] = []
+  const steps: LogStep[] = []
   // Nested loops are used because `Array.flat` would take longer than the rest of this function.
   for (const part of Array.isArray(log) ? log : Object.values(log))
     for (const event of Array.isArray(part) ? part : [part]) {

@@ -22,7 +22,7 @@ export const FILE_WORKLOADS: readonly FileWorkload[] = [QUEUE_FILES, SET_FILES, 
 const SAMPLE_OPERATIONS = 1_000
 
 /** The kind of history that was detected in a file. `candidates` holds the options that would read it, and may be empty. */
-export type Shown =
+export type Recognised =
   | { readonly type: 'transactions' }
   | { readonly type: 'reads' }
   | { readonly type: 'workload'; readonly workload: FileWorkload }
@@ -31,7 +31,7 @@ export type Shown =
   | { readonly type: 'candidates'; readonly candidates: readonly string[] }
 
 /** Guesses the kind of history from its function names and values. With `isModelWanted`, only linearizability models are considered. */
-export function shownBy(paired: PairedOperations, isModelWanted: boolean): Shown {
+export function shownBy(paired: PairedOperations, isModelWanted: boolean): Recognised {
   const all = allOf(paired)
   if (all.length === 0) return { type: 'candidates', candidates: [] }
   const other = isModelWanted ? undefined : otherThanModel(paired)
@@ -49,7 +49,7 @@ function allOf({ operations, failed }: PairedOperations): readonly PairedOperati
 }
 
 /** Tests for Kafka first, because its operations are lists of micro-operations and would otherwise be mistaken for transactions. */
-function otherThanModel(paired: PairedOperations): Shown | undefined {
+function otherThanModel(paired: PairedOperations): Recognised | undefined {
   const all = allOf(paired)
   const isKafka = all.some(({ asked }) => stepsOf(asked).some(([kind]) => kind === 'send' || kind === 'poll'))
   if (isKafka) return { type: 'workload', workload: KAFKA_FILES }

@@ -12,12 +12,12 @@ import {
 import { ANOMALIES_MAX, checkKeys, WITNESS_STEPS } from '../linearizability/linearizability.ts'
 import { findModel } from '../linearizability/models/index.ts'
 import { withoutUnseen } from '../linearizability/unseen.ts'
-import { type FileAnomaly, originOf, type Place } from './workload.ts'
+import { type FileAnomaly, type FilePosition, originOf } from './workload.ts'
 
 /** If no minimal counterexample was found, a violation is shown with this many operations from the end of the longest legal order. */
 export const LEGAL_SHOWN = 8
 
-export type RegisterAnomaly = FileAnomaly & { readonly failed: Place }
+export type RegisterAnomaly = FileAnomaly & { readonly failed: FilePosition }
 type Translated = ReturnType<typeof historyIn>
 /** `nth` is the operation's index among the file's operations, after they have been converted for the register model. */
 type Numbered = KeyOperation & { readonly nth: number }
@@ -43,7 +43,7 @@ export function registerAnomalies(
   const keys = keysOf(file, model)
   const known = keys.find(({ key }) => key === violation.key?.toString()) as KeyHistory
   const { invoked, columns } = violation.failed
-  const isFailed = ({ line, column = 1 }: Place) => line === invoked && column === (columns?.[0] ?? 1)
+  const isFailed = ({ line, column = 1 }: FilePosition) => line === invoked && column === (columns?.[0] ?? 1)
   const failedAt = known.operations.findIndex((each) => isFailed(eventsOf(each).invocation))
   if (failedAt === -1) return [undefined]
   const others = keys.filter((each) => each !== known)

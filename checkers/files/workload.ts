@@ -22,14 +22,14 @@ export type FileOperation = {
   readonly recorded: PairedOperation
 }
 
-export type Place = { readonly line: number; readonly column?: number | undefined }
+export type FilePosition = { readonly line: number; readonly column?: number | undefined }
 
 export type FileAnomaly = {
   readonly name: string
   readonly sentence: string
   /** The operations that prove the anomaly, as text, and where each begins in the history file. */
   readonly operations: readonly string[]
-  readonly places: readonly Place[]
+  readonly places: readonly FilePosition[]
 }
 
 export type FileVerdict = {
@@ -99,13 +99,13 @@ export function notesOnReading({
 }
 
 /** Says where an operation is in the file, such as `lines 7 to 9`. Line 0 marks one that sets up the initial state. */
-export function linesText({ line, column = 1 }: Place, end: Place | undefined): string {
+export function linesText({ line, column = 1 }: FilePosition, end: FilePosition | undefined): string {
   if (line === 0) return 'before the history'
   if (column > 1) return `line ${line} column ${column}`
   return end === undefined || end.line === line ? `line ${line}` : `lines ${line} to ${end.line}`
 }
 
-type Events = { readonly invocation: PairedOperation['invocation']; readonly completion?: Place | undefined }
+type Events = { readonly invocation: PairedOperation['invocation']; readonly completion?: FilePosition | undefined }
 
 /** Describes an operation, for example as `process 3 (lines 7 to 9)`. */
 export function originOf({ recorded: { invocation, completion } }: { readonly recorded: Events }): string {

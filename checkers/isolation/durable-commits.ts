@@ -3,15 +3,15 @@
  * it may order the final reads before the writes. Ordeal's own final reads wait for late replicas, so they prove more.
  */
 import type { Checker, RunFacts, SampleHistory } from '../../harness/contracts/checker.ts'
-import { CommitLedger, type Read, servingNodes, type Transaction } from '../../harness/core/commits/ledger.ts'
+import { CommitLedger, type LedgerTxn, servingNodes, type TxnRead } from '../../harness/core/commits/ledger.ts'
 import {
   isCommitted,
   lostUpdatesAt,
   type MayErase,
   missingWrites,
   showsAll,
+  type TxnWrite,
   total,
-  type Write,
 } from '../../harness/core/commits/missing-writes.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
@@ -37,12 +37,12 @@ const sample = (read: Statement[2]): SampleHistory => [
 /** What the last reads of one key prove. */
 type Fate = {
   readonly key: number
-  readonly committed: readonly Write[]
+  readonly committed: readonly TxnWrite[]
   readonly state: 'kept' | 'lost' | 'undecided' | 'unread'
   /** The commits that every node lacks, as far as they can be named. */
-  readonly missing: readonly Write[]
+  readonly missing: readonly TxnWrite[]
   /** The last read of each node that lacks a commit. */
-  readonly lacking: readonly Read[]
+  readonly lacking: readonly TxnRead[]
   readonly unreadAt: readonly string[]
 }
 
@@ -91,7 +91,7 @@ export const durableCommits: Checker = {
 }
 
 /** If the client follows the leader, the history names no nodes, and the whole cluster counts as one. */
-function transactionsIn(history: History): readonly Transaction[] {
+function transactionsIn(history: History): readonly LedgerTxn[] {
   const { f, functions, node, nodes, value } = history.columns
   return [...history.operations()]
     .filter(({ invocation }) => functions[f[invocation] as number] === TRANSACTION)
@@ -104,7 +104,7 @@ function transactionsIn(history: History): readonly Transaction[] {
     }))
 }
 
-function fatesOf(history: History, transactions: readonly Transaction[], run: RunFacts): readonly Fate[] {
+function fatesOf(history: History, transactions: readonly LedgerTxn[], run: RunFacts): readonly Fate[] {
   const { process } = history.columns
   const marks = [...history.indexes().filter((index) => process[index] === NEMESIS)].map((index) => history.op(index))
   const healedAt = marks.find((op) => isPhaseOp(op) && op.value.phase !== 'main')?.index ?? Infinity
@@ -123,7 +123,7 @@ function fatesOf(history: History, transactions: readonly Transaction[], run: Ru
       const committed = writes.filter(isCommitted)
       if (committed.length === 0) return []
       const reads = ledger.lastReads(key)
-      const isWhole = ({ value }: Read) => showsAll(writes, value, mayErase)
+      const isWhole = ({ value }: TxnRead) => showsAll(writes, value, mayErase)
       const last = new Map(reads.map((read) => [read.node, read]))
       // Only the final reads wait for a late replica, so what an earlier read lacks proves nothing.
       for (const [node, read] of last) if (read.start < final && !isWhole(read)) last.delete(node)
@@ -147,10 +147,10 @@ function fatesOf(history: History, transactions: readonly Transaction[], run: Ru
 
 /** Returns undefined if the reads prove no loss, for example because each node lacks another commit. */
 function missingEverywhere(
-  writes: readonly Write[],
-  reads: readonly Read[],
+  writes: readonly TxnWrite[],
+  reads: readonly TxnRead[],
   mayErase: MayErase,
-): readonly Write[] | undefined {
+): readonly TxnWrite[] | undefined {
   const lists = [...new Set(reads.map(({ value }) => value))].map((value) => missingWrites(writes, value, mayErase))
   const common = writes.filter((write) => lists.every((list) => list?.includes(write)))
   return lists.length === 1 ? lists[0] : common.length > 0 ? common : undefined
@@ -158,7 +158,7 @@ function missingEverywhere(
 
 /** Returns the nodes that were seen to lag: a read there missed an earlier commit, which every node showed in the end. */
 function lateNodes(
-  transactions: readonly Transaction[],
+  transactions: readonly LedgerTxn[],
   ledger: CommitLedger,
   fates: readonly Fate[],
 ): ReadonlySet<string> {
@@ -168,8 +168,8 @@ function lateNodes(
   const isStale = (start: number, [f, key, value]: Statement) => {
     const [writes, inTheEnd] = [writesOf(key), kept.get(key)]
     if (f !== 'r' || inTheEnd === undefined) return false
-    const due = writes.map((write): Write => (write.end < start ? write : { ...write, outcome: 'info' }))
-    const survives = (write: Write) =>
+    const due = writes.map((write): TxnWrite => (write.end < start ? write : { ...write, outcome: 'info' }))
+    const survives = (write: TxnWrite) =>
       write.f === 'inc' ? showsAll(writes, inTheEnd, never) : [inTheEnd].flat().includes(write.value)
     return !showsAll(due, value, never) && missingWrites(due, value, never)?.some(survives) === true
   }

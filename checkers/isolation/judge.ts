@@ -14,7 +14,7 @@ import { guaranteeNamed, ISOLATION_NAMES, type IsolationName } from '../../harne
 import { concluded, type Verdict } from '../../harness/core/verdict.ts'
 import { noWriteDoubt } from '../no-writes.ts'
 import { outcomeCounts, showsChange } from './outcomes.ts'
-import { type Hooks, Stages } from './stages.ts'
+import { CheckStages, type Hooks } from './stages.ts'
 
 /** If a weaker level's anomaly has more transactions than this, a shorter anomaly of the requested level is reported instead. */
 const SHORT_PROOF_MAX = 12
@@ -26,7 +26,7 @@ const UNDECIDED: { readonly [reason in Undecided['reason']]: Doubt } = {
   aborted: because('search-limit', 'the search ran out of time; `ordeal check --time-limit` gives it more'),
 }
 
-export type Judgement = {
+export type LevelJudgement = {
   readonly verdict: Verdict
   readonly reason?: string
   readonly doubts?: readonly Doubt[]
@@ -46,8 +46,8 @@ export function judgeTransactions(
   budget: Budget,
   initial: Initial = null,
   hooks?: Hooks,
-): Judgement {
-  const stages = new Stages(new IsolationChecker(history, initial), budget, hooks)
+): LevelJudgement {
+  const stages = new CheckStages(new IsolationChecker(history, initial), budget, hooks)
   const { checker } = stages
   const outcome = stages.decide(asked)
   if (outcome.verdict === 'kept' && !showsChange(history, initial)) {
@@ -73,11 +73,14 @@ export function judgeTransactions(
 }
 
 /** The verdicts at all levels, each list weakest first. `anomalies` has examples for the weakest broken levels. */
-export type Survey = Judgement & { readonly kept: readonly IsolationName[]; readonly broken: readonly IsolationName[] }
+export type Survey = LevelJudgement & {
+  readonly kept: readonly IsolationName[]
+  readonly broken: readonly IsolationName[]
+}
 
 /** Checks every level, for a history of which nobody said what it should keep. Throws MalformedHistory. */
 export function surveyTransactions(history: History, budget: Budget, initial: Initial, hooks: Hooks): Survey {
-  const stages = new Stages(new IsolationChecker(history, initial), budget, hooks)
+  const stages = new CheckStages(new IsolationChecker(history, initial), budget, hooks)
   const { checker } = stages
   hooks.onVerdict?.('unknown')
   const [doubt] = stages.decideAll().flatMap((each) => (each.verdict === 'undecided' ? UNDECIDED[each.reason] : []))

@@ -4,7 +4,7 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import { guaranteeNamed, isolationName } from '../../harness/core/isolation.ts'
 import { concluded } from '../../harness/core/verdict.ts'
-import { type Judgement, judgeTransactions } from './judge.ts'
+import { judgeTransactions, type LevelJudgement } from './judge.ts'
 import type { Hooks } from './stages.ts'
 
 export type RecordedFile = {
@@ -20,7 +20,7 @@ export type RecordedFile = {
  * Judges the transactions without real-time or session order if the file does not record it. A violation that is found
  * without such an order is real, but a level that needs the missing order cannot be confirmed.
  */
-export function judgeRecorded(file: RecordedFile, asked: Guarantee, budget: Budget, hooks?: Hooks): Judgement {
+export function judgeRecorded(file: RecordedFile, asked: Guarantee, budget: Budget, hooks?: Hooks): LevelJudgement {
   const realTime = asked.realTime && file.lacksRealTime !== true
   const sessionOrder = asked.sessionOrder && file.lacksSessions !== true
   const recorded = { ...asked, realTime, sessionOrder }
@@ -29,7 +29,7 @@ export function judgeRecorded(file: RecordedFile, asked: Guarantee, budget: Budg
     return judgeTransactions(file.history, recorded, budget, file.initial, hooks)
   const unlessValid = hooks && {
     ...hooks,
-    onVerdict: (verdict: Judgement['verdict']) => verdict === 'valid' || hooks.onVerdict?.(verdict),
+    onVerdict: (verdict: LevelJudgement['verdict']) => verdict === 'valid' || hooks.onVerdict?.(verdict),
   }
   const judgement = judgeTransactions(file.history, recorded, budget, file.initial, unlessValid)
   if (judgement.verdict !== 'valid') return judgement

@@ -39,7 +39,7 @@ export type Hooks = {
   readonly signalAfter?: (ms: number) => NonNullable<Budget['signal']>
 }
 
-export class Stages {
+export class CheckStages {
   readonly checker: IsolationChecker
   readonly quick: number
   /** The minimum step budget for work that cannot change the verdict, such as checking other levels. */

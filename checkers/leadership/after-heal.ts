@@ -1,7 +1,7 @@
 /** Checks that exactly one node leads after the last fault has been healed. */
 import type { Claim } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
-import type { Answer } from '../../harness/core/tenures.ts'
+import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { finding } from './finding.ts'
@@ -11,7 +11,11 @@ import { finding } from './finding.ts'
  * It uses each node's first answer after that time. There are no such answers if a stable leader ended the final phase
  * earlier.
  */
-export function missedBound(history: History, claims: readonly Answer<Claim>[], boundMs: number): Anomaly | undefined {
+export function missedBound(
+  history: History,
+  claims: readonly OkAnswer<Claim>[],
+  boundMs: number,
+): Anomaly | undefined {
   const start = finalPhaseStart(history)
   if (start === undefined) return undefined
   const boundNs = (history.columns.time[start] as number) + boundMs * 1e6
@@ -29,7 +33,7 @@ export function missedBound(history: History, claims: readonly Answer<Claim>[], 
  * Returns the reason why the final phase does not show that exactly one leader remained, or undefined if it does show
  * that.
  */
-export function doubtAtEnd(history: History, claims: readonly Answer<Claim>[]): string | undefined {
+export function doubtAtEnd(history: History, claims: readonly OkAnswer<Claim>[]): string | undefined {
   const start = finalPhaseStart(history) ?? history.length
   const last = new Map(claims.map((claim) => [claim.node, claim]))
   const silent = [...last.keys(), ...history.columns.nodes].find((node) => (last.get(node)?.invoked ?? -1) < start)

@@ -4,13 +4,13 @@
  * "term".
  */
 import type { Claim } from '../../harness/core/election.ts'
-import type { Answer, Tenure } from '../../harness/core/tenures.ts'
+import type { OkAnswer, Tenure } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { beganDeposed } from './falling-tokens.ts'
 import { at, finding } from './finding.ts'
 
 export function twoLeaders(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
-  const owners = new Map<number, Answer<Claim>>()
+  const owners = new Map<number, OkAnswer<Claim>>()
   for (const { node, token, first } of tenures) {
     const owner = owners.get(token) ?? first
     if (owner.node !== node)
@@ -41,7 +41,7 @@ export function tokenWentBack(tenures: readonly Tenure[], tokenName: string): An
 /** With `onlyDeposed`, an overlap counts only if one of the nodes had been replaced before it began to lead. */
 export function overlap(
   tenures: readonly Tenure[],
-  claims: readonly Answer<Claim>[],
+  claims: readonly OkAnswer<Claim>[],
   tokenName: string,
   onlyDeposed = false,
 ): Anomaly | undefined {
@@ -70,13 +70,13 @@ export function overlap(
  * Finds a node that led while an earlier leader's lease was valid. A lease is counted from the invocation, since the
  * node cannot have answered earlier.
  */
-export function leaseEndedEarly(claims: readonly Answer<Claim>[], tokenName: string): Anomaly | undefined {
-  const untilNs = ({ invokedNs, value }: Answer<Claim>) => invokedNs + (value.validMs ?? 0) * 1e6
+export function leaseEndedEarly(claims: readonly OkAnswer<Claim>[], tokenName: string): Anomaly | undefined {
+  const untilNs = ({ invokedNs, value }: OkAnswer<Claim>) => invokedNs + (value.validMs ?? 0) * 1e6
   const byToken = Map.groupBy(claims, ({ value }) => value.token ?? -1)
   byToken.delete(-1)
-  const longest = new Map<string, Answer<Claim>>()
+  const longest = new Map<string, OkAnswer<Claim>>()
   for (const [token, group] of [...byToken].sort(([a], [b]) => a - b)) {
-    const next = group[0] as Answer<Claim>
+    const next = group[0] as OkAnswer<Claim>
     const held = [...longest.values()].find((claim) => claim.node !== next.node && next.completedNs < untilNs(claim))
     if (held !== undefined) {
       const lease = `the lease of ${held.node} (${tokenName} ${held.value.token}) was valid until ${at(untilNs(held))}`

@@ -4,7 +4,7 @@
  */
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
-import type { Answer } from '../../harness/core/tenures.ts'
+import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
@@ -12,9 +12,9 @@ import { at, finding } from './finding.ts'
  * The value at one log position, according to the answer of a `commit` operation. The answer gives the position of the
  * committed value, and may also list the log entries just before it.
  */
-type Entry = { readonly commit: Answer<Commit>; readonly value: number | null }
+type Entry = { readonly commit: OkAnswer<Commit>; readonly value: number | null }
 
-export function twoValuesChosen(commits: readonly Answer<Commit>[], { columns }: History): Anomaly | undefined {
+export function twoValuesChosen(commits: readonly OkAnswer<Commit>[], { columns }: History): Anomaly | undefined {
   const chosen = new Map<number, Entry>()
   for (const commit of commits) {
     const { position: last, preceding = [] } = commit.value
@@ -43,8 +43,8 @@ function entryText({ commit, value }: Entry, position: number): string {
  * Finds a commit with an old token that began after a successor's commit had ended. Overlapping commits are allowed,
  * because the old leader's may have taken effect first.
  */
-export function deposedLeaderCommits(commits: readonly Answer<Commit>[], tokenName: string): Anomaly | undefined {
-  let newest: Answer<Commit> | undefined
+export function deposedLeaderCommits(commits: readonly OkAnswer<Commit>[], tokenName: string): Anomaly | undefined {
+  let newest: OkAnswer<Commit> | undefined
   let ended = 0
   for (const commit of commits.toSorted((a, b) => a.invoked - b.invoked)) {
     for (let done = commits[ended]; done !== undefined && done.completed < commit.invoked; done = commits[++ended])

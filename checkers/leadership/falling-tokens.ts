@@ -3,11 +3,11 @@
  * learn late that it won an old term. `tokenName` is the system's name for its token.
  */
 import type { Claim } from '../../harness/core/election.ts'
-import type { Answer } from '../../harness/core/tenures.ts'
+import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
-type Answered = Answer<Claim>
+type Answered = OkAnswer<Claim>
 
 const tokenOf = (claim: Answered | undefined) => claim?.value.token ?? -1
 

@@ -4,10 +4,10 @@ import { FAMILIES_WITH_STEP } from '../../harness/core/faults/built-in.generated
 import { type OwnFamilies, promisedName, takesStep } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
-import type { Answer } from '../../harness/core/tenures.ts'
+import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 
-export function finding(name: string, sentence: string, witness: readonly Answer<unknown>[]): Anomaly {
+export function finding(name: string, sentence: string, witness: readonly OkAnswer<unknown>[]): Anomaly {
   const ops = new Set(witness.flatMap(({ invoked, completed }) => [invoked, completed]))
   return { name, sentence, ops: [...ops].sort((a, b) => a - b) }
 }

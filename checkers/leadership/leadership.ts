@@ -8,7 +8,7 @@ import { because, doubting } from '../../harness/core/doubts/doubt.ts'
 import { type Claim, type Commit, type LeadershipFigures, USUAL_ELECTION } from '../../harness/core/election.ts'
 import { promisedName } from '../../harness/core/faults/conduct.ts'
 import type { History } from '../../harness/core/history/history.ts'
-import { type Answer, answersOf, tenuresOf } from '../../harness/core/tenures.ts'
+import { answersOf, type OkAnswer, tenuresOf } from '../../harness/core/tenures.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { doubtAtEnd, missedBound } from './after-heal.ts'
 import { leaseEndedEarly, overlap, tokenWentBack, twoLeaders } from './claims.ts'
@@ -89,7 +89,7 @@ function check(history: History, run: RunFacts): CheckResult {
   return { ...result, ...concluded([], reason === undefined ? undefined : because('no-working-leader', reason)) }
 }
 
-function accepted<Value>(history: History, f: string): readonly Answer<Value>[] {
+function accepted<Value>(history: History, f: string): readonly OkAnswer<Value>[] {
   return answersOf<Value>(history, f).filter(({ value }) => value !== null)
 }
 

@@ -9,13 +9,13 @@ import type { OwnFamilies } from '../../harness/core/faults/conduct.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import type { Period } from '../../harness/core/outages/outage.ts'
-import { type Answer, claimsAfterStops, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
+import { claimsAfterStops, type OkAnswer, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
 
 export function measures(
   history: History,
-  claims: readonly Answer<Claim>[],
+  claims: readonly OkAnswer<Claim>[],
   tenures: readonly Tenure[],
-  commits: readonly Answer<Commit>[],
+  commits: readonly OkAnswer<Commit>[],
   own: OwnFamilies | undefined,
 ) {
   const endNs = claims.at(-1)?.invokedNs ?? 0

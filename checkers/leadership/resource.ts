@@ -4,22 +4,22 @@
  * on its answers, so one history can be evaluated both with and without fencing.
  */
 import type { Claim } from '../../harness/core/election.ts'
-import type { Answer } from '../../harness/core/tenures.ts'
+import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { beganDeposed } from './falling-tokens.ts'
 import { at, finding } from './finding.ts'
 
 /** A write by a deposed leader. `successor` is the first write of the leader that had replaced it. */
-type StaleEffect = { readonly write: Answer<number>; readonly successor: Answer<number> }
+type StaleEffect = { readonly write: OkAnswer<number>; readonly successor: OkAnswer<number> }
 
 /**
  * Returns the stale writes that the resource accepts. If two leaders have the same token, the one that began to write
  * later is the successor.
  */
-export function staleEffects(writes: readonly Answer<number>[], isFenced: boolean): readonly StaleEffect[] {
+export function staleEffects(writes: readonly OkAnswer<number>[], isFenced: boolean): readonly StaleEffect[] {
   const stale: StaleEffect[] = []
   const leaders = new Set<string>()
-  let newest: Answer<number> | undefined
+  let newest: OkAnswer<number> | undefined
   for (const write of writes) {
     const { node, value: token } = write
     if (isFenced && newest !== undefined && token < newest.value) continue
@@ -33,7 +33,7 @@ export function staleEffects(writes: readonly Answer<number>[], isFenced: boolea
 
 export function staleEffectFinding(
   { write, successor }: StaleEffect,
-  claims: readonly Answer<Claim>[],
+  claims: readonly OkAnswer<Claim>[],
   tokenName: string,
   isFenced: boolean,
 ): Anomaly {

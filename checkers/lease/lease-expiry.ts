@@ -7,7 +7,7 @@ import type { Checker, RecheckFinding, SampleOperation } from '../../harness/con
 import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp, type Op } from '../../harness/core/history/op.ts'
-import { type Answer, answersOf } from '../../harness/core/tenures.ts'
+import { answersOf, type OkAnswer } from '../../harness/core/tenures.ts'
 import { type Anomaly, type CheckResult, undecided } from '../../harness/core/verdict.ts'
 import { at, finding, firstClockFault } from '../leadership/finding.ts'
 
@@ -75,12 +75,12 @@ export const leaseExpiry: Checker = {
 
 type Expiry = {
   readonly key: string
-  readonly grant: Answer<number>
+  readonly grant: OkAnswer<number>
   /** The grant or keep-alive whose TTL ends last. */
-  readonly renewal: Answer<number>
-  readonly read: Answer<boolean>
+  readonly renewal: OkAnswer<number>
+  readonly read: OkAnswer<boolean>
   /** A read that began after `read` had ended, and found the key. */
-  readonly again: Answer<boolean> | undefined
+  readonly again: OkAnswer<boolean> | undefined
   /**
    * The time from the end of the last TTL to the end of the first read that did not find the key. It is negative if the
    * key expired early.
@@ -90,7 +90,7 @@ type Expiry = {
 
 function expiriesOf(history: History): readonly Expiry[] {
   const keyOf = ({ invoked }: { invoked: number }) => history.columns.keys[history.columns.key[invoked] as number] ?? ''
-  const endNs = ({ invokedNs, value }: Answer<number>) => invokedNs + value * 1e6
+  const endNs = ({ invokedNs, value }: OkAnswer<number>) => invokedNs + value * 1e6
   const acknowledged = answersOf<number>(history, 'keep-alive').filter(({ value }) => value !== null)
   const renewals = Map.groupBy(acknowledged, keyOf)
   const reads = Map.groupBy(answersOf<boolean>(history, 'exists'), keyOf)
@@ -122,7 +122,7 @@ function anomalyOf({ key, grant, renewal, read, marginNs }: Expiry): Anomaly {
   return { ...finding(EARLY, sentence, [grant, renewal, read]), key }
 }
 
-function returnOf({ key, grant, read }: Expiry, again: Answer<boolean>): Anomaly {
+function returnOf({ key, grant, read }: Expiry, again: OkAnswer<boolean>): Anomaly {
   const sentence =
     `key ${key}: ${read.node} answered by ${at(read.completedNs)} that the key was gone, ` +
     `but a read that began at ${at(again.invokedNs)} found it on ${again.node}`

@@ -6,7 +6,7 @@ import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { failureText } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
-import type { Finding, Suspect } from './anomalies/finding.ts'
+import type { NamedAnomaly, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
 import { lostValue } from './anomalies/lost-value.ts'
 import { describerOf, operationText, subject } from './anomalies/sentences.ts'
@@ -17,7 +17,11 @@ import { allowingStaleReads } from './stale-reads.ts'
 import { cutAfter, minimize } from './witness.ts'
 
 /** The detectors of anomalies that have their own name, the most informative first. */
-const NAMED_ANOMALIES: readonly ((suspect: Suspect) => Finding | undefined)[] = [garbageRead, staleRead, lostUpdate]
+const NAMED_ANOMALIES: readonly ((suspect: Suspect) => NamedAnomaly | undefined)[] = [
+  garbageRead,
+  staleRead,
+  lostUpdate,
+]
 
 export function explain(
   history: History,
@@ -61,7 +65,7 @@ function isOnlyStale({ historyModel, keyHistory, deeds }: Suspect, budget: Budge
 export function anomalyOf(
   history: History,
   { key }: KeyHistory,
-  { name, sentence, operations }: Finding,
+  { name, sentence, operations }: NamedAnomaly,
 ): KnownAnomaly {
   return { name, sentence, ops: opsOf(history, operations), ...(key !== undefined && { key }) }
 }
@@ -80,7 +84,7 @@ export function suspectOf(
   return { describe, historyModel, keyHistory, failed: deed(failed), deeds: prefix.map(deed) }
 }
 
-export function firstNamed(suspect: Suspect): Finding | undefined {
+export function firstNamed(suspect: Suspect): NamedAnomaly | undefined {
   for (const find of NAMED_ANOMALIES) {
     const finding = find(suspect)
     if (finding !== undefined) return finding
@@ -88,7 +92,7 @@ export function firstNamed(suspect: Suspect): Finding | undefined {
   return undefined
 }
 
-function unnamed(suspect: Suspect, { deepestState }: Violation, witness: readonly KeyOperation[]): Finding {
+function unnamed(suspect: Suspect, { deepestState }: Violation, witness: readonly KeyOperation[]): NamedAnomaly {
   const { keyHistory, failed } = suspect
   const sentence =
     `${subject(keyHistory.key)}: no order of these ${witness.length} operations explains that ${operationText(suspect, failed)}; ` +

@@ -11,7 +11,7 @@ import { findings } from '../acknowledged-writes/findings.ts'
 import { sweepOf } from '../acknowledged-writes/sweep.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
-import type { Finding } from './anomalies/finding.ts'
+import type { NamedAnomaly } from './anomalies/finding.ts'
 import { lostValue } from './anomalies/lost-value.ts'
 import { describerOf, operationText, subject } from './anomalies/sentences.ts'
 import { anomalyOf, firstNamed, suspectOf } from './explain.ts'
@@ -77,7 +77,7 @@ function lossesOf(
 }
 
 /** Yields the violations that stale reads cannot explain, setting each aside to find the next, and then a stale read if one remains. */
-function* violationsOf(search: Search, keyHistory: KeyHistory, final: number): Iterable<Finding> {
+function* violationsOf(search: Search, keyHistory: KeyHistory, final: number): Iterable<NamedAnomaly> {
   const { history, historyModel, violationIn } = search
   const suspectAt = (operations: readonly Weakened[], { failed }: Violation) =>
     suspectOf(describerOf(history), historyModel, keyHistory, (operations[failed] as Weakened).original)
@@ -111,7 +111,7 @@ function noCurrentFinalRead(
   { key }: KeyHistory,
   legal: readonly Weakened[],
   final: number,
-): readonly Finding[] {
+): readonly NamedAnomaly[] {
   const finalReads = legal.filter(({ original, output }) => original.call > final && output !== undefined)
   const distinct = [...Map.groupBy(finalReads, ({ output }) => JSON.stringify(output)).values()].flatMap(
     (same) => same[0] ?? [],

@@ -6,13 +6,13 @@ import type { Asked, Model, Operation, Scalar } from 'porcupine-ts'
 import type { Json } from '../../harness/core/json.ts'
 
 /** A value of a register, with its revision if the system reports one. */
-export type Version = { readonly value: Scalar | null; readonly revision?: number }
+export type Revisioned = { readonly value: Scalar | null; readonly revision?: number }
 
 export type RegisterEffect = {
   /** The version that the operation wrote, or would have written if it took effect. */
-  readonly writes?: Version
+  readonly writes?: Revisioned
   /** The version that the operation saw. For an applied compare-and-set, this is its expected value. */
-  readonly observes?: Version
+  readonly observes?: Revisioned
   /**
    * This is set if the operation showed only that the register did not hold this value, as a refused compare-and-set
    * does.

@@ -3,8 +3,8 @@
  * not say which offsets it covers, so that is derived from where the same consumer had stopped.
  */
 import { NO, STATE_OF } from './log-columns.ts'
-import { Operations, type Rebalanced, type Replay, StepLog } from './step-log.ts'
-import { KEY_FUNCTIONS, type LogRecord, type Rebalance, type Step, type StepOperation } from './steps.ts'
+import { type LogPass, OperationTable, type Rebalanced, SteppedLog } from './step-log.ts'
+import { KEY_FUNCTIONS, type LogStep, type PolledRecord, type Rebalance, type StepOperation } from './steps.ts'
 
 /** The offset that a consumer polls next, and the invocation of the operation that moved the consumer to it. */
 type Position = { readonly next: number; readonly after: number }
@@ -21,7 +21,7 @@ type Client = {
   producer: number
   isSubscribed: boolean
   readonly holds: Map<string, Hold>
-  replay: Replay | undefined
+  replay: LogPass | undefined
 }
 
 /** The state that is kept while one operation's sends, polls and commits are processed. */
@@ -29,18 +29,18 @@ type Turn = {
   readonly operation: StepOperation
   readonly client: Client
   /** For each partition that this operation polled, the first of the consecutive rows that it added to that partition's `polls`. */
-  readonly polled: Map<StepLog, number>
+  readonly polled: Map<SteppedLog, number>
   /** The keys that were rebalanced in this operation, or true if any key may have been. */
   readonly moved: ReadonlyMap<string, unknown> | true
 }
 
-export class Clients {
-  readonly logs = new Map<string, StepLog>()
-  readonly operations = new Operations()
+export class LogClients {
+  readonly logs = new Map<string, SteppedLog>()
+  readonly operations = new OperationTable()
   /** The history index at which the last poll with a missing result ended. Such a poll may have consumed any records. */
   lastBlindPoll = -1
   /** The logs by key. A numeric key is also stored as a number, so that a send need not convert it to a string. */
-  readonly #byKey = new Map<string | number, StepLog>()
+  readonly #byKey = new Map<string | number, SteppedLog>()
   readonly #clients = new Map<number | string, Client>()
 
   /** Processes each operation completely before taking the next, and keeps none, so the history can be streamed. */
@@ -107,7 +107,7 @@ export class Clients {
     for (const step of steps) if (step[0] === 'commit') this.#commit(turn, step[1] ?? undefined)
   }
 
-  #send({ operation: { invocation, outcome }, client }: Turn, step: Extract<Step, { 0: 'send' }>): void {
+  #send({ operation: { invocation, outcome }, client }: Turn, step: Extract<LogStep, { 0: 'send' }>): void {
     const log = this.#log(step[1])
     const { 2: sent, 3: input } = step
     if (input !== undefined) log.addInput(String(input[0]), input[1])
@@ -116,7 +116,7 @@ export class Clients {
   }
 
   /** Stores a poll's records as one or more offset ranges, within each of which the consumer should have skipped no record. */
-  #poll({ operation, client, polled, moved }: Turn, key: string, records: readonly LogRecord[] = []): void {
+  #poll({ operation, client, polled, moved }: Turn, key: string, records: readonly PolledRecord[] = []): void {
     if (records.length === 0) return
     const { invocation, completion } = operation
     const log = this.#log(key)
@@ -127,11 +127,11 @@ export class Clients {
     else {
       polled.set(log, log.polls.by.length)
       if (hold?.awaitsStart && hold.rebalance !== undefined)
-        log.starts.push({ offset: (records[0] as LogRecord)[0], assigned: hold.rebalance.by, by: invocation })
+        log.starts.push({ offset: (records[0] as PolledRecord)[0], assigned: hold.rebalance.by, by: invocation })
     }
     const hasMoved = moved === true || moved.has(key)
     for (let i = 0; i < records.length; before = positionIn(log)) {
-      const offset = (records[i] as LogRecord)[0]
+      const offset = (records[i] as PolledRecord)[0]
       if (hasMoved) before = undefined
       if (before !== undefined && offset < before.next) {
         const description = `a consumer that had polled offset ${before.next - 1} then polled offset ${offset}`
@@ -140,10 +140,10 @@ export class Clients {
       // Split the poll's records into ranges of ascending offsets. If the partition was rebalanced, each record is its own range.
       let next = offset
       do {
-        const record = records[i++] as LogRecord
+        const record = records[i++] as PolledRecord
         log.addRecord(record[0], record[1])
         next = record[0] + 1
-      } while (!hasMoved && i < records.length && (records[i] as LogRecord)[0] >= next)
+      } while (!hasMoved && i < records.length && (records[i] as PolledRecord)[0] >= next)
       log.addPoll(invocation, completion, Math.min(before?.next ?? offset, offset), next, before?.after ?? invocation)
     }
   }
@@ -167,7 +167,7 @@ export class Clients {
     offset: number,
   ): void {
     const hold = client.holds.get(key) ?? holdOf()
-    const firstPoll = polled.get(this.logs.get(key) as StepLog) ?? NO
+    const firstPoll = polled.get(this.logs.get(key) as SteppedLog) ?? NO
     // A commit of offsets that earlier operations polled did not end ok. The history does not say how far the consumer then rewinds.
     if (outcome !== 'ok' && firstPoll === NO) Object.assign(hold, { position: undefined, awaitsStart: false })
     if (outcome === 'fail') return
@@ -182,11 +182,11 @@ export class Clients {
     })
   }
 
-  #log(key: string | number): StepLog {
+  #log(key: string | number): SteppedLog {
     const known = this.#byKey.get(key)
     if (known !== undefined) return known
     const name = String(key)
-    const log = this.logs.get(name) ?? new StepLog(name)
+    const log = this.logs.get(name) ?? new SteppedLog(name)
     this.logs.set(name, log)
     this.#byKey.set(key, log)
     return log
@@ -198,7 +198,7 @@ function holdOf(rebalance?: Rebalanced, isPlaced = false, awaitsStart = false): 
 }
 
 /** Returns where the latest poll of the log left its consumer. */
-function positionIn({ polls: { next, by } }: StepLog): Position {
+function positionIn({ polls: { next, by } }: SteppedLog): Position {
   return { next: next.get(next.length - 1), after: by.get(by.length - 1) }
 }
 
@@ -218,15 +218,15 @@ function advance({ operation, client, polled, moved }: Turn): void {
   }
 }
 
-function isBlindPoll(step: Step): boolean {
+function isBlindPoll(step: LogStep): boolean {
   return step[0] === 'poll' && !step[1]
 }
 
-function isPoll(step: Step): step is Extract<Step, { 0: 'poll' }> {
+function isPoll(step: LogStep): step is Extract<LogStep, { 0: 'poll' }> {
   return step[0] === 'poll'
 }
 
-const UNPOLLED = new Map<StepLog, number>()
+const UNPOLLED = new Map<SteppedLog, number>()
 const UNMOVED: ReadonlyMap<string, unknown> = new Map()
 
 /**

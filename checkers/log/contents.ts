@@ -9,7 +9,7 @@
  * covers, so it can miss only a record that is known to be in that range.
  */
 import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
-import { type Claim, firstAtLeast, type LogTable } from './log-table.ts'
+import { firstAtLeast, type LogTable, type OffsetClaim } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 
 export function unsentReads({ log: { sends, polls, records }, values }: LogTable): readonly Oddity[] {
@@ -69,7 +69,7 @@ function offsetsOf({ log }: LogTable, poll: number): readonly number[] {
 function missed(
   { log: { sends, polls }, values }: LogTable,
   poll: number,
-  { offset, id, by }: Claim,
+  { offset, id, by }: OffsetClaim,
 ): Oddity | undefined {
   const passed = `a poll from ${polls.from.get(poll)} to ${polls.next.get(poll)} does not show ${values.value(id)} at offset ${offset}`
   const shower = values.shownBy[id] as number

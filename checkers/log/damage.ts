@@ -2,10 +2,10 @@
 import { reachedSince } from './contents.ts'
 import { OK } from './log-columns.ts'
 import type { LogTable } from './log-table.ts'
-import type { Damage, JudgedLog, Oddity } from './oddity.ts'
+import type { JudgedLog, LogDamage, Oddity } from './oddity.ts'
 
 /** A record that consumers once saw is lost too, if the final polls find another one in its place. */
-export function damageOf(table: LogTable, oddities: readonly Oddity[], finalPhase: number): Damage {
+export function damageOf(table: LogTable, oddities: readonly Oddity[], finalPhase: number): LogDamage {
   const { log, values, conflicts, copies } = table
   const { sends, polls, records } = log
   const contested = new Set(conflicts.flat().map(({ id }) => id))
@@ -29,7 +29,7 @@ export function damageOf(table: LogTable, oddities: readonly Oddity[], finalPhas
   return { lost, undecided, duplicated: new Set(copies.map(([{ id }]) => id)).size }
 }
 
-export function totalDamage(logs: readonly JudgedLog[]): Damage {
+export function totalDamage(logs: readonly JudgedLog[]): LogDamage {
   const sum = (of: 'undecided' | 'duplicated') => logs.reduce((total, { damage }) => total + (damage?.[of] ?? 0), 0)
   const lost = logs.flatMap(({ damage }) => damage?.lost ?? [])
   return { lost, undecided: sum('undecided'), duplicated: sum('duplicated') }

@@ -3,10 +3,10 @@
  * - `precommitted-read`: a transaction polled its own record.
  * - `circular-information-flow`: transactions polled each other's records (G1c without write-write edges).
  */
-import { Column, FAIL, NO, unset } from './log-columns.ts'
+import { FAIL, NO, NumberList, unset } from './log-columns.ts'
 import { firstAtLeast } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
-import type { Operations, ValuedLog } from './step-log.ts'
+import type { OperationTable, ValuedLog } from './step-log.ts'
 
 const READ_COMMITTED = 'check that consumers have isolation.level=read_committed'
 /** Writing a cycle down takes time in proportion to its length, so only this many are collected. */
@@ -18,17 +18,17 @@ type Visit = { readonly of: number; readonly via: number; next: number }
 type Named = { readonly key: string; readonly value: number }
 
 export class Flows {
-  readonly operations: Operations
+  readonly operations: OperationTable
   /** The logs that have been added to the graph. Each edge names its log by an index into this list. */
   readonly #logs: ValuedLog[] = []
   /**
    * The edges from each operation to the `writer` of each record that it polled, if they can be part of a cycle. `next`
    * chains the edges of one operation into a linked list.
    */
-  readonly #edges = { writer: new Column(), log: new Column(), next: new Column() }
+  readonly #edges = { writer: new NumberList(), log: new NumberList(), next: new NumberList() }
   readonly #firstEdge: Int32Array
 
-  constructor(operations: Operations) {
+  constructor(operations: OperationTable) {
     this.operations = operations
     this.#firstEdge = unset(operations.length)
   }

@@ -8,11 +8,11 @@
 import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
 import { firstAtLeast, firstAtLeastNear } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
-import { type Operations, ORDERLY, OWNER, type StepLog, SUBSCRIBED, type ValuedLog } from './step-log.ts'
+import { type OperationTable, ORDERLY, OWNER, type SteppedLog, SUBSCRIBED, type ValuedLog } from './step-log.ts'
 
 /** Looks up the offset commit that began last, among the acknowledged commits that had ended by a given time. */
 class LatestCommits {
-  readonly #process: StepLog['commits']['process']
+  readonly #process: SteppedLog['commits']['process']
   readonly #ends: Float64Array
   /** Among offset commits 0..i in order of completion, `#first[i]` began last, and `#second[i]` began last in any other process. */
   readonly #first: Int32Array
@@ -21,7 +21,7 @@ class LatestCommits {
   #ended = 0
 
   /** Only commits that have the flag `trait`, such as SUBSCRIBED, are considered. */
-  constructor(log: StepLog, operations: Operations, trait: number) {
+  constructor(log: SteppedLog, operations: OperationTable, trait: number) {
     const { by, process } = log.commits
     const ends = new Float64Array(by.length)
     const ended = rowsWhere(
@@ -60,7 +60,7 @@ class LatestCommits {
  * A consumer can learn of an assignment long after the group has withdrawn it. So another consumer's assignment does
  * not prove that the partition had changed owner. Only an accepted offset commit by that consumer does.
  */
-export function formerOwners(log: StepLog, operations: Operations): readonly Oddity[] {
+export function formerOwners(log: SteppedLog, operations: OperationTable): readonly Oddity[] {
   const { by, offset, process, rebalancedIn } = log.commits
   const ofOwners = new LatestCommits(log, operations, OWNER)
   const found: Oddity[] = []
@@ -86,7 +86,7 @@ export function formerOwners(log: StepLog, operations: Operations): readonly Odd
 }
 
 /** `offsets` lists the log's records. A group without a committed offset may begin anywhere (auto.offset.reset). */
-export function ignoredOffsets(log: StepLog, offsets: Float64Array, operations: Operations): readonly Oddity[] {
+export function ignoredOffsets(log: SteppedLog, offsets: Float64Array, operations: OperationTable): readonly Oddity[] {
   const { commits, starts } = log
   if (starts.length === 0) return []
   // A non-member may commit for this group or another, so its commits can justify a member's starting offset but never refute it.
@@ -124,9 +124,9 @@ export function ignoredOffsets(log: StepLog, offsets: Float64Array, operations: 
  * repeats that follow are no anomaly, and are only counted as `excused`.
  */
 export function consumedTwice(
-  log: StepLog,
+  log: SteppedLog,
   offsets: Float64Array,
-  operations: Operations,
+  operations: OperationTable,
 ): { readonly oddities: readonly Oddity[]; readonly excused: number } {
   const { commits, polls, records } = log
   const isSetBack = setBacksIn(log, operations)
@@ -159,7 +159,7 @@ export function consumedTwice(
 }
 
 /** Returns a test of whether a commit may have rewound the consumer group to `offset` between two operations. */
-function setBacksIn(log: StepLog, operations: Operations) {
+function setBacksIn(log: SteppedLog, operations: OperationTable) {
   const { commits } = log
   const disorderly = rowsWhere(commits.by.length, (commit) => !log.commitIs(commit, ORDERLY))
   const beginnings = Float64Array.from(disorderly, (commit) => commits.by.get(commit))
@@ -176,7 +176,7 @@ function setBacksIn(log: StepLog, operations: Operations) {
 
 const FENCING = "check that offsets are sent in the outputs' transaction, with the consumer's group metadata"
 
-type Output = { readonly log: StepLog; readonly send: number }
+type Output = { readonly log: SteppedLog; readonly send: number }
 
 /**
  * Checks that each record of an input partition produced exactly one output in the partitions `targets`. `undecided`
@@ -184,10 +184,10 @@ type Output = { readonly log: StepLog; readonly send: number }
  * and no poll read far enough to settle it.
  */
 export function processing(
-  { name, commits }: StepLog,
+  { name, commits }: SteppedLog,
   offsets: Float64Array,
   targets: readonly ValuedLog[],
-  operations: Operations,
+  operations: OperationTable,
 ): { readonly oddities: readonly Oddity[]; readonly undecided: number } {
   const { oddities, done, tries } = outputsOf(name, targets)
   let undecided = 0

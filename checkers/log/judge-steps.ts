@@ -2,7 +2,7 @@
 
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { Figures } from '../figures.ts'
-import { Clients } from './clients.ts'
+import { LogClients } from './clients.ts'
 import { duplicates, inconsistentOffsets, missedRecords, reachedSince, unsentReads } from './contents.ts'
 import { damageOf } from './damage.ts'
 import { Flows } from './flows.ts'
@@ -10,9 +10,9 @@ import { consumedTwice, formerOwners, ignoredOffsets, processing } from './group
 import { FAIL, INFO, NO, OK, RECOVERED, rowsWhere } from './log-columns.ts'
 import { firstAtLeastNear, LogTable } from './log-table.ts'
 import { LogValues } from './log-values.ts'
-import { type Damage, figuresOf, type JudgedLog, type Oddity } from './oddity.ts'
+import { figuresOf, type JudgedLog, type LogDamage, type Oddity } from './oddity.ts'
 import { sendOrder } from './order.ts'
-import type { Operations, StepLog, ValuedLog } from './step-log.ts'
+import type { OperationTable, SteppedLog, ValuedLog } from './step-log.ts'
 import type { StepOperation } from './steps.ts'
 import { losses, unseen } from './transactions.ts'
 
@@ -26,7 +26,7 @@ export type JudgedSteps = {
 
 /** Checks the operations. An acknowledged record counts as unread unless a poll begun at or after `finalPhase` got past its offset. */
 export function judgeSteps(given: Iterable<StepOperation>, finalPhase = 0): JudgedSteps {
-  const { logs, operations, lastBlindPoll } = new Clients(given)
+  const { logs, operations, lastBlindPoll } = new LogClients(given)
   const all = [...logs.values()]
   const valued = all.map((log) => ({ log, values: valuesOf(log) }))
   const ambiguous = valued.filter(isAmbiguous)
@@ -40,7 +40,7 @@ export function judgeSteps(given: Iterable<StepOperation>, finalPhase = 0): Judg
     NO,
   )
   const more = { unread: 0, undecidedInputs: 0, excusedRepeats: 0 }
-  const judged: { log: StepLog; offsets: Float64Array; oddities: readonly Oddity[]; damage: Damage }[] = []
+  const judged: { log: SteppedLog; offsets: Float64Array; oddities: readonly Oddity[]; damage: LogDamage }[] = []
   for (const { log, values, precommitted } of linked) {
     const table = tableOf(log, values, operations)
     const oddities = [
@@ -75,7 +75,7 @@ export function judgeSteps(given: Iterable<StepOperation>, finalPhase = 0): Judg
   return { logs: [...named, spanning], figures, doubt: doubtOf(ambiguous[0]?.log, figures) }
 }
 
-function sum(logs: readonly StepLog[], numberOf: (log: StepLog) => number): number {
+function sum(logs: readonly SteppedLog[], numberOf: (log: SteppedLog) => number): number {
   return logs.reduce((total, log) => total + numberOf(log), 0)
 }
 
@@ -86,7 +86,7 @@ function count(rows: number, passes: (row: number) => boolean): number {
 }
 
 /** Maps each value to one send. If all its sends failed, the earliest is used, so that no poll seems to see it before it was sent. */
-function valuesOf(log: StepLog): LogValues {
+function valuesOf(log: SteppedLog): LogValues {
   const { state } = log.sends
   return new LogValues(log, (earlier, later) => state.get(earlier) === FAIL && state.get(later) !== FAIL)
 }
@@ -96,7 +96,7 @@ function isAmbiguous({ values }: ValuedLog): boolean {
   return values.ofSend.some((id, send) => id !== send && !values.isRetried(send))
 }
 
-function tableOf({ sends: { state, by } }: StepLog, values: LogValues, operations: Operations): LogTable {
+function tableOf({ sends: { state, by } }: SteppedLog, values: LogValues, operations: OperationTable): LogTable {
   for (let send = 0; send < state.length; send++)
     if (state.get(send) === INFO && operations.hasCommitted(by.get(send))) state.set(send, RECOVERED)
   return new LogTable(values)
@@ -133,7 +133,7 @@ function unreadIn(table: LogTable, since: number): number {
 }
 
 function doubtOf(
-  ambiguous: StepLog | undefined,
+  ambiguous: SteppedLog | undefined,
   { acknowledged, unread, undecidedInputs }: Figures,
 ): Doubt | undefined {
   if (ambiguous !== undefined)

@@ -17,7 +17,7 @@ export const STATE_OF = { ok: OK, fail: FAIL, info: INFO } as const
  * A list of numbers that takes four bytes for each, until one of them needs eight. Size matters twice, because V8 collects
  * its whole heap, with the history in it, for every 64 MB of typed arrays.
  */
-export class Column {
+export class NumberList {
   length = 0
   /** A history may have thousands of short logs, so a column begins small. */
   #numbers: Int32Array<ArrayBuffer> | Float64Array<ArrayBuffer> = new Int32Array(16)
@@ -59,25 +59,25 @@ export const unset = (length: number) => new Int32Array(length).fill(NO)
 export class LogColumns {
   /** `offset` is the one that the server gave. The sends of one `producer` must keep their order. */
   readonly sends = {
-    value: new Column(),
-    offset: new Column(),
-    by: new Column(),
-    producer: new Column(),
-    state: new Column(),
+    value: new NumberList(),
+    offset: new NumberList(),
+    by: new NumberList(),
+    producer: new NumberList(),
+    state: new NumberList(),
   }
   /**
    * A poll claims to return every record from the offset `from` up to, but not including, `next`. `after` is the
    * operation that left the client at `from`, and `end` is the row after the poll's last record.
    */
   readonly polls = {
-    by: new Column(),
-    completion: new Column(),
-    from: new Column(),
-    next: new Column(),
-    after: new Column(),
-    end: new Column(),
+    by: new NumberList(),
+    completion: new NumberList(),
+    from: new NumberList(),
+    next: new NumberList(),
+    after: new NumberList(),
+    end: new NumberList(),
   }
-  readonly records = { offset: new Column(), value: new Column() }
+  readonly records = { offset: new NumberList(), value: new NumberList() }
 
   addSend(value: number, offset: number, by: number, producer: number, state: number): void {
     const { sends } = this

@@ -9,7 +9,7 @@ export const SEND = 'send'
 export const POLL = 'poll'
 
 /** One send to a log. `invocation` is the index of its invoke op in the history. */
-export type Send = {
+export type LogSend = {
   readonly value: number
   readonly invocation: number
   readonly process: number
@@ -40,7 +40,7 @@ export type Poll = {
 export type LogHistory = {
   /** The log's name, or undefined if the ops name no key. */
   readonly name: string | undefined
-  readonly sends: readonly Send[]
+  readonly sends: readonly LogSend[]
   readonly polls: readonly Poll[]
   /**
    * The polls that asked to restart at the beginning of the log, but were not answered ok. The client's position is no
@@ -56,7 +56,7 @@ export type LogHistories =
 
 type Growing = {
   readonly name: string | undefined
-  readonly sends: Send[]
+  readonly sends: LogSend[]
   readonly polls: Poll[]
   readonly failedSeeks: { invocation: number; process: number }[]
 }

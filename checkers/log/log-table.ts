@@ -3,11 +3,11 @@
  * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
  * The cost is O(n log n) for n sends and records polled.
  */
-import { Column, type LogColumns, NO, unset } from './log-columns.ts'
+import { type LogColumns, NO, NumberList, unset } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'
 
 /** A claim that the value with this id is at an offset. `by` is the first operation that reported it. */
-export type Claim = { readonly offset: number; readonly id: number; readonly by: number }
+export type OffsetClaim = { readonly offset: number; readonly id: number; readonly by: number }
 
 export class LogTable {
   readonly log: LogColumns
@@ -15,11 +15,11 @@ export class LogTable {
   /** The offsets at which a value was reported, in ascending order. An index into this list is a rank. */
   readonly offsets: Float64Array
   /** Pairs of claims that put different values at the same offset, the earlier claim first. */
-  readonly conflicts: (readonly [Claim, Claim])[] = []
+  readonly conflicts: (readonly [OffsetClaim, OffsetClaim])[] = []
   /** Pairs of claims that put the same value at different offsets, the earlier claim first. */
-  readonly copies: (readonly [Claim, Claim])[] = []
+  readonly copies: (readonly [OffsetClaim, OffsetClaim])[] = []
   /** The distinct reports that a value is at an offset. Those from sends come before those from polls. */
-  readonly #claims = { offset: new Column(), id: new Column(), by: new Column() }
+  readonly #claims = { offset: new NumberList(), id: new NumberList(), by: new NumberList() }
   /** For each value, and for each known offset, the row of its first observation in `#claims`. */
   readonly #firstOf: Int32Array
   readonly #firstAt: Int32Array
@@ -50,7 +50,7 @@ export class LogTable {
   }
 
   /** Returns the first observation of a value at one offset. `rank` is that offset's index in the sorted list of observed offsets. */
-  at(rank: number): Claim {
+  at(rank: number): OffsetClaim {
     return this.#claim(this.#firstAt[rank] as number)
   }
 
@@ -62,7 +62,7 @@ export class LogTable {
     return claim === NO ? NO : this.#claims.offset.get(claim)
   }
 
-  #claim(row: number): Claim {
+  #claim(row: number): OffsetClaim {
     const { offset, id, by } = this.#claims
     return { offset: offset.get(row), id: id.get(row), by: by.get(row) }
   }

@@ -43,18 +43,18 @@ export const ALL_ODDITY_NAMES = [
 export type OddityName = (typeof ALL_ODDITY_NAMES)[number]
 
 /** `lost` has the invocation of each lost record. `undecided` counts the other acknowledged records that the final polls did not reach. */
-export type Damage = { readonly lost: readonly number[]; readonly undecided: number; readonly duplicated: number }
+export type LogDamage = { readonly lost: readonly number[]; readonly undecided: number; readonly duplicated: number }
 export type JudgedLog = {
   readonly name: string | undefined
   readonly oddities: readonly Oddity[]
-  readonly damage?: Damage
+  readonly damage?: LogDamage
 }
-export type Finding = Omit<Oddity, 'description'> & { readonly sentence: string; readonly key?: string }
+export type LogFinding = Omit<Oddity, 'description'> & { readonly sentence: string; readonly key?: string }
 
 /** At most this many anomalies of each kind are reported for one log. All of them are counted. */
 const REPORTED_MAX = 3
 
-export function findingsOf({ name: key, oddities }: JudgedLog): readonly Finding[] {
+export function findingsOf({ name: key, oddities }: JudgedLog): readonly LogFinding[] {
   const place = key === undefined ? 'the log' : `log '${key}'`
   return ALL_ODDITY_NAMES.flatMap((name) =>
     oddities

@@ -8,7 +8,7 @@ import { isClientOp } from '../../harness/core/history/op.ts'
 type AnyStep = readonly unknown[]
 
 /** An operation. It ended before another began if its `completion` is below the other's `invocation`. */
-export type Call = {
+export type RowCall = {
   readonly f: string
   readonly process: number | string
   readonly outcome: string
@@ -18,29 +18,33 @@ export type Call = {
   readonly keys: readonly unknown[]
 }
 
-export type Row = { readonly call: Call; readonly key: string; readonly value: number }
+export type RecordRow = { readonly call: RowCall; readonly key: string; readonly value: number }
 /** `life` is the same for all sends that one client made without an unknown outcome or a crash between them. */
-export type Written = Row & { readonly offset: number | null; readonly life: string; readonly input?: [string, number] }
+export type WrittenRow = RecordRow & {
+  readonly offset: number | null
+  readonly life: string
+  readonly input?: [string, number]
+}
 /** A polled record. `due` is the offset at which the consumer was required to continue, or undefined if it was free to move. */
-export type Read = Row & { readonly offset: number; readonly due: number | undefined }
+export type ReadRow = RecordRow & { readonly offset: number; readonly due: number | undefined }
 /** A rebalance that assigned a partition to a consumer, or revoked it. `isClean`: the consumer began at the group's offset. */
-export type Tenure = { readonly call: Call; readonly owns: boolean; readonly isClean: boolean }
-type Place = { readonly call: Call; readonly key: string; readonly offset: number }
-export type Stored = Place & { readonly tenure?: Tenure; readonly isInGroup: boolean }
-export type Resumed = Place & { readonly tenure: Tenure }
+export type RebalanceRow = { readonly call: RowCall; readonly owns: boolean; readonly isClean: boolean }
+type Place = { readonly call: RowCall; readonly key: string; readonly offset: number }
+export type Stored = Place & { readonly tenure?: RebalanceRow; readonly isInGroup: boolean }
+export type Resumed = Place & { readonly tenure: RebalanceRow }
 
-export type Rows = {
-  readonly written: Written[]
-  readonly read: Read[]
+export type RecheckRows = {
+  readonly written: WrittenRow[]
+  readonly read: ReadRow[]
   readonly stored: Stored[]
   readonly resumed: Resumed[]
   /** The cases in which a consumer read a log from its beginning until a poll returned nothing. */
-  readonly dry: Call[]
+  readonly dry: RowCall[]
 }
 
 /** Returns the history's operations, or undefined if none of them contains micro-operations such as sends and polls. */
-export function callsWithSteps(history: History): readonly Call[] | undefined {
-  const calls: Call[] = []
+export function callsWithSteps(history: History): readonly RowCall[] | undefined {
+  const calls: RowCall[] = []
   const open = new Map<number, number>()
   for (const op of history.ops()) {
     if (!isClientOp(op)) continue
@@ -48,7 +52,7 @@ export function callsWithSteps(history: History): readonly Call[] | undefined {
     const list = Array.isArray(op.value) ? op.value : []
     const steps = /^(?:txn|send|poll|commit)$/.test(f) ? (list.filter(Array.isArray) as AnyStep[]) : []
     const at = open.get(process) as number
-    if (type !== 'invoke') calls[at] = { ...(calls[at] as Call), outcome: type, completion: index, steps }
+    if (type !== 'invoke') calls[at] = { ...(calls[at] as RowCall), outcome: type, completion: index, steps }
     else {
       open.set(process, calls.length)
       calls.push({ f, process, outcome: 'info', invocation: index, completion: Infinity, steps, keys: list })
@@ -57,8 +61,8 @@ export function callsWithSteps(history: History): readonly Call[] | undefined {
   return calls.some(({ steps }) => steps.some(([kind]) => kind === 'send' || kind === 'poll')) ? calls : undefined
 }
 
-export function rowsOf(calls: readonly Call[]): Rows {
-  const rows: Rows = { written: [], read: [], stored: [], resumed: [], dry: [] }
+export function rowsOf(calls: readonly RowCall[]): RecheckRows {
+  const rows: RecheckRows = { written: [], read: [], stored: [], resumed: [], dry: [] }
   const lives = new Map<number | string, number>()
   for (const call of calls) {
     const life = `${call.process} ${lives.get(call.process) ?? 0}`
@@ -77,13 +81,13 @@ export function rowsOf(calls: readonly Call[]): Rows {
 }
 
 /** A consumer's state for one partition. `isFresh` means that it has polled nothing since a rebalance put it at the group's offset. */
-type Entry = { readonly next?: number; readonly tenure?: Tenure | undefined; readonly isFresh?: boolean }
+type Entry = { readonly next?: number; readonly tenure?: RebalanceRow | undefined; readonly isFresh?: boolean }
 type Entries = Map<string, Entry>
 
-function readConsumer(own: readonly Call[], rows: Rows): void {
+function readConsumer(own: readonly RowCall[], rows: RecheckRows): void {
   let entries: Entries = new Map()
   let isMember = false
-  let replay: { call: Call; isDry: boolean } | undefined
+  let replay: { call: RowCall; isDry: boolean } | undefined
   const endReplay = () => {
     if (replay?.isDry) rows.dry.push(replay.call)
     replay = undefined
@@ -107,11 +111,11 @@ function readConsumer(own: readonly Call[], rows: Rows): void {
   endReplay()
 }
 
-function hidesAnswer({ outcome, steps }: Call): boolean {
+function hidesAnswer({ outcome, steps }: RowCall): boolean {
   return outcome === 'ok' && steps.some(([kind, answer]) => kind === 'poll' && !answer)
 }
 
-function afterChoice({ f, keys }: Call, entries: Entries, wasMember: boolean): Entries {
+function afterChoice({ f, keys }: RowCall, entries: Entries, wasMember: boolean): Entries {
   const names = keys.map(String)
   if (f === 'assign-from-beginning') return new Map(names.map((key) => [key, { next: 0 }]))
   if (wasMember !== (f === 'subscribe')) return new Map()
@@ -121,7 +125,7 @@ function afterChoice({ f, keys }: Call, entries: Entries, wasMember: boolean): E
 
 type Answer = { readonly [key: string]: readonly (readonly [number, number])[] }
 
-function readCall(call: Call, entries: Entries, isMember: boolean, rows: Rows): void {
+function readCall(call: RowCall, entries: Entries, isMember: boolean, rows: RecheckRows): void {
   const { steps, outcome } = call
   const answers = steps.flatMap(([kind, answer]) => (kind === 'poll' ? [(answer ?? {}) as Answer] : []))
   const events = steps.filter(([kind]) => /^(?:assigned|revoked|lost|rebalanced)$/.test(kind as string))

@@ -3,21 +3,29 @@
  * anomaly occurs in each log. It shares no code with the checker, and finds cycles by topological sorting instead of a search.
  */
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
-import { type Call, type Read, type Resumed, type Row, rowsOf, type Stored, type Written } from './recheck-rows.ts'
+import {
+  type ReadRow,
+  type RecordRow,
+  type Resumed,
+  type RowCall,
+  rowsOf,
+  type Stored,
+  type WrittenRow,
+} from './recheck-rows.ts'
 
-type Log = { readonly key: string; readonly written: readonly Written[]; readonly read: readonly Read[] }
+type Log = { readonly key: string; readonly written: readonly WrittenRow[]; readonly read: readonly ReadRow[] }
 /**
  * `seenAt` gives for each operation when a poll first returned one of its records. `blind` lists the commits whose offsets are
  * unknown. `blindUntil` is the last time at which a poll whose result was not recorded may have consumed records.
  */
 type Facts = {
-  readonly seenAt: ReadonlyMap<Call, number>
-  readonly blind: readonly Call[]
+  readonly seenAt: ReadonlyMap<RowCall, number>
+  readonly blind: readonly RowCall[]
   readonly blindUntil: number
 }
 type Answers = { readonly [anomaly: string]: boolean }
 
-export function recheckSteps(calls: readonly Call[]): readonly RecheckFinding[] {
+export function recheckSteps(calls: readonly RowCall[]): readonly RecheckFinding[] {
   const rows = rowsOf(calls)
   const byKey = <Each extends { readonly key: string }>(all: readonly Each[]) => Map.groupBy(all, ({ key }) => key)
   const [written, read, stored, resumed] = [
@@ -31,12 +39,12 @@ export function recheckSteps(calls: readonly Call[]): readonly RecheckFinding[] 
   const pairs = logs.flatMap((log) => {
     const senders = new Map(log.written.map(({ value, call }) => [value, call]))
     return log.read.flatMap(({ value, call }) =>
-      senders.has(value) ? [[senders.get(value) as Call, call] as const] : [],
+      senders.has(value) ? [[senders.get(value) as RowCall, call] as const] : [],
     )
   })
-  const seenAt = new Map<Call, number>()
+  const seenAt = new Map<RowCall, number>()
   for (const [writer, { completion }] of pairs) seenAt.set(writer, Math.min(completion, seenAt.get(writer) ?? Infinity))
-  const lacks = ({ steps }: Call, name: string) => steps.some(([kind, answer]) => kind === name && !answer)
+  const lacks = ({ steps }: RowCall, name: string) => steps.some(([kind, answer]) => kind === name && !answer)
 
   const unanswered = calls.filter((call) => call.outcome !== 'fail' && lacks(call, 'poll'))
   const blind = unanswered.filter((call) => lacks(call, 'commit'))
@@ -63,7 +71,7 @@ export function recheckSteps(calls: readonly Call[]): readonly RecheckFinding[] 
 }
 
 /** Builds a log with one send per value, dropping failed duplicates. Returns nothing if two sends of a value may both have succeeded. */
-function logOf(key: string, all: readonly Written[], read: readonly Read[]): readonly Log[] {
+function logOf(key: string, all: readonly WrittenRow[], read: readonly ReadRow[]): readonly Log[] {
   const possible = all.filter(({ call }) => call.outcome !== 'fail')
   const values = new Set(possible.map(({ value }) => value))
   if (values.size < possible.length) return []
@@ -71,7 +79,7 @@ function logOf(key: string, all: readonly Written[], read: readonly Read[]): rea
   return [{ key, written, read }]
 }
 
-function isCommitted(call: Call, { seenAt }: Facts): boolean {
+function isCommitted(call: RowCall, { seenAt }: Facts): boolean {
   return call.outcome === 'info' ? seenAt.has(call) : call.outcome === 'ok'
 }
 
@@ -83,7 +91,7 @@ function countBelow(numbers: readonly number[], limit: number): number {
   return count
 }
 
-type Claim = Row & { readonly offset: number | null }
+type Claim = RecordRow & { readonly offset: number | null }
 
 function ofRecords(
   { written, read }: Log,
@@ -97,9 +105,9 @@ function ofRecords(
   const senders = new Map(written.map(({ value, call }) => [value, call]))
   const shown = new Set(read.map(({ value }) => value))
   const visible = offsets.filter((offset) => shown.has(valueAt.get(offset) as number))
-  const isUnsent = ({ value, call }: Read) => (senders.get(value)?.invocation ?? Infinity) >= call.completion
+  const isUnsent = ({ value, call }: ReadRow) => (senders.get(value)?.invocation ?? Infinity) >= call.completion
   const placed = written.filter(({ call, value }) => isCommitted(call, facts) && offsetOf.has(value))
-  const place = ({ offset, value }: Written) => offset ?? (offsetOf.get(value) as number)
+  const place = ({ offset, value }: WrittenRow) => offset ?? (offsetOf.get(value) as number)
   return {
     'inconsistent-offsets': claims.some(({ offset, value }) => valueAt.get(offset) !== value),
     duplicate: claims.some(({ offset, value }) => offsetOf.get(value) !== offset),
@@ -111,15 +119,15 @@ function ofRecords(
       ({ offset, due }) => due !== undefined && countBelow(visible, due) < countBelow(visible, offset),
     ),
     'nonmonotonic-send': [...Map.groupBy(placed, ({ life }) => life).values()].some((own) =>
-      own.some((row, i) => i > 0 && place(row) <= place(own[i - 1] as Written)),
+      own.some((row, i) => i > 0 && place(row) <= place(own[i - 1] as WrittenRow)),
     ),
   }
 }
 
 type Fate = 'shown' | 'hidden' | 'open'
-type Fates = ReadonlyMap<Written, Fate>
+type Fates = ReadonlyMap<WrittenRow, Fate>
 
-function fatesIn({ written, read }: Log, { seenAt, blindUntil }: Facts): readonly (readonly [Written, Fate])[] {
+function fatesIn({ written, read }: Log, { seenAt, blindUntil }: Facts): readonly (readonly [WrittenRow, Fate])[] {
   const shown = new Map(read.toReversed().map(({ value, offset }) => [value, offset]))
   const top = read.reduce((most, { offset }) => Math.max(most, offset), -1)
   const ascending = (numbers: number[]) => numbers.sort((a, b) => a - b)
@@ -134,14 +142,14 @@ function fatesIn({ written, read }: Log, { seenAt, blindUntil }: Facts): readonl
     const mayBeTaken = call.invocation < blindUntil
     if (offset !== null) return [row, (mayBeTaken ? isCovered(offset) : offset <= top) ? 'hidden' : 'open']
     let at = i + 1
-    while (written[at]?.call === call && !shown.has((written[at] as Written).value)) at++
+    while (written[at]?.call === call && !shown.has((written[at] as WrittenRow).value)) at++
     const settled = { ok: call.completion, info: seenAt.get(call) }[call.outcome] ?? Infinity
     const behind = written[at]?.call === call ? written[at] : settled < (newest?.call.invocation ?? -1) && newest
     return [row, behind && (!mayBeTaken || (shown.get(behind.value) as number) < firstGap) ? 'hidden' : 'open']
   })
 }
 
-function ofFates({ written }: Log, fates: Fates, replays: readonly Call[], facts: Facts): Answers {
+function ofFates({ written }: Log, fates: Fates, replays: readonly RowCall[], facts: Facts): Answers {
   const having = (fate: Fate) => written.filter((row) => fates.get(row) === fate).map(({ call }) => call)
   const replayed = replays.reduce((last, { invocation }) => Math.max(last, invocation), -1)
   return {
@@ -151,12 +159,12 @@ function ofFates({ written }: Log, fates: Fates, replays: readonly Call[], facts
   }
 }
 
-function isLoose({ f, outcome }: Call): boolean {
+function isLoose({ f, outcome }: RowCall): boolean {
   return f === 'commit' && outcome === 'info'
 }
 
 /** Returns true if the commit may have been applied between the two times. */
-function mayFall(call: Call, from: number, to: number): boolean {
+function mayFall(call: RowCall, from: number, to: number): boolean {
   return call.invocation < to && (isLoose(call) || call.completion > from)
 }
 
@@ -208,15 +216,15 @@ function isConsumedTwice({ read }: Log, commits: readonly Stored[], facts: Facts
 }
 
 function ofProcessing(
-  outputs: readonly Written[],
+  outputs: readonly WrittenRow[],
   commits: readonly Stored[],
   offsets: readonly number[],
   fates: Fates,
   facts: Facts,
 ): Answers {
   if (outputs.length === 0) return {}
-  const exists = (row: Written) => fates.get(row) === 'shown' || isCommitted(row.call, facts)
-  const mayExist = (row: Written) => exists(row) || (row.call.outcome === 'info' && fates.get(row) === 'open')
+  const exists = (row: WrittenRow) => fates.get(row) === 'shown' || isCommitted(row.call, facts)
+  const mayExist = (row: WrittenRow) => exists(row) || (row.call.outcome === 'info' && fates.get(row) === 'open')
   const byInput = Map.groupBy(outputs, ({ input }) => input?.[1])
   const end = commits.reduce((most, { call, offset }) => (isCommitted(call, facts) ? Math.max(most, offset) : most), 0)
   return {
@@ -231,12 +239,12 @@ function ofProcessing(
  * Returns true if no commit order puts each reader after the writers whose records it polled. That is so if a
  * topological sort finds a cycle, or if a chain of such reads forces an operation to commit after it had ended.
  */
-function isCircular(pairs: readonly (readonly [writer: Call, reader: Call])[]): boolean {
+function isCircular(pairs: readonly (readonly [writer: RowCall, reader: RowCall])[]): boolean {
   const edges = pairs.filter(([from, to]) => from !== to && from.outcome !== 'fail')
   const readers = Map.groupBy(edges, ([writer]) => writer)
-  const waiting = new Map<Call, number>()
+  const waiting = new Map<RowCall, number>()
   for (const [, reader] of edges) waiting.set(reader, (waiting.get(reader) ?? 0) + 1)
-  const earliest = new Map<Call, number>()
+  const earliest = new Map<RowCall, number>()
   const ready = [...readers.keys()].filter((call) => !waiting.has(call))
   for (const call of ready) {
     const time = Math.max(call.invocation, earliest.get(call) ?? 0)

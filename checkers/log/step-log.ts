@@ -1,5 +1,5 @@
 /** Holds what the rules need to know about transactions and consumer-group operations, in columns like those of log-columns.ts. */
-import { Column, FAIL, INFO, LogColumns, NO, OK, STATE_OF } from './log-columns.ts'
+import { FAIL, INFO, LogColumns, NO, NumberList, OK, STATE_OF } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'
 import type { Oddity } from './oddity.ts'
 import type { StepOperation } from './steps.ts'
@@ -9,7 +9,7 @@ export type Rebalanced = { readonly isOwner: boolean; readonly by: number }
 /** The first record that a consumer polled after it was assigned the partition, which happened in the operation `assigned`. */
 type Start = { readonly offset: number; readonly assigned: number; readonly by: number }
 /** A consumer's pass over a log from its beginning. `emptyPoll` is its latest poll, if that returned nothing. */
-export type Replay = { readonly by: number; emptyPoll: number }
+export type LogPass = { readonly by: number; emptyPoll: number }
 
 /** A commit of a group's offset that did not fail. */
 type Commit = {
@@ -27,16 +27,16 @@ type Commit = {
 
 export const [OWNER, ORDERLY, SUBSCRIBED] = [1, 2, 4]
 
-export class StepLog extends LogColumns {
+export class SteppedLog extends LogColumns {
   readonly name: string
   /** The offset commits, stored by column (see `Commit`). `traits` packs the flags OWNER, ORDERLY and SUBSCRIBED. */
   readonly commits = {
-    by: new Column(),
-    offset: new Column(),
-    process: new Column(),
-    firstPoll: new Column(),
-    rebalancedIn: new Column(),
-    traits: new Column(),
+    by: new NumberList(),
+    offset: new NumberList(),
+    process: new NumberList(),
+    firstPoll: new NumberList(),
+    rebalancedIn: new NumberList(),
+    traits: new NumberList(),
   }
   /** For consume-transform-produce: maps each source topic to the sends derived from its records, and those records' offsets. */
   readonly inputs = new Map<string, { readonly sends: number[]; readonly offsets: number[] }>()
@@ -44,7 +44,7 @@ export class StepLog extends LogColumns {
   readonly passed = new Set<number>()
   readonly stepsBack: Oddity[] = []
   readonly starts: Start[] = []
-  readonly replays: Replay[] = []
+  readonly replays: LogPass[] = []
 
   constructor(name: string) {
     super()
@@ -75,19 +75,19 @@ export class StepLog extends LogColumns {
 }
 
 /** The sends and polls of one partition, with the table that numbers its record values. */
-export type ValuedLog = { readonly log: StepLog; readonly values: LogValues }
+export type ValuedLog = { readonly log: SteppedLog; readonly values: LogValues }
 
 /** The bit flags of an operation. The two lowest bits hold the state of its sends. */
 const [STATE_BITS, IS_TXN, IS_COMMIT, HAS_POLL] = [3, 4, 8, 16]
 
 /** A table of operations, indexed by the position of their invocation. Unused rows count as failed operations. */
-export class Operations {
-  readonly completion = new Column()
+export class OperationTable {
+  readonly completion = new NumberList()
   /** For each operation that sent records, the first operation to complete among those that polled one of the records. */
-  readonly seenBy = new Column()
+  readonly seenBy = new NumberList()
   /** The operations of unknown outcome that may have committed any offset, since their polls were not recorded. */
   readonly blindCommits: number[] = []
-  readonly #traits = new Column()
+  readonly #traits = new NumberList()
 
   get length(): number {
     return this.#traits.length

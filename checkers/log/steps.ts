@@ -13,12 +13,12 @@ export const REBALANCES = ['assigned', 'revoked', 'lost', 'rebalanced'] as const
 
 type Key = string | number
 export type Rebalance = (typeof REBALANCES)[number]
-export type LogRecord = readonly [offset: number, value: number]
+export type PolledRecord = readonly [offset: number, value: number]
 type Input = readonly [key: Key, offset: number]
 
-export type Step =
+export type LogStep =
   | readonly ['send', Key, sent: number | readonly [offset: number | null, value: number], input?: Input]
-  | readonly ['poll', records?: { readonly [key: string]: readonly LogRecord[] } | null]
+  | readonly ['poll', records?: { readonly [key: string]: readonly PolledRecord[] } | null]
   | readonly ['commit', offsets?: { readonly [key: string]: number } | null]
   | readonly [Rebalance, keys: readonly Key[] | null]
   // `abort` and `abandon` ask the client to give the transaction up. The checker looks only at the operation's outcome.
@@ -34,7 +34,7 @@ export type StepOperation = {
   /** The completion's index in the history, or Infinity if the operation never ended. */
   readonly completion: number
   /** The operation's sends, polls and other steps, each with its result if that is known. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly LogStep[]
   /** The keys of a subscribe or an assign. */
   readonly keys: readonly Key[]
 }
@@ -76,7 +76,7 @@ export function areKeys(value: unknown): value is readonly Key[] {
   return Array.isArray(value) && value.every(isKey)
 }
 
-export function areSteps(value: unknown): value is readonly Step[] {
+export function areSteps(value: unknown): value is readonly LogStep[] {
   return Array.isArray(value) && value.every(isStep)
 }
 

@@ -11,7 +11,7 @@ import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
 import { firstAtLeast, type LogTable } from './log-table.ts'
 import type { LogValues } from './log-values.ts'
 import type { Oddity } from './oddity.ts'
-import type { Operations, StepLog } from './step-log.ts'
+import type { OperationTable, SteppedLog } from './step-log.ts'
 
 /** The text and the operations that prove that a poll returned a record later in the log than the missing one. */
 type Proof = { readonly text: string; readonly invocations: readonly number[] }
@@ -20,7 +20,7 @@ type Proof = { readonly text: string; readonly invocations: readonly number[] }
  * Finds the records that polls skipped and never returned, and adds them to `log.passed`. `lastBlindPoll` is the last poll with no recorded
  * result. It may have consumed a record sent before it, so such a record counts only if another poll covered its offset.
  */
-export function losses(log: StepLog, table: LogTable, flows: Flows, lastBlindPoll: number): readonly Oddity[] {
+export function losses(log: SteppedLog, table: LogTable, flows: Flows, lastBlindPoll: number): readonly Oddity[] {
   const { sends, polls } = log
   const { values } = table
   const { seenBy, completion } = flows.operations
@@ -61,7 +61,7 @@ export function losses(log: StepLog, table: LogTable, flows: Flows, lastBlindPol
 }
 
 /** Returns a test of whether the polls together cover all offsets from `first` to `last`. */
-function coverOf(polls: StepLog['polls']): (first: number, last: number) => boolean {
+function coverOf(polls: SteppedLog['polls']): (first: number, last: number) => boolean {
   // The start and end offsets of the polls can be sorted separately, and still reveal every gap between the polled ranges.
   const [froms, nexts] = [polls.from.view().toSorted(), polls.next.view().toSorted()]
   const beginnings: number[] = []
@@ -73,7 +73,7 @@ function coverOf(polls: StepLog['polls']): (first: number, last: number) => bool
   return (first, last) => last < (ends[firstAtLeast(beginnings, first + 1) - 1] ?? 0)
 }
 
-function passed(log: StepLog, send: number, flows: Flows, proof: Proof): readonly Oddity[] {
+function passed(log: SteppedLog, send: number, flows: Flows, proof: Proof): readonly Oddity[] {
   log.passed.add(send)
   const { sends } = log
   const [by, offset, state] = [sends.by.get(send), sends.offset.get(send), sends.state.get(send)]
@@ -106,9 +106,9 @@ function passed(log: StepLog, send: number, flows: Flows, proof: Proof): readonl
  * last send of the history had begun, and its last poll was empty. `lastSend` is the invocation of that send.
  */
 export function unseen(
-  log: StepLog,
+  log: SteppedLog,
   values: LogValues,
-  { completion }: Operations,
+  { completion }: OperationTable,
   lastSend: number,
 ): readonly Oddity[] {
   const { sends, replays } = log

@@ -4,7 +4,7 @@ import { CONTROL, LATE_ACKS, PRODUCER_SENDS } from '../../harness/core/producers
 import { queueHistories } from '../total-queue/queue-history.ts'
 import { doubtOf } from '../total-queue/settled.ts'
 
-export type Send = {
+export type ProducerSend = {
   readonly message: number
   readonly invocation: number
   readonly completion: number
@@ -19,7 +19,7 @@ export type Copy = { readonly message: number; readonly read: number; readonly i
 
 export type ProducerHistory = {
   readonly key: string
-  readonly sends: Map<number, Send>
+  readonly sends: Map<number, ProducerSend>
   /** The copies are in the order of the log or queue. */
   readonly copies: Copy[]
   /** This says why a message that was not read need not be lost. */
@@ -35,7 +35,7 @@ export function producerHistories(history: History): readonly ProducerHistory[] 
   const queues = read.type === 'queues' ? read.queues : []
   const byKey = Map.groupBy(history.operations(), ({ invocation }) => columns.keys[columns.key[invocation] as number])
   return [...byKey].map(([key = '', operations]) => {
-    const [sends, copies] = [new Map<number, Send>(), [] as Copy[]]
+    const [sends, copies] = [new Map<number, ProducerSend>(), [] as Copy[]]
     let end = 0
     let isQuiet = false
     for (const { invocation, completion = invocation, outcome } of operations) {
@@ -64,7 +64,7 @@ export function producerHistories(history: History): readonly ProducerHistory[] 
   })
 }
 
-function noteLateAcks(sends: ReadonlyMap<number, Send>, acks: readonly Placed[]): void {
+function noteLateAcks(sends: ReadonlyMap<number, ProducerSend>, acks: readonly Placed[]): void {
   for (const [offset, message] of acks) {
     const send = sends.get(message)
     if (send?.outcome === 'info') Object.assign(send, { outcome: 'late', offset })
@@ -79,7 +79,11 @@ function notePoll(copies: Copy[], end: number, { from, next, records }: Polled, 
 }
 
 /** The read is complete if it has found the control message that was sent last of all, and its last poll found nothing more. */
-function doubtOfLog(sends: ReadonlyMap<number, Send>, copies: readonly Copy[], isQuiet: boolean): string | undefined {
+function doubtOfLog(
+  sends: ReadonlyMap<number, ProducerSend>,
+  copies: readonly Copy[],
+  isQuiet: boolean,
+): string | undefined {
   const last = [...sends.values()].at(-1)
   const isComplete = isQuiet && last?.isControl === true && copies.some(({ message }) => message === last.message)
   return isComplete ? undefined : 'the final polls are not known to have reached the end of the log'

@@ -14,7 +14,7 @@ import { concluded, mergeVerdicts, undecided } from '../../harness/core/verdict.
 import { lossTimes } from '../figures.ts'
 import { failureText, opsOf } from '../operation-text.ts'
 import { PRODUCER_ANOMALIES } from './declared.ts'
-import { type Copy, type ProducerHistory, producerHistories, type Send } from './producer-history.ts'
+import { type Copy, type ProducerHistory, type ProducerSend, producerHistories } from './producer-history.ts'
 import { recheckProducers } from './recheck.ts'
 
 export const producer: Checker = {
@@ -52,14 +52,14 @@ export const producer: Checker = {
 }
 
 type Damage = {
-  readonly acknowledged: readonly Send[]
-  readonly lost: readonly Send[]
-  readonly duplicated: readonly Send[]
-  readonly storedThoughFailed: readonly Send[]
+  readonly acknowledged: readonly ProducerSend[]
+  readonly lost: readonly ProducerSend[]
+  readonly duplicated: readonly ProducerSend[]
+  readonly storedThoughFailed: readonly ProducerSend[]
 }
 
 /** The producer got `earlier` first, but `later` is stored before it. */
-type Reordering = { readonly earlier: Send; readonly later: Send }
+type Reordering = { readonly earlier: ProducerSend; readonly later: ProducerSend }
 
 /** `invocations` are the operations that show the first case of the anomaly. */
 type Finding = { name: AnomalyName; sentence: string; cause?: string; invocations: readonly number[] }
@@ -94,11 +94,11 @@ function judge(history: History, sent: ProducerHistory, run: RunFacts, lastFault
   return { key, anomalies, doubt, figures, lost: own.lost.map(({ invocation }) => invocation) }
 }
 
-function isAcknowledged({ outcome }: Send): boolean {
+function isAcknowledged({ outcome }: ProducerSend): boolean {
   return outcome === 'ok' || outcome === 'late'
 }
 
-function whyUntested(acknowledged: readonly Send[], lastFault: number): Doubt | undefined {
+function whyUntested(acknowledged: readonly ProducerSend[], lastFault: number): Doubt | undefined {
   if (acknowledged.length === 0) return because('no-success', 'the producer acknowledged no message')
   if (acknowledged.some(({ outcome, invocation }) => outcome === 'ok' && invocation < lastFault)) return undefined
   return because(
@@ -129,7 +129,7 @@ function damageOf({ sends, copies, doubt }: ProducerHistory, ofControls: boolean
 function reorderingsOf({ sends, copies }: ProducerHistory): readonly Reordering[] {
   const seen = new Set<number>()
   const found: Reordering[] = []
-  let before: Send | undefined
+  let before: ProducerSend | undefined
   for (const { message, isRedelivered } of copies) {
     const send = seen.has(message) || isRedelivered ? undefined : sends.get(message)
     seen.add(message)
@@ -167,9 +167,9 @@ function causeOfLoss(own: Damage, { lost, acknowledged }: Damage): string {
  * A broker's short loss may fall between two control messages. So a control speaks for the broker only if it was sent and
  * confirmed within an unbroken series of lost messages. All lists are in the order of invocation.
  */
-function hasControlWithinLoss(own: Damage, controls: readonly Send[]): boolean {
+function hasControlWithinLoss(own: Damage, controls: readonly ProducerSend[]): boolean {
   const lost = new Set(own.lost)
-  let first: Send | undefined
+  let first: ProducerSend | undefined
   let next = 0
   for (const send of own.acknowledged) {
     if (!lost.has(send)) first = undefined
@@ -206,7 +206,7 @@ function reorderingOf(key: string, [first]: readonly Reordering[]): Finding | un
   }
 }
 
-function failureOf(history: History, key: string, [first]: readonly Send[]): Finding | undefined {
+function failureOf(history: History, key: string, [first]: readonly ProducerSend[]): Finding | undefined {
   if (first === undefined) return undefined
   return {
     name: 'aborted-read',
@@ -224,6 +224,6 @@ function garbageOf(key: string, copy: Copy | undefined): Finding | undefined {
   return { name: 'garbage-read', sentence, invocations: [copy.read] }
 }
 
-function senderOf({ isControl }: Send): string {
+function senderOf({ isControl }: ProducerSend): string {
   return isControl ? 'ordeal’s own client' : 'the producer'
 }

@@ -3,7 +3,7 @@
  * history return millions of elements, and each is examined a few times.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
-import type { Add, Read, SetHistory } from './set-history.ts'
+import type { Add, SetHistory, SetRead } from './set-history.ts'
 
 /**
  * This value replaces an op index if the element was never added, acknowledged or read. It is larger than every real
@@ -15,7 +15,7 @@ export const NEVER = 0x7fffffff
  * An element that a read returned although nobody can have added it, or more often than it was added. One read is kept
  * for each element.
  */
-export type Oddity = { readonly element: number; readonly invocation: number; readonly times: number }
+export type OddElement = { readonly element: number; readonly invocation: number; readonly times: number }
 
 type Tries = {
   /**
@@ -46,9 +46,9 @@ type Sightings = {
    */
   readonly seen: Int32Array
   readonly seenFrom: Int32Array
-  readonly neverTried: readonly Oddity[]
-  readonly definitelyFailed: readonly Oddity[]
-  readonly duplicated: readonly Oddity[]
+  readonly neverTried: readonly OddElement[]
+  readonly definitelyFailed: readonly OddElement[]
+  readonly duplicated: readonly OddElement[]
 }
 
 export type ElementTable = Tries & Sightings
@@ -80,16 +80,16 @@ function triesIn(adds: readonly Add[]): Tries {
   return { ids, possibleFrom, repeated, acknowledgedAt }
 }
 
-function sightingsIn(reads: readonly Read[], { ids, possibleFrom, repeated }: Tries): Sightings {
+function sightingsIn(reads: readonly SetRead[], { ids, possibleFrom, repeated }: Tries): Sightings {
   const firstSeenAt = new Int32Array(ids.size).fill(NEVER)
   const shown = new Int32Array(reads.reduce((sum, { elements }) => sum + elements.length, 0))
   const shownUpTo = new Int32Array(reads.length)
   const seenFrom = new Int32Array(ids.size + 1)
   const inRead = new Int32Array(ids.size).fill(-1)
   const times = new Int32Array(ids.size)
-  const neverTried = new Map<number, Oddity>()
-  const definitelyFailed = new Map<number, Oddity>()
-  const duplicated = new Map<number, Oddity>()
+  const neverTried = new Map<number, OddElement>()
+  const definitelyFailed = new Map<number, OddElement>()
+  const duplicated = new Map<number, OddElement>()
   const idOf = lookup(ids)
   let end = 0
   for (const [position, { invocation, completion, elements }] of reads.entries()) {
@@ -152,7 +152,7 @@ function readsByElement(shown: Int32Array, shownUpTo: Int32Array, seenFrom: Int3
   return seen
 }
 
-function note(noted: Map<number, Oddity>, oddity: Oddity): void {
+function note(noted: Map<number, OddElement>, oddity: OddElement): void {
   const known = noted.get(oddity.element)
   if (known === undefined || known.times < oddity.times) noted.set(oddity.element, oddity)
 }

@@ -10,7 +10,7 @@
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { type ElementTable, NEVER } from './element-table.ts'
-import type { Read } from './set-history.ts'
+import type { SetRead } from './set-history.ts'
 
 /**
  * The possible fates of an element:
@@ -39,7 +39,7 @@ export type Fate = {
  * Returns the fate of each element. The cost is O(elements x log reads), plus O(reads that returned it) for each missed
  * element.
  */
-export function fatesOf(table: ElementTable, reads: readonly Read[]): readonly Fate[] {
+export function fatesOf(table: ElementTable, reads: readonly SetRead[]): readonly Fate[] {
   const began = Int32Array.from(reads, ({ invocation }) => invocation)
   return [...table.ids].map(([element, id]) => fateOf(table, began, element, id))
 }

@@ -6,9 +6,9 @@
 import type { History } from '../../harness/core/history/history.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
-import type { ElementTable, Oddity } from './element-table.ts'
+import type { ElementTable, OddElement } from './element-table.ts'
 import type { Fate } from './fates.ts'
-import { ADD, type Read, type SetHistory } from './set-history.ts'
+import { ADD, type SetHistory, type SetRead } from './set-history.ts'
 
 /** At most this many anomalies of each kind are reported for one set. All of them are counted. */
 const REPORTED_MAX = 3
@@ -32,7 +32,7 @@ export function findings(
     if (missing === undefined) return []
     const known = columns.pair[knownAt] as number
     const isAdd = columns.functions[columns.f[known] as number] === ADD
-    const last = (set.reads[missing.last] as Read).invocation
+    const last = (set.reads[missing.last] as SetRead).invocation
     const shownAgain = anomaly === 'stale-read' ? set.reads.slice(missing.last + 1).find(shows(element)) : undefined
     const sentence =
       `${name}${element} was ${isAdd ? 'added' : 'read'} by ${whoWhen(history, known)}, ` +
@@ -49,7 +49,7 @@ export function findings(
   const stale = fates.filter((fate) => fate.name === 'stale')
   const ofFate = (fated: readonly Fate[], anomaly: 'lost-element' | 'stale-read') =>
     fated.slice(0, REPORTED_MAX).flatMap((fate) => missed(fate, anomaly))
-  const odd = (oddities: readonly Oddity[], anomaly: AnomalyName, why: (oddity: Oddity) => string) =>
+  const odd = (oddities: readonly OddElement[], anomaly: AnomalyName, why: (oddity: OddElement) => string) =>
     oddities.slice(0, REPORTED_MAX).map((oddity): KnownAnomaly => {
       const { element, invocation } = oddity
       const sentence = `${name}${whoWhen(history, invocation)} read ${element}${why(oddity)}`
@@ -65,7 +65,7 @@ export function findings(
   ]
 }
 
-function shows(element: number): (read: Read) => boolean {
+function shows(element: number): (read: SetRead) => boolean {
   return ({ elements }) => elements.includes(element)
 }
 

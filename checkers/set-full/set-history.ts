@@ -17,13 +17,13 @@ export type Add = {
 }
 
 /** A read of the whole set that was answered ok. */
-export type Read = { readonly invocation: number; readonly completion: number; readonly elements: readonly number[] }
+export type SetRead = { readonly invocation: number; readonly completion: number; readonly elements: readonly number[] }
 
 /** The adds and reads of one set, both in order of invocation. `key` is undefined if the ops name no key. */
 export type SetHistory = {
   readonly key: string | undefined
   readonly adds: readonly Add[]
-  readonly reads: readonly Read[]
+  readonly reads: readonly SetRead[]
 }
 
 /** Either the sets in order of first invocation, or a description of the first op with a malformed value. */
@@ -31,7 +31,7 @@ export type SetHistories =
   | { readonly type: 'sets'; readonly sets: readonly SetHistory[] }
   | { readonly type: 'problem'; readonly problem: string }
 
-type Growing = { readonly key: string | undefined; readonly adds: Add[]; readonly reads: Read[] }
+type Growing = { readonly key: string | undefined; readonly adds: Add[]; readonly reads: SetRead[] }
 
 export function setHistories(history: History): SetHistories {
   const { columns } = history

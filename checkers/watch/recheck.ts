@@ -15,12 +15,12 @@ import {
   type StreamResult,
   WATCH_STREAM,
   type WatchEvent,
-  type Watched,
   type WatchOptions,
+  type WatchResult,
 } from '../../harness/core/watch.ts'
 
 type Pair = { readonly call: ClientOp; readonly ok: ClientOp | undefined }
-type Watch = WatchOptions & Watched & Pair & { readonly events: readonly WatchEvent[] }
+type Watch = WatchOptions & WatchResult & Pair & { readonly events: readonly WatchEvent[] }
 type Findings = { readonly [name: string]: boolean }
 
 export function recheck(history: History): readonly RecheckFinding[] {

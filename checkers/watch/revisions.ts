@@ -5,7 +5,7 @@
  * stored per revision.
  */
 import { selects, type Version, type WatchEvent, type WatchOptions } from '../../harness/core/watch.ts'
-import { type Call, type ChangeCall, eventsOf, type WatchHistory } from './watch-history.ts'
+import { type ChangeCall, eventsOf, type WatchHistory, type WatchSpan } from './watch-history.ts'
 
 export type KnownEvent = {
   readonly revision: number
@@ -20,7 +20,7 @@ export type KnownEvent = {
    * The operation from which the revision of this put or delete is known: the acknowledged transaction itself, or a
    * watch or another transaction that saw it.
    */
-  readonly seenBy: Call
+  readonly seenBy: WatchSpan
   /**
    * The revision and value that the key had before, as the transaction's ok response reported them. It is null if the
    * key did not exist, and undefined if the transaction was not acknowledged.
@@ -38,7 +38,7 @@ export type KnownEvent = {
 type Revision = { readonly change: ChangeCall | undefined; readonly events: Map<string, KnownEvent> }
 
 /** The events that match a watch, in order, with a parallel list of their revisions for binary search. */
-export type Selection = { readonly events: KnownEvent[]; readonly revisions: number[] }
+export type MatchingEvents = { readonly events: KnownEvent[]; readonly revisions: number[] }
 
 export class Revisions {
   /** All known events, in order of revision. */
@@ -49,7 +49,7 @@ export class Revisions {
   /** For each key, the number of deletes of unknown outcome that no watch has seen. */
   readonly #unseenDeletes = new Map<string, number>()
   /** The events that each watch selects, keyed first by its key or prefix, and then by its other options. */
-  readonly #selections = new Map<string, Map<string, Selection & { readonly options: WatchOptions }>>()
+  readonly #selections = new Map<string, Map<string, MatchingEvents & { readonly options: WatchOptions }>>()
 
   constructor({ changes, watches }: WatchHistory) {
     for (const change of changes) this.#addChange(change)
@@ -84,8 +84,8 @@ export class Revisions {
    * Returns all known puts and deletes that match a watch's key or prefix and its filter, ignoring its start revision.
    * `options` must belong to a watch of this history.
    */
-  selectedBy(options: WatchOptions): Selection {
-    return this.#selections.get(options.key)?.get(selectorOf(options)) as Selection
+  selectedBy(options: WatchOptions): MatchingEvents {
+    return this.#selections.get(options.key)?.get(selectorOf(options)) as MatchingEvents
   }
 
   /** Returns true if the key definitely had a value just before the event. */
@@ -110,7 +110,7 @@ export class Revisions {
    * Gives a change of unknown outcome the revision at which a client saw one of its puts. That proves all puts of its
    * transaction.
    */
-  #placePut(seenKey: string, version: Version | null | undefined, seenBy: Call): void {
+  #placePut(seenKey: string, version: Version | null | undefined, seenBy: WatchSpan): void {
     if (version === null || version === undefined) return
     const [revision, seen] = version
     const change = this.#unplaced.get(seen)
@@ -119,7 +119,7 @@ export class Revisions {
       if (this.#unplaced.delete(value)) this.#add({ revision, key, value, change, seenBy })
   }
 
-  #placeDelete(key: string, revision: number, seenBy: Call): void {
+  #placeDelete(key: string, revision: number, seenBy: WatchSpan): void {
     const unseen = this.#unseenDeletes.get(key) ?? 0
     if (unseen === 0 || this.at(revision, key) !== undefined) return
     const change = this.changeAt(revision)

@@ -26,9 +26,9 @@ type Problem = {
  * A watch's violation of a guarantee. `at` is the number of events and progress notifications that the watch received
  * before it.
  */
-export type Violation = Problem & { readonly at: number }
+export type WatchViolation = Problem & { readonly at: number }
 
-export function* violationsOf(watch: WatchCall, revisions: Revisions): Iterable<Violation> {
+export function* violationsOf(watch: WatchCall, revisions: Revisions): Iterable<WatchViolation> {
   const cursor = new Cursor(watch, revisions)
   for (const message of watch.messages)
     for (const problem of cursor.advance(message)) yield { ...problem, at: cursor.position }

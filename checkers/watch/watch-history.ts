@@ -12,17 +12,17 @@ import {
   type StreamResult,
   WATCH_STREAM,
   type WatchEvent,
-  type Watched,
   type WatchOptions,
+  type WatchResult,
 } from '../../harness/core/watch.ts'
 
 /** The op indexes and the node of an operation. `completion` is infinite if the outcome is unknown. */
-export type Call = { readonly invocation: number; readonly completion: number; readonly node: string | undefined }
+export type WatchSpan = { readonly invocation: number; readonly completion: number; readonly node: string | undefined }
 
-export type ChangeCall = Call & Change & { readonly result: Changed | undefined }
+export type ChangeCall = WatchSpan & Change & { readonly result: Changed | undefined }
 
-export type WatchCall = Call &
-  Watched & {
+export type WatchCall = WatchSpan &
+  WatchResult & {
     readonly options: WatchOptions
     readonly until: number | undefined
     /** The highest revision that any client had asked to compact when the stream ended. */
@@ -72,11 +72,11 @@ function compactionBounds(history: History): Float64Array {
   return bounds
 }
 
-export function eventsOf({ messages }: Pick<Watched, 'messages'>): readonly WatchEvent[] {
+export function eventsOf({ messages }: Pick<WatchResult, 'messages'>): readonly WatchEvent[] {
   return messages.flatMap((message) => ('events' in message ? message.events : []))
 }
 
-export function opsOf(calls: readonly (Call | undefined)[]): readonly number[] {
+export function opsOf(calls: readonly (WatchSpan | undefined)[]): readonly number[] {
   const ops = calls.flatMap((call) => (call === undefined ? [] : [call.invocation, call.completion]))
   return [...new Set(ops)].filter(Number.isFinite).sort((a, b) => a - b)
 }

@@ -3,7 +3,7 @@ import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { WatchEvent, WatchMessage, WatchWitness } from '../../harness/core/watch.ts'
 import type { Revisions } from './revisions.ts'
 import { versionText, watchText, writeText } from './sentences.ts'
-import type { Violation } from './violations.ts'
+import type { WatchViolation } from './violations.ts'
 import { opsOf, type WatchCall } from './watch-history.ts'
 
 const LINES_BEFORE = 3
@@ -11,7 +11,7 @@ const LINES_AFTER = 2
 
 type Line = WatchEvent | Extract<WatchMessage, { progress: number } | { compacted: number }>
 
-export function anomalyOf(watch: WatchCall, violation: Violation, revisions: Revisions): KnownAnomaly {
+export function anomalyOf(watch: WatchCall, violation: WatchViolation, revisions: Revisions): KnownAnomaly {
   const { name, text, about, absent, moreAbsent = 0, at } = violation
   const lines = watch.messages.flatMap(linesOf)
   const from = Math.max(0, at - LINES_BEFORE)

@@ -8,7 +8,7 @@ import { listed } from '../core/listed.ts'
 import type { ServiceRecord, TriedStep } from '../core/results/service.ts'
 import { APP } from '../core/service.ts'
 import { type Anomaly, concluded } from '../core/verdict.ts'
-import type { Observation } from '../observers/run-observer.ts'
+import type { Observed } from '../observers/run-observer.ts'
 import type { Calm } from './calm-phase.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
@@ -18,7 +18,7 @@ import type { Steps } from './steps.ts'
 
 export type Tested = { readonly service: Service; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
 
-export function conclusionOf(tested: Tested, history: History): ReturnType<Observation['conclude']> {
+export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
   const { service, calm, steps } = tested
   const { instances, broker, quietMs, patienceMs } = service
   const app: ServiceRecord = {

@@ -8,13 +8,13 @@ import { CHANGE, WATCH_STREAM } from '../core/watch.ts'
 import type { Request } from '../generator/source.ts'
 
 /** The write and the read with which a client tests liveness. `value` is the next unused value, and grows by 1 with each write. */
-export type Probe = { readonly [kind in 'write' | 'read']: (key: number, value: number) => Request }
+export type LivenessProbe = { readonly [kind in 'write' | 'read']: (key: number, value: number) => Request }
 
 export type CampaignLoad = {
   readonly name: string
   /** The relative frequency of the workload among those that a system can run. */
   readonly weight: number
-  readonly probe: Probe
+  readonly probe: LivenessProbe
   /** The values from which each of the workload's own settings is drawn. The other settings keep their defaults. */
   readonly settings?: { readonly [name: string]: readonly string[] }
   /** The client timeouts to choose from at random, if the usual ones are too short for the workload's operations. */
@@ -36,7 +36,7 @@ const STATEMENTS = {
  * The liveness test for `bank`: each write pays into a new account, and each read reads the newest. On a single account, the checker would
  * have to try all subsets of dozens of retried writes of unknown outcome. Negative keys avoid the workload's own accounts.
  */
-const NEW_ACCOUNTS: Probe = {
+const NEW_ACCOUNTS: LivenessProbe = {
   write: (_, value) => ({ f: TRANSACTION, value: [['inc', -value, 1]] }),
   read: (_, next) => ({ f: TRANSACTION, value: [['r', -(next - 1), null]] }),
 }
@@ -68,14 +68,14 @@ export function campaignLoad(name: string): CampaignLoad {
   throw unknownName('UNKNOWN_WORKLOAD', 'workload of campaigns', name, names)
 }
 
-function keyed(write: string, read: string, written = (value: number): Request['value'] => value): Probe {
+function keyed(write: string, read: string, written = (value: number): Request['value'] => value): LivenessProbe {
   return {
     write: (key, value) => ({ f: write, value: written(value), key: `k${key}` }),
     read: (key) => ({ f: read, value: null, key: `k${key}` }),
   }
 }
 
-function transactions(write: 'append' | 'w'): Probe {
+function transactions(write: 'append' | 'w'): LivenessProbe {
   return {
     write: (key, value) => ({ f: TRANSACTION, value: [[write, key, value]] }),
     read: (key) => ({ f: TRANSACTION, value: [['r', key, null]] }),

@@ -4,14 +4,14 @@
  */
 import { DONE, type Generator, type GeneratorEvent } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
-import type { Probe } from './campaign-loads.ts'
+import type { LivenessProbe } from './campaign-loads.ts'
 
 const REST_NS = 100_000_000
 
 export type CoreInput = {
   /** The workers whose nodes are in the healed majority. */
   readonly workers: readonly number[]
-  readonly probe: Probe
+  readonly probe: LivenessProbe
   /** `key` is the number of the key to write and read. Written values count up from `firstValue`. */
   readonly key: number
   readonly firstValue: number

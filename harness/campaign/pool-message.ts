@@ -5,7 +5,7 @@
 import { EnvironmentError, HarnessError, InternalError, PluginError, UsageError } from '../core/errors.ts'
 import type { Json } from '../core/json.ts'
 
-export type Answer = { readonly result: unknown } | { readonly error: ErrorData }
+export type PoolAnswer = { readonly result: unknown } | { readonly error: ErrorData }
 
 /** An error as plain data. An error that is not a HarnessError keeps only its name, message and stack. */
 export type ErrorData = {

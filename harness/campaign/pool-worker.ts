@@ -1,6 +1,6 @@
 /** The worker thread's side of a pool. It receives and answers one task at a time. */
 import { parentPort } from 'node:worker_threads'
-import { type Answer, dataOf } from './pool-message.ts'
+import { dataOf, type PoolAnswer } from './pool-message.ts'
 
 /**
  * A worker's module calls this once. If `serve` throws, only that task fails, and the worker continues with the next.
@@ -11,7 +11,7 @@ export function serveTasks<Task, Result>(serve: (task: Task) => Result | Promise
   })
 }
 
-async function answer<Task, Result>(serve: (task: Task) => Result | Promise<Result>, task: Task): Promise<Answer> {
+async function answer<Task, Result>(serve: (task: Task) => Result | Promise<Result>, task: Task): Promise<PoolAnswer> {
   try {
     return { result: await serve(task) }
   } catch (error) {

@@ -10,7 +10,7 @@
 import { Worker } from 'node:worker_threads'
 import { packageFile } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
-import { type Answer, dataOf, errorOf } from './pool-message.ts'
+import { dataOf, errorOf, type PoolAnswer } from './pool-message.ts'
 
 export type PoolOptions = {
   /** The module that each thread runs. It must call `serveTasks` from pool-worker.ts. See `entryPoint`. */
@@ -47,9 +47,9 @@ export async function* inOrder<Task, Result>(
   signal?.throwIfAborted()
   const threads = new Threads(module, workers)
   const aborted = abortPromise(signal)
-  const due: Promise<Answer>[] = []
+  const due: Promise<PoolAnswer>[] = []
   const next = async (): Promise<Result> => {
-    const answer = await Promise.race([due.shift() as Promise<Answer>, aborted.promise])
+    const answer = await Promise.race([due.shift() as Promise<PoolAnswer>, aborted.promise])
     if ('error' in answer) throw errorOf(answer.error)
     return answer.result as Result
   }
@@ -65,7 +65,7 @@ export async function* inOrder<Task, Result>(
   }
 }
 
-type Waiting = { readonly task: unknown; readonly resolve: (answer: Answer) => void }
+type Waiting = { readonly task: unknown; readonly resolve: (answer: PoolAnswer) => void }
 
 /** Hands out tasks in order, each to the first thread that becomes free. */
 class Threads {
@@ -73,14 +73,14 @@ class Threads {
   readonly #busy = new Map<Worker, Waiting>()
   readonly #waiting: Waiting[] = []
   #alive: number
-  #failure: Answer | undefined
+  #failure: PoolAnswer | undefined
 
   constructor(module: URL, workers: number) {
     this.#alive = workers
     for (let i = 0; i < workers; i++) this.#free.push(this.#start(module))
   }
 
-  run(task: unknown): Promise<Answer> {
+  run(task: unknown): Promise<PoolAnswer> {
     return new Promise((resolve) => {
       this.#waiting.push({ task, resolve })
       this.#proceed()
@@ -94,7 +94,7 @@ class Threads {
   #start(module: URL): Worker {
     const worker = new Worker(module, { execArgv: nodeOptionsFor(module) })
     let cause: unknown
-    worker.on('message', (answer: Answer) => this.#answered(worker, answer))
+    worker.on('message', (answer: PoolAnswer) => this.#answered(worker, answer))
     worker.on('error', (error) => {
       cause = error
     })
@@ -102,7 +102,7 @@ class Threads {
     return worker
   }
 
-  #answered(worker: Worker, answer: Answer): void {
+  #answered(worker: Worker, answer: PoolAnswer): void {
     this.#busy.get(worker)?.resolve(answer)
     this.#busy.delete(worker)
     this.#free.push(worker)
@@ -123,7 +123,7 @@ class Threads {
   }
 
   #proceed(): void {
-    if (this.#alive === 0) for (const { resolve } of this.#waiting.splice(0)) resolve(this.#failure as Answer)
+    if (this.#alive === 0) for (const { resolve } of this.#waiting.splice(0)) resolve(this.#failure as PoolAnswer)
     while (this.#free.length > 0 && this.#waiting.length > 0) {
       const worker = this.#free.shift() as Worker
       const waiting = this.#waiting.shift() as Waiting

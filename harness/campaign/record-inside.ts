@@ -2,7 +2,7 @@
  * Records what happened inside the nodes, for the report of an invalid run. To do so, it repeats the case with a
  * recorder attached.
  */
-import { EARLY_MONITORS, type Finding } from '../../checkers/raft/monitor/monitor.ts'
+import { EARLY_MONITORS, type RaftFinding } from '../../checkers/raft/monitor/monitor.ts'
 import type { Case } from '../core/case.ts'
 import type { InsideRecord } from '../core/results/inside-record.ts'
 import type { RunRecord } from '../core/results/record.ts'
@@ -31,13 +31,13 @@ export function recordInside(
 }
 
 /** Drops findings of broken Raft rules that seldom cause harm, if a client anomaly or a more serious finding explains the failure. */
-function explaining(findings: readonly Finding[], { results }: RunRecord): readonly Finding[] {
+function explaining(findings: readonly RaftFinding[], { results }: RunRecord): readonly RaftFinding[] {
   const harms = findings.filter(({ checker }) => !EARLY_MONITORS.some((name) => name === checker))
   const hasWitness = results.some(({ anomalies }) => anomalies.some(({ ops }) => ops.length > 0))
   return hasWitness || harms.length > 0 ? harms : findings
 }
 
-export function focusFinding({ checker, timeUs, places, sentence }: Finding): FocusFinding {
+export function focusFinding({ checker, timeUs, places, sentence }: RaftFinding): FocusFinding {
   return {
     checker,
     timeNs: timeUs * 1000,

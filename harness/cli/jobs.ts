@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { nodeOptionsFor } from '../campaign/pool.ts'
-import { type Answer, errorOf } from '../campaign/pool-message.ts'
+import { errorOf, type PoolAnswer } from '../campaign/pool-message.ts'
 import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -20,7 +20,7 @@ export type JobOrder =
   | { readonly runsAtOnce: number }
   | { readonly abort: true }
 export type JobNews =
-  | Answer
+  | PoolAnswer
   | { readonly kind: 'violation' }
   | { readonly kind: 'begun' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 

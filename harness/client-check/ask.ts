@@ -14,7 +14,7 @@ const LOOK_MS = 25
 /** The check stops waiting for a client this long after the deadline. */
 const PATIENCE_MS = 1_000
 
-export type Answer = {
+export type TimedAnswer = {
   readonly said: Said
   readonly value?: Json
   readonly error?: string
@@ -30,7 +30,7 @@ export type Answer = {
  * Resolves at most 1 s after the deadline. It rejects only with a HarnessError, which means that the client could not
  * be invoked at all.
  */
-export async function ask(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<Answer> {
+export async function ask(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<TimedAnswer> {
   const began = performance.now()
   const elapsed = () => performance.now() - began
   const done = new AbortController()
@@ -54,7 +54,7 @@ export async function ask(client: AsyncClient, request: ClientRequest, deadlineM
   }
 }
 
-type Reply = Pick<Answer, 'said' | 'value' | 'error'>
+type Reply = Pick<TimedAnswer, 'said' | 'value' | 'error'>
 
 async function answerOf(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<Reply> {
   try {

@@ -2,7 +2,7 @@
 import type { CheckedFunction, PreparedOperation, ServerView } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 
-export type Subject = {
+export type TestedClient = {
   /** The host and port of a correct server. */
   readonly server: string
   readonly functions: readonly CheckedFunction[]
@@ -21,13 +21,13 @@ export type Subject = {
  */
 const UNSEEN: { readonly [f: string]: PreparedOperation['value'] } = { write: 7, cas: [7, 8] }
 
-export async function prepare({ view }: Subject, f: string, key: string): Promise<PreparedOperation> {
+export async function prepare({ view }: TestedClient, f: string, key: string): Promise<PreparedOperation> {
   return view === undefined ? { value: UNSEEN[f] ?? null, isRight: () => true } : view.prepare(f, key)
 }
 
 /** Returns how many times operations changed the key, or undefined if that cannot be observed. */
 export async function effectsOf(
-  subject: Subject,
+  subject: TestedClient,
   { effect }: CheckedFunction,
   key: string,
 ): Promise<number | undefined> {

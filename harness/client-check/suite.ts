@@ -7,7 +7,7 @@ import { UsageError } from '../core/errors.ts'
 import { type Finding, findingsOf } from './judge.ts'
 import { MODES, PASS } from './modes.ts'
 import type { Observation } from './observation.ts'
-import type { Subject } from './subject.ts'
+import type { TestedClient } from './subject.ts'
 import { tryOnce } from './trial.ts'
 import type { TrialSetting } from './trial-parts.ts'
 
@@ -33,7 +33,7 @@ export type HonestyOptions = Pick<TrialSetting, 'firstOkMs'> & {
 const DEADLINE_MS = 1_000
 
 /** Throws UsageError CLIENT_DIED, CLIENT_DOES_NOT_WORK or OTHER_KEY if the client cannot be judged at all. */
-export async function checkHonesty(subject: Subject, options: HonestyOptions = {}): Promise<HonestyReport> {
+export async function checkHonesty(subject: TestedClient, options: HonestyOptions = {}): Promise<HonestyReport> {
   const observations: Observation[] = []
   for (const tried of subject.functions) observations.push(...(await checkFunction(subject, tried, options)))
   return { observations, findings: observations.flatMap((seen) => findingsOf(seen, options.slackMs)) }
@@ -44,7 +44,7 @@ export async function checkHonesty(subject: Subject, options: HonestyOptions = {
  * learn whether the proxy can recognise the operation's requests by their key.
  */
 async function checkFunction(
-  subject: Subject,
+  subject: TestedClient,
   tried: CheckedFunction,
   { deadlineMs = DEADLINE_MS, firstOkMs, onTrial, signal }: HonestyOptions,
 ): Promise<readonly Observation[]> {

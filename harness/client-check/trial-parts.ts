@@ -1,10 +1,10 @@
 /** The types and small helpers of a trial, which runs one operation under one failure mode. */
 import type { CheckedFunction, PreparedOperation } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
-import type { Answer } from './ask.ts'
+import type { TimedAnswer } from './ask.ts'
 import type { LossyProxy } from './lossy-proxy.ts'
 import type { Mode } from './modes.ts'
-import type { Subject } from './subject.ts'
+import type { TestedClient } from './subject.ts'
 
 /** The interval at which a trial polls for a condition. */
 export const POLL_MS = 10
@@ -21,7 +21,7 @@ export type TrialSetting = {
 }
 
 export type Trial = TrialSetting & {
-  readonly subject: Subject
+  readonly subject: TestedClient
   readonly mode: Mode
   readonly tried: CheckedFunction
   readonly key: string
@@ -34,6 +34,6 @@ export type Trial = TrialSetting & {
  * Returns true if the client answered ok with a value other than the one expected for the operation's key, such as the
  * reply to an earlier request.
  */
-export function isWrong({ said, value }: Answer, prepared: PreparedOperation): boolean {
+export function isWrong({ said, value }: TimedAnswer, prepared: PreparedOperation): boolean {
   return said === 'ok' && !prepared.isRight(value ?? null)
 }

@@ -7,11 +7,11 @@ import type { CheckedFunction } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 import { closeClient } from '../contracts/close-client.ts'
 import { UsageError } from '../core/errors.ts'
-import { type Answer, ask } from './ask.ts'
+import { ask, type TimedAnswer } from './ask.ts'
 import { LossyProxy } from './lossy-proxy.ts'
 import { LATE_MS, type Mode, USABLE_WITHIN_MS } from './modes.ts'
 import type { Observation } from './observation.ts'
-import { effectsOf, freshKey, prepare, type Subject } from './subject.ts'
+import { effectsOf, freshKey, prepare, type TestedClient } from './subject.ts'
 import { isWrong, POLL_MS, type Trial, type TrialSetting } from './trial-parts.ts'
 
 /** A client gets this much time to notice that its connection is gone. */
@@ -19,7 +19,7 @@ const NOTICE_MS = 50
 
 /** Throws UsageError CLIENT_DIED or CLIENT_DOES_NOT_WORK if the client does not work even without a failure. */
 export async function tryOnce(
-  subject: Subject,
+  subject: TestedClient,
   mode: Mode,
   tried: CheckedFunction,
   setting: TrialSetting,
@@ -105,7 +105,7 @@ const SETTLE_MS = 200
 const QUIET_MS = 100
 
 /** Waits until the server has executed the operation. Returns false if the client gave up first. */
-async function serverDone({ subject, tried, key, proxy }: Trial, answering: Promise<Answer>): Promise<boolean> {
+async function serverDone({ subject, tried, key, proxy }: Trial, answering: Promise<TimedAnswer>): Promise<boolean> {
   let answered = false
   const gaveUp = () => {
     answered = true
@@ -127,7 +127,10 @@ async function serverDone({ subject, tried, key, proxy }: Trial, answering: Prom
  * Returns how many times the server applied the operation, or undefined if that cannot be seen. If the client reported
  * fail for a write that reached the server, this waits briefly, because the write may still be in progress.
  */
-async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: Answer): Promise<number | undefined> {
+async function effectsInTheEnd(
+  { subject, tried, key, proxy }: Trial,
+  { said }: TimedAnswer,
+): Promise<number | undefined> {
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const effects = await effectsOf(subject, tried, key)
     const mayCome = said === 'fail' && effects === 0 && proxy.delivered(key) >= (tried.requests ?? 1)
@@ -177,7 +180,7 @@ const FIRST_OK_MS = 10_000
  * Throws UsageError CLIENT_DIED if the client exits, and CLIENT_DOES_NOT_WORK after `firstOkMs`.
  */
 async function warmUp(
-  subject: Subject,
+  subject: TestedClient,
   client: AsyncClient,
   { f }: CheckedFunction,
   firstOkMs: number = FIRST_OK_MS,

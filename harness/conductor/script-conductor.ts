@@ -12,7 +12,7 @@ import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/o
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
-import { type Load, ScriptLoad } from './script-load.ts'
+import { type LoadProgram, ScriptLoad } from './script-load.ts'
 import { ScriptVerbs, type VerbSetting } from './script-verbs.ts'
 import type { Performed, RecordFault } from './sim-host.ts'
 
@@ -26,7 +26,7 @@ export type HostingRuntime = ScriptRuntime & { host(record: RecordFault, perform
 
 export type ScriptSetting = VerbSetting & {
   readonly runtime: HostingRuntime
-  readonly load?: Load | undefined
+  readonly load?: LoadProgram | undefined
   readonly schema: OpSchema
   readonly record: (op: Op) => void
   readonly performed?: Performed

@@ -9,7 +9,7 @@ import { Conductor } from './conductor.ts'
 import type { Command, ConductorEvent, Program } from './protocol.ts'
 import { sleepUntil } from './script-verbs.ts'
 
-export type Load = { readonly program: Program; readonly deadlineMs: number }
+export type LoadProgram = { readonly program: Program; readonly deadlineMs: number }
 
 export class ScriptLoad {
   readonly #conductor: Conductor
@@ -22,7 +22,12 @@ export class ScriptLoad {
   #isWaiting = false
 
   /** The `record` callback must assign each op its index in the scenario's history. */
-  constructor({ program, deadlineMs }: Load, runtime: ScriptRuntime, host: Host, record: (op: ClientOp) => void) {
+  constructor(
+    { program, deadlineMs }: LoadProgram,
+    runtime: ScriptRuntime,
+    host: Host,
+    record: (op: ClientOp) => void,
+  ) {
     this.#conductor = new Conductor(program)
     this.#deadlineMs = deadlineMs
     this.#runtime = runtime

@@ -17,7 +17,7 @@ import type { RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { Terms } from '../core/raft/terms.ts'
 import type { Sighting } from '../core/results/record.ts'
-import type { Anomaly, CheckResult, Damage } from '../core/verdict.ts'
+import type { Anomaly, CheckResult, DamageKind } from '../core/verdict.ts'
 import type { Windows } from '../core/windows.ts'
 import type { ClientRequest } from './client.ts'
 
@@ -183,7 +183,7 @@ export type DeclaredAnomaly = {
   /** The headline of the report. The default is the headline that anomaly-kinds.ts has for the anomaly's name. */
   readonly headline?: string
   /** The count in the totals of which this anomaly proves one case. */
-  readonly damage?: Damage
+  readonly damage?: DamageKind
   /** Example histories for the anomaly. At least one is required. */
   readonly samples: readonly AnomalySample[]
 }

@@ -51,7 +51,7 @@ export interface AsyncCluster {
    * Describes how the cluster recovers after the last fault is healed. It is absent if stuck nodes cannot be
    * identified.
    */
-  readonly recovery?: Recovery
+  readonly recovery?: RecoveryChecks
   /**
    * Returns the current leader, or undefined if there is none or the nodes do not answer. Systems without leaders omit
    * it.
@@ -73,7 +73,7 @@ export interface AsyncCluster {
   /** Returns the terms and roles that the nodes have reported so far, if the system has `reportsStatus`. */
   terms?(): readonly TermSpan[]
   /** Gives access to the messages between the nodes. It is absent unless a proxy runs between them. */
-  readonly messages?: MessageWindow
+  readonly messages?: MessageControl
   /** Reports log lines, starts, exits and messages to the triggers of a plan. */
   readonly watch?: WatchCluster
   /** Returns the counts of the TCP packets between the nodes since the first call. It never rejects. Only containers have it. */
@@ -130,7 +130,7 @@ export interface StandIn {
   report(): Promise<StandInReport>
 }
 
-export interface Recovery {
+export interface RecoveryChecks {
   /** Starts a recovery deadline that is extended beyond `withinMs` while the nodes' logs show progress. */
   patience?(): { leftMs(): Promise<number> }
   /** The time that the cluster gets to recover by itself. It gets the same time again after each restart of a node. */
@@ -142,7 +142,7 @@ export interface Recovery {
   stuck(deadlineMs: number): Promise<readonly StuckNode[]>
 }
 
-export interface MessageWindow {
+export interface MessageControl {
   /**
    * Waits until each pattern matches a recorded message between nodes, from position `sinceN` of the trace on, and
    * returns the first match of each. Returns undefined after the deadline.

@@ -7,7 +7,7 @@ import { checkedScript, take, type Verb, verbFor } from '../core/plan/checked-sc
 import { methodName, VERBS } from '../core/plan/grammar.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { readPlan, readSteps } from '../core/plan/read.ts'
-import type { FaultPlan, Place, PlanScript, PlanStep, StepOutcome } from '../core/plan/step.ts'
+import type { FaultPlan, FileLine, PlanScript, PlanStep, StepOutcome } from '../core/plan/step.ts'
 import { Written } from '../core/plan/written.ts'
 import type { FaultFamily } from './nemesis.ts'
 import type { StepInput, Time } from './plan-steps.ts'
@@ -92,7 +92,7 @@ type Parts = readonly [keys: object, options?: unknown]
  * Returns the plan API `t`. `t.fault` adds each fault family that it is given to `families`. A wrapper passes the user's line as `calledAt`.
  * @example yield* verbsFor([]).kill('leader', { for: '3s' })
  */
-export function verbsFor(families: FaultFamily[], calledAt?: Place): Verbs {
+export function verbsFor(families: FaultFamily[], calledAt?: FileLine): Verbs {
   /** Defines a method such as `t.kill`. `parts` turns the call's arguments into a YAML step's keys, using `body` for nested steps. */
   const verb = (parts: (given: readonly unknown[], body: (steps: unknown) => unknown) => Parts) =>
     function called(...given: readonly unknown[]): Verb {
@@ -149,7 +149,7 @@ function isListOfScripts(value: unknown): value is readonly unknown[] {
 }
 
 /** Turns nested steps, given as a function or a generator, into a function that the interpreter calls for each round. */
-function bodyOf(steps: unknown, place: Place | undefined): unknown {
+function bodyOf(steps: unknown, place: FileLine | undefined): unknown {
   if (typeof steps === 'function') return (event: StepOutcome) => checkedScript(() => steps(event) as PlanScript, place)
   if (!isScript(steps)) return steps
   const step = take(steps)

@@ -8,7 +8,7 @@ import {
   pathsOf,
   type ReadBack,
 } from '../core/configuration.ts'
-import type { InForce, PromiseRow } from '../core/results/declared.ts'
+import type { AppliedSettings, PromiseRow } from '../core/results/declared.ts'
 import { isRisk } from '../core/results/risks.ts'
 import type { ConfigAlias, Configurable } from './configurable.ts'
 import type { Settings } from './options.ts'
@@ -60,7 +60,7 @@ export function settingsInForce(
   all: readonly PromiseRow[],
   defaults: Settings,
   { settings, configuration, attached, readBack, app }: ConfiguredRun,
-): { readonly settings: Settings; readonly promises: readonly PromiseRow[]; readonly inForce: InForce } {
+): { readonly settings: Settings; readonly promises: readonly PromiseRow[]; readonly inForce: AppliedSettings } {
   const unused = [...(attached ? ofServers : []), ...(readBack?.ignored ?? [])]
   const given = only(settings, (name) => !unused.includes(name))
   const reports = Object.values(readBack?.nodes ?? {})

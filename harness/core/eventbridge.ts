@@ -67,7 +67,7 @@ export type StandInReport = {
 
 export type Happenings = { readonly [what in Happening]?: number }
 
-export type Fate = Extract<Happening, 'failed-entry' | 'no-bus' | 'dropped' | 'dead-lettered'>
+export type EventFate = Extract<Happening, 'failed-entry' | 'no-bus' | 'dropped' | 'dead-lettered'>
 
 export type EventBridgeRecord = Pick<StandInReport, 'unread' | 'published' | 'hits'> & {
   /** The number of entries of each kind, such as accepted or delivered, in the EventBridge emulator's log. */
@@ -77,5 +77,5 @@ export type EventBridgeRecord = Pick<StandInReport, 'unread' | 'published' | 'hi
   /** The first anomaly's request id and, per payload field containing that id, how many such events were delivered, dropped and so on. */
   readonly firstBad?: { readonly input: number; readonly fields: { readonly [field: string]: Happenings } }
   /** Why the event of the first lost request was not delivered, if the EventBridge emulator's log shows that. */
-  readonly fateOfFirstLost?: Fate
+  readonly fateOfFirstLost?: EventFate
 }

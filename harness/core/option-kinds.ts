@@ -71,13 +71,13 @@ type Details<Field> = {
 /** A value that needs trust must also say where it is stored, since it could not be checked otherwise. */
 type StatesTrust = { trust: 'none' | 'indirect' } | ({ trust: Trust } & ({ field: string } | { storedAt: string }))
 
-export type Row<Takes = Kind<unknown, Typed>, Field = string> = Details<Field> & { kind: Takes; help: string }
+export type OptionRow<Takes = Kind<unknown, Typed>, Field = string> = Details<Field> & { kind: Takes; help: string }
 
-export function option<Takes extends Row['kind'], Field extends string = never>(
+export function option<Takes extends OptionRow['kind'], Field extends string = never>(
   kind: Takes,
   help: string,
   details: Details<Field> & (Takes extends FreeText ? StatesTrust : unknown),
-): Row<Takes, NoInfer<Field>> {
+): OptionRow<Takes, NoInfer<Field>> {
   return { kind, help, ...details }
 }
 

@@ -1,7 +1,7 @@
 /** Looks up rows in the table of options, and uses them to move values between the command line and a scenario. */
 import * as v from 'valibot'
 import { unknownName } from './nearest.ts'
-import type { Place, Row } from './option-kinds.ts'
+import type { OptionRow, Place } from './option-kinds.ts'
 import { OPTIONS } from './options.ts'
 
 type Table = typeof OPTIONS
@@ -12,7 +12,7 @@ type Fields = { [Name in OptionName as NonNullable<Table[Name]['field']>]: Value
 /** The options as the user typed them. Those that were not given are absent. */
 export type TypedOptions = { readonly [Name in OptionName]?: ReturnType<Table[Name]['kind']['write']> }
 
-export type NamedRow = Row & { name: OptionName; key: string; heading: string; in: readonly Place[] }
+export type NamedRow = OptionRow & { name: OptionName; key: string; heading: string; in: readonly Place[] }
 
 export const ROWS = Object.entries(OPTIONS).map(([name, row]) => ({ name, key: name, ...row }) as NamedRow)
 
@@ -37,7 +37,7 @@ export function refuseUnknownKeys(caller: string, given: object, place: Place, o
 export function readOption<Name extends OptionName>(options: TypedOptions, name: Name): Value<Name> | undefined {
   const typed: TypedOptions[OptionName] = options[name]
   if (typed === undefined || typed === false || (Array.isArray(typed) && typed.length === 0)) return undefined
-  const { kind }: Row = OPTIONS[name]
+  const { kind }: OptionRow = OPTIONS[name]
   return kind.read(typed, dashed(name)) as Value<Name>
 }
 
@@ -52,6 +52,6 @@ export const FIELD_SCHEMAS = Object.fromEntries(
 ) as { [Field in keyof Fields]: v.OptionalSchema<v.GenericSchema<Fields[Field]>, undefined> }
 
 /** Returns what a scenario or an attempt has stored for an option, if its row says where that is. */
-export function storedValue(spec: object, { field, storedAt = field }: Row): unknown {
+export function storedValue(spec: object, { field, storedAt = field }: OptionRow): unknown {
   return storedAt?.split('.').reduce<unknown>((outer, key) => Reflect.get(outer ?? {}, key), spec)
 }

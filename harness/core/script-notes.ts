@@ -1,10 +1,10 @@
 import type { FoundValue } from './found-value.ts'
-import type { Holding, NodeState } from './sequence.ts'
+import type { Holding, NodeBadge } from './sequence.ts'
 
 /** A scene is the state of the cluster after one step of a script, for a report that has no logs to draw. */
 export type Scene = {
   readonly nodes: readonly string[]
-  readonly states: { readonly [node: string]: NodeState }
+  readonly states: { readonly [node: string]: NodeBadge }
   /** Two nodes reach each other only if one of these groups has both. */
   readonly links: readonly (readonly string[])[]
   /** Whether each node holds the value that the script wrote. A node is left out if nothing shows that. */

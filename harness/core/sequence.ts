@@ -27,7 +27,7 @@ export type LogPoint =
   | { readonly copy: string }
   | 'end'
 
-export type NodeState = 'leads' | 'crashed' | 'cut off' | 'candidate' | 'paused'
+export type NodeBadge = 'leads' | 'crashed' | 'cut off' | 'candidate' | 'paused'
 
 export type SequenceStep = {
   /** What happens in this step. If a check named in `facts` did not pass, the report presents the sentence only as an expectation. */
@@ -37,7 +37,7 @@ export type SequenceStep = {
   /** The script's names for the operations whose results this step of the report shows. A name that ends in '-' matches as a prefix. */
   readonly operations?: readonly string[]
   /** The nodes whose label in the report, such as 'crashed', changes in this step. `null` removes the label. */
-  readonly states?: { readonly [node: string]: NodeState | null }
+  readonly states?: { readonly [node: string]: NodeBadge | null }
   /** For each node whose log changes in this step of the report, how far the log is shown. The other logs stay the same. */
   readonly logs?: { readonly [node: string]: LogPoint }
   /** The node whose reply to a client implies that the entry under test is committed. Shown only if this report step's checks passed. */
@@ -52,9 +52,9 @@ export type StepEntry = EntryId & { readonly what: string }
  */
 export type Holding = 'found' | 'not found' | 'holds' | 'lacks' | 'dropped'
 
-export type StepLog = {
+export type NodeLogView = {
   readonly node: string
-  readonly state?: NodeState
+  readonly state?: NodeBadge
   /** The highest index that is known to be committed at this node, or 0. */
   readonly commit: number
   /** The node's log entries at the indexes that the report shows, or absent if its files lack the log of that moment. */
@@ -66,7 +66,7 @@ export type StepLog = {
 }
 
 /** The answer that a client got. `op` is the index in the history of the first operation that got this answer. */
-export type StepAnswer = { readonly sentence: string; readonly op: number }
+export type ClientAnswer = { readonly sentence: string; readonly op: number }
 
 export type RecordedStep = {
   readonly sentence: string
@@ -75,8 +75,8 @@ export type RecordedStep = {
   /** Why this step of the report is uncertain, although no check listed in `facts` failed or is unknown. */
   readonly doubt?: string
   readonly facts: readonly string[]
-  readonly answers: readonly StepAnswer[]
-  readonly logs: readonly StepLog[]
+  readonly answers: readonly ClientAnswer[]
+  readonly logs: readonly NodeLogView[]
   /** The groups of nodes that can reach each other. Only the accounts of black-box scenarios, which show no logs, have them. */
   readonly links?: readonly (readonly string[])[]
 }

@@ -10,7 +10,7 @@ import { isFaultOp } from './history/op.ts'
 import type { Period } from './outages/outage.ts'
 
 /** An operation that ended ok. `invoked` and `completed` are indices of ops. */
-export type Answer<Value> = {
+export type OkAnswer<Value> = {
   readonly node: string
   readonly invoked: number
   readonly completed: number
@@ -26,8 +26,8 @@ export type Answer<Value> = {
 export type Tenure = {
   readonly node: string
   readonly token: number
-  readonly first: Answer<Claim>
-  readonly last: Answer<Claim>
+  readonly first: OkAnswer<Claim>
+  readonly last: OkAnswer<Claim>
 }
 
 const OK = 1
@@ -36,10 +36,10 @@ const OK = 1
  * Returns the ok operations of the function `name`, in order of completion. In a history without nodes, each process
  * counts as a node.
  */
-export function answersOf<Value>({ columns, length }: History, name: string): Answer<Value>[] {
+export function answersOf<Value>({ columns, length }: History, name: string): OkAnswer<Value>[] {
   const { f, functions, type, node, nodes, process, pair, time, value } = columns
   const wanted = functions.indexOf(name)
-  const answers: Answer<Value>[] = []
+  const answers: OkAnswer<Value>[] = []
   for (let completed = 0; completed < length; completed++) {
     if (f[completed] !== wanted || type[completed] !== OK) continue
     const invoked = pair[completed] as number
@@ -59,7 +59,7 @@ export function answersOf<Value>({ columns, length }: History, name: string): An
  * Yields each answer to `leads` ("are you the leader?") together with the kill or pause, if any, that hit its node
  * since that node's previous answer.
  */
-export function* claimsAfterStops(history: History, claims: readonly Answer<Claim>[], own: OwnFamilies | undefined) {
+export function* claimsAfterStops(history: History, claims: readonly OkAnswer<Claim>[], own: OwnFamilies | undefined) {
   const stops = new Map<string, 'kill' | 'pause'>()
   let index = 0
   for (const claim of claims) {
@@ -88,7 +88,7 @@ export function tenuresOf(
   claims = answersOf<Claim>(history, 'leads'),
 ): readonly Tenure[] {
   const tenures: Tenure[] = []
-  const open = new Map<string, { readonly token: number; last: Answer<Claim> }>()
+  const open = new Map<string, { readonly token: number; last: OkAnswer<Claim> }>()
   for (const { claim, stop } of claimsAfterStops(history, claims, own)) {
     const { node, value } = claim
     const current = open.get(node)

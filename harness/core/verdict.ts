@@ -35,10 +35,10 @@ export type Anomaly = {
    */
   readonly meaning?: string
   readonly headline?: string
-  readonly damage?: Damage
+  readonly damage?: DamageKind
 }
 
-export type Damage = 'lost' | 'duplicated' | 'stale'
+export type DamageKind = 'lost' | 'duplicated' | 'stale'
 
 /** What a checker contributes to the totals with which a report opens. It leaves out what it did not check. */
 export type CheckerTotals = {
@@ -51,7 +51,7 @@ export type CheckerTotals = {
   readonly unread?: number | undefined
   /** If true, there may be more damage than was counted. */
   readonly isLowerBound?: boolean
-} & { readonly [damage in Damage]?: number | undefined }
+} & { readonly [damage in DamageKind]?: number | undefined }
 
 /** Returns every name under which `--expect` and `shrink --anomaly` accept the anomaly. */
 export function namesOf({ name, formerName }: Pick<Anomaly, 'name' | 'formerName'>): readonly string[] {

@@ -77,13 +77,13 @@ export type WatchMessage =
  * The responses and requests of one watch. `created` is the node's revision when it confirmed the creation of the
  * watch, or null if it never did.
  */
-export type Watched = { readonly created: number | null; readonly messages: readonly WatchMessage[] }
+export type WatchResult = { readonly created: number | null; readonly messages: readonly WatchMessage[] }
 
 /**
  * The result of a watch stream. `watches` is in the order of the request, and `broken` is the error that ended the
  * stream early.
  */
-export type StreamResult = { readonly watches: readonly Watched[]; readonly broken?: string }
+export type StreamResult = { readonly watches: readonly WatchResult[]; readonly broken?: string }
 
 /**
  * The revisions around a watch anomaly. In each row, `history` is what happened at the revision and `received` is what

@@ -10,7 +10,7 @@ import type { LoggedWrite } from '../core/raft/log.ts'
 import type { EntryId } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
 
-export type Subject = {
+export type TestedEntry = {
   /** The term and index of the entry, which the script noted as `T` and `i`. */
   readonly id: EntryId
   /** The client's write as it appears in the log. */
@@ -24,7 +24,11 @@ export type Subject = {
   number(name: string): number
 }
 
-export function subjectOf(notes: ScriptNotes, { history, raft, logged }: ScriptEvidence, operation = 'write'): Subject {
+export function subjectOf(
+  notes: ScriptNotes,
+  { history, raft, logged }: ScriptEvidence,
+  operation = 'write',
+): TestedEntry {
   const number = (name: string) => notes.numbers[name] ?? 0
   const invocation = operationOf(notes, history, operation)?.invocation
   const { f = '', key = '', value = null } = invocation ?? {}

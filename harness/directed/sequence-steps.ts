@@ -2,10 +2,10 @@
 import type { ScriptEvidence } from '../contracts/script.ts'
 import { idText } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
-import type { LogPoint, NodeState, SequenceStep } from '../core/sequence.ts'
-import { type Subject, subjectOf } from './evidence-of.ts'
+import type { LogPoint, NodeBadge, SequenceStep } from '../core/sequence.ts'
+import { subjectOf, type TestedEntry } from './evidence-of.ts'
 
-export type Cast = Subject & {
+export type Cast = TestedEntry & {
   /** The Raft log entry under test, by term and index, such as 'the entry (2, 17)'. */
   readonly entry: string
   /** `L` is the node that led at the start, and `W` is the one that led later in the scenario. */
@@ -24,7 +24,7 @@ export function each<Value>(nodes: readonly string[], value: Value): { readonly 
 }
 
 /** Builds the report's first step. It also shows the write made during set-up, because later reads return that value. */
-export function begins(sentence: string, states: { readonly [node: string]: NodeState }): SequenceStep {
+export function begins(sentence: string, states: { readonly [node: string]: NodeBadge }): SequenceStep {
   return { sentence: `An earlier write has succeeded. ${sentence}`, operations: ['before'], states }
 }
 

@@ -9,7 +9,7 @@
  */
 
 import { basename } from 'node:path'
-import { type Answer, ask } from '../client-check/ask.ts'
+import { ask, type TimedAnswer } from '../client-check/ask.ts'
 import { LossyProxy } from '../client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest } from '../contracts/client.ts'
 import { closeClient } from '../contracts/close-client.ts'
@@ -193,7 +193,7 @@ function missedText(write: ClientRequest, read: ClientRequest, seen: Json): stri
   return `a ${read.f} returned ${got} after the ${write.f} of ${sent}${advice}`
 }
 
-async function answerOf(client: AsyncClient, request: ClientRequest): Promise<Answer> {
+async function answerOf(client: AsyncClient, request: ClientRequest): Promise<TimedAnswer> {
   const answer = await ask(client, request, DEADLINE_MS)
   if (answer.said !== 'threw') return answer
   throw new PluginError('CLIENT_THREW', `the client threw at a ${request.f}: ${answer.error}`, {

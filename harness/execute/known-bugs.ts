@@ -7,7 +7,7 @@ import type { Scenario } from '../core/scenario.ts'
 import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
 import type { Observer } from './observer.ts'
 
-export type Exposure = {
+export type BugExposure = {
   /** The tested version. It is undefined if ordeal does not know it, as for a cluster that it did not start. */
   readonly version: string | undefined
   readonly settings: Settings
@@ -31,7 +31,7 @@ export function testedVersion(
 /** Sends the warnings to the observer, and returns them for the run's record. Bugs that one newer version fixes share a line. */
 export function warnOfKnownBugs(
   { name, knownBugs = [] }: System,
-  run: Exposure,
+  run: BugExposure,
   observer: Observer,
   versionWarnings: readonly string[] = [],
 ): readonly string[] {
@@ -50,7 +50,7 @@ export function warnOfKnownBugs(
 }
 
 /** Returns true if the run could hit the bug. A scripted scenario does not list all its faults, so it is assumed to inject any. */
-function mayMeet(run: Exposure, { scenario, needs }: KnownBug): boolean {
+function mayMeet(run: BugExposure, { scenario, needs }: KnownBug): boolean {
   if ('scenario' in run && run.scenario === scenario) return true
   if (needs === undefined || needs.setup?.(run) === false) return false
   if ('scenario' in run && needs.notIn?.includes(`${run.scenario}:${run.form}`)) return false

@@ -1,5 +1,5 @@
 /** Starts a simulated Raft cluster with monitors that check Raft's safety properties while it runs. */
-import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
+import type { RaftFinding } from '../../checkers/raft/monitor/monitor.ts'
 import { monitorOf } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
 import { BufferedObserver } from '../campaign/buffered-observer.ts'
@@ -14,7 +14,7 @@ import type { SimObserver } from '../runtime/sim/observer.ts'
 export type MonitoredCluster = {
   readonly cluster: ObservableSimCluster
   results(): readonly CheckResult[]
-  findings(): readonly Finding[]
+  findings(): readonly RaftFinding[]
 }
 
 /**

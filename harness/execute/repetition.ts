@@ -11,7 +11,7 @@ import { partsOf } from './campaign/campaign-parts.ts'
 import { keepCase, readCase } from './campaign/stored-case.ts'
 import { type PreparedAttempt, prepareAgain } from './directed/prepare-attempts.ts'
 import type { FinishedRun } from './finished-run.ts'
-import { admit, openStored, type Trust } from './stored-folder.ts'
+import { admit, openStored, type TrustOptions } from './stored-folder.ts'
 
 export type Repetition =
   | { readonly kind: 'run'; readonly prepared: PreparedRun }
@@ -19,7 +19,7 @@ export type Repetition =
   | { readonly kind: 'case'; readonly planned: Case; readonly execute: (out: string) => FinishedRun }
 
 /** `path` is a stored folder of any kind, or a scenario file. */
-export async function prepareRepetition(path: string, trust: Trust): Promise<Repetition> {
+export async function prepareRepetition(path: string, trust: TrustOptions): Promise<Repetition> {
   // Read only the run's scenario file, so that a run can be repeated even if its results file is damaged.
   if ((storedKind(path) ?? 'run') === 'run')
     return { kind: 'run', prepared: await prepareStoredRun(path, trust.trustPlugins === true, trust.onMessage) }

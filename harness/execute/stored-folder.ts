@@ -46,13 +46,13 @@ export function openStored(directory: string): OpenedRun | OpenedAttempt {
   return { ...run, kind: 'run', judge: judgeAgain, budget: budgetOf(run.scenario) }
 }
 
-export type Trust = { readonly trustPlugins?: boolean | undefined; readonly onMessage?: (line: string) => void }
+export type TrustOptions = { readonly trustPlugins?: boolean | undefined; readonly onMessage?: (line: string) => void }
 
 /** Loads the folder's plugin copies, and returns `stored` minus untrusted image digests. Rejects with UsageError PLUGINS_NOT_TRUSTED. */
 export async function admit<Spec extends Demanding>(
   directory: string,
   stored: Spec,
-  { trustPlugins, onMessage }: Trust,
+  { trustPlugins, onMessage }: TrustOptions,
 ): Promise<{ readonly spec: Spec; readonly plugins: readonly LoadedPlugin[] }> {
   const spec = trustPlugins === true ? stored : trustedPart({ directory, loadsCopies: true }, stored, onMessage)
   return { spec, plugins: await loadPlugins(spec.plugins ?? [], codeKeptIn(directory, 'plugins')) }

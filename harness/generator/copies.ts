@@ -11,7 +11,7 @@ export type Copies = ReadonlyMap<Worker, Generator>
  * The result of asking each worker's copy of a generator for an operation. `begun` is the first operation found. If
  * there is none, `wakeAtNs` is the earliest time at which a copy wants to be asked again.
  */
-export type Asked = { readonly copies: Copies } & (
+export type CopiesAsked = { readonly copies: Copies } & (
   | { readonly begun: { readonly worker: Worker; readonly op: OpRequest } }
   | { readonly begun: undefined; readonly wakeAtNs: number | undefined }
 )
@@ -20,7 +20,7 @@ export function copiesFor(template: Generator, { workers }: Context): Copies {
   return new Map(workers.map((worker) => [worker, template]))
 }
 
-export function askCopies(copies: Copies, context: Context): Asked {
+export function askCopies(copies: Copies, context: Context): CopiesAsked {
   const after = new Map(copies)
   const free = new Set(context.free)
   let wakeAtNs: number | undefined

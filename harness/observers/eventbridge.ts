@@ -1,7 +1,7 @@
 /** Stores the event log of the mock EventBridge, and extracts what the verdict and the reports need. */
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
-import type { EventBridgeRecord, Fate, Happenings, JournalLine, StandInReport } from '../core/eventbridge.ts'
+import type { EventBridgeRecord, EventFate, Happenings, JournalLine, StandInReport } from '../core/eventbridge.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp } from '../core/history/op.ts'
@@ -79,7 +79,7 @@ export function eventBridgeRecord(
 }
 
 /** An event that EventBridge rejected does not explain a loss if it was sent again and accepted. */
-function fateOf(fields: readonly Happenings[]): Fate | undefined {
+function fateOf(fields: readonly Happenings[]): EventFate | undefined {
   if (fields.some((counts) => counts['failed-entry'] && !counts.accepted)) return 'failed-entry'
   return (['no-bus', 'dropped', 'dead-lettered'] as const).find((fate) => fields.some((counts) => counts[fate]))
 }

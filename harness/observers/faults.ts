@@ -5,13 +5,13 @@ import { type CheckResult, undecided } from '../core/verdict.ts'
 import { diskResults } from './disks/disk-doubts.ts'
 import { DiskSupervisor } from './disks/disk-supervisor.ts'
 import { withLastLines } from './disks/last-lines.ts'
-import type { Observation, ObservedRun } from './run-observer.ts'
+import type { Observed, ObservedRun } from './run-observer.ts'
 
 export type FaultObserver = {
   /** Faults must be injected through this wrapper of the cluster, or the observer misses them. */
   readonly cluster: AsyncCluster
   /** `doubts` has the unknown results that need no history. */
-  finish(): Promise<Observation & { readonly doubts: readonly CheckResult[] }>
+  finish(): Promise<Observed & { readonly doubts: readonly CheckResult[] }>
   stop(): void
 }
 

@@ -18,7 +18,7 @@ export interface RunObserver {
   begin?(): Promise<void>
   onOp?(op: Op): void
   /** The run calls `finish` after its last op, while the cluster still exists. A run that ends in an error does not call it. */
-  finish(run: { readonly hasCrashPoints: boolean }): Promise<Observation | undefined>
+  finish(run: { readonly hasCrashPoints: boolean }): Promise<Observed | undefined>
   /** The run always calls `stop`, even after an error. The observer must not touch the cluster afterwards. */
   stop?(): void
 }
@@ -30,7 +30,7 @@ export interface ObserverOfClients extends RunObserver {
   readonly hasBrokenClient: boolean
 }
 
-export type Observation = {
+export type Observed = {
   /** The observations that are passed on to the checkers. */
   readonly facts?: Partial<RunFacts>
   /** Returns what this observer adds to the run's results. It is called after the nodes' logs are stored and the checkers have run. */

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import type { ConfigFormat } from '../contracts/configurable.ts'
 import { type ConfigEntry, inside } from '../core/config-entry.ts'
 import { UsageError } from '../core/errors.ts'
-import { parseData, type Refusal, readUsersText } from './data-file.ts'
+import { parseData, type RefuseFile, readUsersText } from './data-file.ts'
 
 /** A line that is no assignment has no key, and its whole text as the value. */
 type Line = { readonly key: string | undefined; readonly value: string; readonly line: number }
@@ -39,7 +39,7 @@ export function entriesOf(path: string, format: ConfigFormat, name?: string): re
   return parsed(text, isYaml ? picked : syntax, { path, lines: text.split('\n') })
 }
 
-function refusalIn(path: string): Refusal {
+function refusalIn(path: string): RefuseFile {
   return (message, line, hint = 'docs/reference/configuration.md lists the formats.') =>
     new UsageError('BAD_CONFIG', `${path}${line === undefined ? '' : `:${line}`}: ${message}`, { hint })
 }
@@ -53,7 +53,7 @@ function parsed(
 ): readonly ConfigEntry[] {
   const refuse = refusalIn(path)
   let before = start
-  const refuseHere: Refusal = (message, line, hint) => refuse(message, line && before + line, hint)
+  const refuseHere: RefuseFile = (message, line, hint) => refuse(message, line && before + line, hint)
   const ofYaml = (piece: string, pick: (document: object) => object): readonly Line[] => {
     // Maven replaces @name@ before Spring reads the file, which is no valid YAML until then.
     const quoted = piece.replace(/(?<=[:-] )@[\w.-]+@(?=\s|$)/g, "'$&'")

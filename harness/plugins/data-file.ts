@@ -20,7 +20,7 @@ import { messageOf } from '../core/errors.ts'
 type Path = readonly (string | number)[]
 
 /** Returns the error for a file that cannot be read. */
-export type Refusal = (message: string, line?: number, hint?: string) => Error
+export type RefuseFile = (message: string, line?: number, hint?: string) => Error
 
 export type Data = {
   readonly value: unknown
@@ -33,7 +33,7 @@ const NESTING_MAX = 100
 const ALIASES_MAX = 1_000
 
 /** Returns the text of a file in UTF-8 or UTF-16, without a byte order mark and with Unix line ends. */
-export function readUsersText(path: string, refuse: Refusal, mebibytes = 1): string {
+export function readUsersText(path: string, refuse: RefuseFile, mebibytes = 1): string {
   const bytes = orRefuse(refuse, () => startOf(path, mebibytes * 2 ** 20 + 1))
   if (bytes.length > mebibytes * 2 ** 20) throw refuse(`the file is larger than ${mebibytes} MiB`)
   // Java reads properties as Latin-1, so their comments may be in any code page. Zero bytes show UTF-16.
@@ -56,7 +56,7 @@ function startOf(path: string, length: number): Buffer {
 }
 
 /** Parses YAML, or JSON, which is YAML too. With the schema 'failsafe' every value stays text, so that 3.10 does not become 3.1. */
-export function parseData(text: string, path: string, schema: 'core' | 'failsafe', refuse: Refusal): Data {
+export function parseData(text: string, path: string, schema: 'core' | 'failsafe', refuse: RefuseFile): Data {
   const lineCounter = new LineCounter()
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
   // The parser's own check for duplicate keys takes quadratic time, and does not name the key.
@@ -106,7 +106,7 @@ function explained(
   return [code === 'BLOCK_IN_FLOW' ? 'a comma is missing between two keys' : withoutQuotation, hint]
 }
 
-function checkNesting(text: string, refuse: Refusal): void {
+function checkNesting(text: string, refuse: RefuseFile): void {
   let line = 1
   const parser = new Parser(() => line++)
   for (const lexeme of new Lexer().lex(text)) {
@@ -117,7 +117,7 @@ function checkNesting(text: string, refuse: Refusal): void {
 }
 
 /** Throws for a key that a mapping has twice, and for an alias without an anchor. `refuseAt` takes an offset in place of a line. */
-function checkNames(document: Document, refuseAt: Refusal): void {
+function checkNames(document: Document, refuseAt: RefuseFile): void {
   const anchors = new Set<string | undefined>()
   let aliases = 0
   visit(document, {
@@ -164,7 +164,7 @@ function offsetOf(document: Document, path: Path): number {
   return offset
 }
 
-function orRefuse<Value>(refuse: Refusal, read: () => Value): Value {
+function orRefuse<Value>(refuse: RefuseFile, read: () => Value): Value {
   try {
     return read()
   } catch (error) {

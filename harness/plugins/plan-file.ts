@@ -10,7 +10,7 @@ import { familyFilesOf, readPlan } from '../core/plan/read.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { PlaceOf } from '../core/plan/written.ts'
 import { restoreSecrets, spellsOutSecret } from '../core/secrets.ts'
-import { parseData, type Refusal, readUsersText } from './data-file.ts'
+import { parseData, type RefuseFile, readUsersText } from './data-file.ts'
 
 /** A plan is read in two stages, because its steps can be validated only after the user's fault definitions that it lists are loaded. */
 export type ParsedPlan = {
@@ -60,7 +60,7 @@ export function parsedPlan(value: unknown, defaultName: string, placeOf: PlaceOf
   }
 }
 
-function refusal(file: string): Refusal {
+function refusal(file: string): RefuseFile {
   return (message, line, hint) => planMistake({ file, ...(line !== undefined && { line }) }, message, hint)
 }
 

@@ -11,10 +11,10 @@ import { listIn } from './plugin-files.ts'
 import { type Signed, signedIn } from './signature.ts'
 
 /** A scenario file that is run directly loads the original plugin files, whereas a stored folder loads its own copies. */
-export type Opened = { readonly directory: string; readonly loadsCopies: boolean }
+export type OpenedFolder = { readonly directory: string; readonly loadsCopies: boolean }
 
 /** Lists the code, commands, images and servers that a stored run uses but this machine has not signed. They need `--trust-plugins`. */
-export function untrustedDemands({ directory, loadsCopies }: Opened, spec: Demanding): readonly string[] {
+export function untrustedDemands({ directory, loadsCopies }: OpenedFolder, spec: Demanding): readonly string[] {
   const signed = signedIn(directory)
   const unsigned = demandsOf(spec).filter((demand) => !signed.demands.includes(demand))
   if (unsigned.length > 0) return unsigned
@@ -26,7 +26,7 @@ export function untrustedDemands({ directory, loadsCopies }: Opened, spec: Deman
 }
 
 /** Throws UsageError PLUGINS_NOT_TRUSTED, which lists what would have run. */
-export function requireTrust(opened: Opened, spec: Demanding, path: string = opened.directory): void {
+export function requireTrust(opened: OpenedFolder, spec: Demanding, path: string = opened.directory): void {
   const demands = untrustedDemands(opened, spec)
   if (demands.length > 0) throw notTrusted(path, demands)
 }
@@ -58,7 +58,7 @@ export function requireTrustedCommands(
  * machine has not signed are dropped, because a digest could make any local image run under the expected image's name.
  */
 export function trustedPart<Spec extends Demanding>(
-  opened: Opened,
+  opened: OpenedFolder,
   spec: Spec,
   onMessage?: (line: string) => void,
   path: string = opened.directory,

@@ -13,7 +13,7 @@ import { LEADERS_KEPT, type RunCircumstances, type RunRecord } from '../core/res
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
-import type { Observation } from '../observers/run-observer.ts'
+import type { Observed } from '../observers/run-observer.ts'
 import type { EarlyEnd } from './drive/early-end.ts'
 import type { LeaderLog } from './drive/leader-log.ts'
 import { effortOf, type Tried } from './judge/effort.ts'
@@ -38,7 +38,7 @@ export type SeenLive = Known &
     readonly closingResults?: readonly CheckResult[]
     readonly servers?: ServerFindings | undefined
     readonly readBack?: ReadBack | undefined
-    readonly observations?: readonly Observation[]
+    readonly observations?: readonly Observed[]
     /** The failures of a simulated system's own code, such as exceptions. */
     readonly failures?: readonly SystemFailure[] | undefined
     /** The results that only this caller can know, such as that a test never called `check()`. */

@@ -22,7 +22,7 @@ import type { RunStage } from '../core/results/timings.ts'
 import { successorAt } from '../core/retirement.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observeCluster } from '../observers/index.ts'
-import type { Observation, ObserverOfClients, RunObserver } from '../observers/run-observer.ts'
+import type { Observed, ObserverOfClients, RunObserver } from '../observers/run-observer.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
@@ -239,7 +239,7 @@ export type DrivenRun = Actors & {
   readonly readBack?: AsyncCluster['readBack']
   readonly versions: { readonly [name: string]: string }
   readonly limitsReached?: readonly string[]
-  readonly observations: readonly Observation[]
+  readonly observations: readonly Observed[]
   /** A line for each log or piece of evidence that the run could not keep, with the reason. */
   readonly leftOut: readonly string[]
   /** The failures of a simulated system's own code, such as exceptions. */
@@ -318,7 +318,7 @@ export async function runOnServers(
       signal: AbortSignal.any([failing.signal, run.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })
     const limitsReached = cluster.limitsReached?.() ?? []
-    const observations: Observation[] = []
+    const observations: Observed[] = []
     for (const observer of observers) {
       const observation = await observer.finish({ hasCrashPoints: actors.plans?.search !== undefined })
       if (observation !== undefined) observations.push(observation)

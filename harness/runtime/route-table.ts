@@ -7,7 +7,7 @@ import { type LookupFunction, Socket, type TcpSocketConnectOpts } from 'node:net
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 
 /** `failure` resolves with undefined if the server accepts, and otherwise with an error code, which is ECONNABORTED after `destroy`. */
-export type Probe = { readonly failure: Promise<string | undefined>; destroy(): void }
+export type RouteProbe = { readonly failure: Promise<string | undefined>; destroy(): void }
 
 export type Route = {
   covers(host: string): boolean
@@ -19,7 +19,7 @@ export type Route = {
    */
   connect(socket: Socket, target: ServerAddress, proceed: (error?: Error) => void): void
   /** Tests whether the target accepts connections, without the server seeing one. */
-  probe(target: ServerAddress): Probe
+  probe(target: ServerAddress): RouteProbe
   /** Returns a loopback address that leads to the target, for another process. */
   entrance(target: ServerAddress): Promise<ServerAddress>
 }

@@ -9,7 +9,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import { type Sized, testedCount } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { type Cluster, isAdministration, lacking, toleratesMonotonicSkew } from './possible-families.ts'
+import { type FaultSite, isAdministration, lacking, toleratesMonotonicSkew } from './possible-families.ts'
 
 /** In the simulator, `all` has no other built-in families. Never add one, because that would change the history of every seed. */
 const SIMULATED: readonly string[] = [
@@ -28,7 +28,7 @@ export type AllFamilies = {
 /** Selects the fault families for `--nemesis all`. Families that the user has also `named` are included unchecked. */
 export function allFamilies(
   system: System,
-  { settings, beyondPromises, refusals, ...size }: Cluster & Sized & Pick<Scenario, 'beyondPromises'>,
+  { settings, beyondPromises, refusals, ...size }: FaultSite & Sized & Pick<Scenario, 'beyondPromises'>,
   named: Scenario['nemeses'] = [],
 ): AllFamilies {
   const promised = promisedFaults(system, settings)

@@ -7,10 +7,10 @@ import { nearestName, unknownName } from '../core/nearest.ts'
 import { quoted } from '../core/replay-command.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { fileNamed } from '../plugins/file-named.ts'
-import { type Cluster, whyNotInjected } from './possible-families.ts'
+import { type FaultSite, whyNotInjected } from './possible-families.ts'
 
 /** Returns the error for a name that is not among the `valid` families and plans. */
-export function unknownNemesis(name: string, valid: readonly string[], system: System, cluster: Cluster): UsageError {
+export function unknownNemesis(name: string, valid: readonly string[], system: System, cluster: FaultSite): UsageError {
   const error = unknownName('UNKNOWN_NEMESIS', 'nemesis', name, valid)
   const file = fileNamed(name)
   const hint =
@@ -20,7 +20,7 @@ export function unknownNemesis(name: string, valid: readonly string[], system: S
   return hint ? new UsageError(error.code, error.message, { hint, facts: error.facts }) : error
 }
 
-function meaningHint(name: string, system: System, cluster: Cluster): string | undefined {
+function meaningHint(name: string, system: System, cluster: FaultSite): string | undefined {
   const [first] = familiesMeantBy(name)
   if (first === undefined) return undefined
   const possible = possibleFor(name, system, cluster)
@@ -32,7 +32,7 @@ function meaningHint(name: string, system: System, cluster: Cluster): string | u
 }
 
 /** Suggests similar fault families for each requested built-in one that this system does not support. */
-export function substitutesOf(scenario: Scenario & Cluster, system: System): readonly string[] {
+export function substitutesOf(scenario: Scenario & FaultSite, system: System): readonly string[] {
   const asked = FAULT_FAMILIES.filter(({ type }) => scenario.nemeses.some(({ family }) => family === type))
   return asked.flatMap((family) => {
     if (whyNotInjected(family, system, scenario).length === 0) return []
@@ -43,6 +43,6 @@ export function substitutesOf(scenario: Scenario & Cluster, system: System): rea
   })
 }
 
-function possibleFor(name: string, system: System, cluster: Cluster): readonly string[] {
+function possibleFor(name: string, system: System, cluster: FaultSite): readonly string[] {
   return familiesMeantBy(name).filter((type) => whyNotInjected(faultFamily(type), system, cluster).length === 0)
 }

@@ -80,7 +80,7 @@ export function wasRunning(attached: Scenario['attached']): boolean {
  * `known` has the families that the run may name.
  */
 export function possibleFamilies(
-  scenario: Cluster & Pick<Scenario, 'nemeses'>,
+  scenario: FaultSite & Pick<Scenario, 'nemeses'>,
   system: System,
   known?: readonly FaultFamily[],
 ): PossibleFamilies {
@@ -94,7 +94,7 @@ export function possibleFamilies(
 
 /** Works like `possibleFamilies`, but throws UsageError IMPOSSIBLE_FAULT if the run asks for faults and would get none. */
 export function requirePossible(
-  scenario: Cluster & Pick<Scenario, 'nemeses' | 'plans'>,
+  scenario: FaultSite & Pick<Scenario, 'nemeses' | 'plans'>,
   system: System,
   known: readonly FaultFamily[],
 ): PossibleFamilies {
@@ -122,7 +122,7 @@ export function possiblePart(schedule: Schedule, families: readonly FaultFamily[
   return possible.map((planned, id) => ({ ...planned, id }))
 }
 
-export type Cluster = Pick<Scenario, 'settings' | 'attached' | 'app' | 'instances'> & {
+export type FaultSite = Pick<Scenario, 'settings' | 'attached' | 'app' | 'instances'> & {
   readonly refusals?: Refusals | undefined
 }
 
@@ -130,7 +130,7 @@ export type Cluster = Pick<Scenario, 'settings' | 'attached' | 'app' | 'instance
 export function whyNotInjected(
   family: FaultFamily,
   system: System,
-  { settings, attached, refusals, ...service }: Cluster,
+  { settings, attached, refusals, ...service }: FaultSite,
 ): readonly string[] {
   if (instancesOf(service).length > 0 && canHitInstances(family)) return []
   if (family.needs.includes('requests')) return ['it hits your service, and no --app starts one']

@@ -11,14 +11,14 @@ import { possiblePart, requirePossible } from './possible-families.ts'
 import type { PreparedRun } from './prepare-run.ts'
 
 /** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
-export type Moment = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
+export type DryStep = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
   readonly atNs: number
   readonly plan?: string
 }
 
-export type Timeline = {
+export type DryRun = {
   readonly scenario: Scenario
-  readonly timeline: readonly Moment[]
+  readonly timeline: readonly DryStep[]
   /** True if a step repeats until the run ends. */
   readonly isEndless: boolean
   readonly leftOut: readonly string[]
@@ -26,7 +26,7 @@ export type Timeline = {
   readonly risks?: RiskWarnings
 }
 
-export function timelineOf(run: PreparedRun): Timeline {
+export function timelineOf(run: PreparedRun): DryRun {
   const { scenario, faultPlans = [], schedule } = run
   const { families, leftOut } = requirePossible(scenario, run.system, run.families)
   const random = schedule === undefined ? drawSchedule(run, families) : possiblePart(schedule, families)
@@ -48,7 +48,7 @@ export function timelineOf(run: PreparedRun): Timeline {
   }
 }
 
-function momentsOf({ atNs, durationNs, fault: { type, target, role = target }, nodes = [] }: PlannedFault): Moment[] {
+function momentsOf({ atNs, durationNs, fault: { type, target, role = target }, nodes = [] }: PlannedFault): DryStep[] {
   return [
     { atNs, did: 'inject', text: `${type} ${role}`, nodes },
     { atNs: atNs + durationNs, did: 'heal', text: `heal ${type}`, nodes },

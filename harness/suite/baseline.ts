@@ -7,14 +7,14 @@ import { LONG_OUTAGE } from '../core/outages/outage.ts'
 import { ANOMALY_GROUPS } from '../core/results/anomaly-groups.ts'
 import { severityOf } from '../core/results/anomaly-kinds.ts'
 import {
+  type CellChange,
   type CellResult,
-  type Change,
   isCovered,
   type JudgedRun,
   type SuiteResult,
 } from '../core/results/suite-result.ts'
 import { type Baseline, matchCells, type OldCell, type Planned } from './baseline-file.ts'
-import type { Journal, JournalEntry } from './journal.ts'
+import type { JournalEntry, SuiteJournal } from './journal.ts'
 
 /** An outage is new if it lasts more than this many times as long as the one that was first excused. */
 const OUTAGE_GROWTH = 1.5
@@ -56,7 +56,7 @@ function isAccepted(kind: string, old: OldCell, { isOwn, replacedBaseline, chang
   return changes.some((each) => each.change === 'still fails' && each.cell === old.name && each.kind === kind)
 }
 
-function compareFailure(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], stored: Past): Change {
+function compareFailure(kind: string, cell: PlannedCell, runs: readonly ComparedRun[], stored: Past): CellChange {
   const { kinds, accepted } = stored
   const past = wasUnnamed(kind, runs, stored)
     ? { ...stored, kinds: [...kinds, kind], accepted: [...accepted, kind] }
@@ -103,7 +103,7 @@ function whyNotExcused(kind: string, cell: PlannedCell, runs: readonly ComparedR
   return nowMs > allowedMs ? `the outage grew from about ${seconds(past.outageMs)} to ${seconds(nowMs)}` : undefined
 }
 
-function compareFailures(cell: PlannedCell, runs: readonly ComparedRun[], past: Past): readonly Change[] {
+function compareFailures(cell: PlannedCell, runs: readonly ComparedRun[], past: Past): readonly CellChange[] {
   return kindsIn(runs)
     .filter((kind) => !isCovered(kind, Object.keys(cell.known ?? {})))
     .map((kind) => compareFailure(kind, cell, runs, past))
@@ -142,7 +142,7 @@ function withoutExcusedDoubt(run: JournalEntry & JudgedRun, cell: PlannedCell, p
   return changes?.every(({ change }) => change === 'still fails') ? decided : run
 }
 
-export function withOldFailuresPassed(journal: Journal, baseline: Baseline): Journal {
+export function withOldFailuresPassed(journal: SuiteJournal, baseline: Baseline): SuiteJournal {
   return { ...journal, attempts: journal.attempts.map(excusedBy(baseline, journal.plan)) }
 }
 
@@ -158,17 +158,17 @@ export function withComparison(result: SuiteResult, baseline: Baseline, plan: Pl
   return { ...result, cells, changes: changesSince(baseline, result, plan) }
 }
 
-export function changesSince(baseline: Baseline, result: SuiteResult, plan: Planned = result): readonly Change[] {
+export function changesSince(baseline: Baseline, result: SuiteResult, plan: Planned = result): readonly CellChange[] {
   const pastOf = pastsIn(baseline, plan)
   const changes = result.cells.flatMap((cell) => changesOfCell(cell, pastOf(cell)))
   // If the result covers only one shard, do not report that a failure of the baseline is gone, because another shard
   // may still find it.
   if (result.shard !== undefined) return changes.filter(({ change }) => change !== 'no longer fails')
   const { unmatched } = matchCells(baseline, plan)
-  return [...changes, ...unmatched.map(({ name }): Change => ({ cell: name, change: 'removed cell' }))]
+  return [...changes, ...unmatched.map(({ name }): CellChange => ({ cell: name, change: 'removed cell' }))]
 }
 
-function changesOfCell(now: CellResult, past: Past): readonly Change[] {
+function changesOfCell(now: CellResult, past: Past): readonly CellChange[] {
   const cell = now.name
   const found = kindsIn(now.runs).map((kind) => nameInBaseline(kind, now.runs, past))
   const failing = compareFailures(now, now.runs, past)
@@ -177,7 +177,7 @@ function changesOfCell(now: CellResult, past: Past): readonly Change[] {
   // A baseline failure counts as gone only if nothing could hide it, such as a new failure or a run that is missing or undecided.
   const isComparable = isWhole(now) && hasExactNames && failing.every(({ change }) => change === 'still fails')
   const gone = past.kinds.filter((kind) => isComparable && !found.some((each) => isCovered(each, [kind])))
-  const changes = [...failing, ...gone.map((kind): Change => ({ cell, kind, change: 'no longer fails' }))]
+  const changes = [...failing, ...gone.map((kind): CellChange => ({ cell, kind, change: 'no longer fails' }))]
   if (changes.length > 0) return changes
   if (past.old === undefined) return [{ cell, change: 'new cell' }]
   return now.status === 'incomplete' && past.old.status !== 'incomplete' ? [{ cell, change: 'no longer complete' }] : []

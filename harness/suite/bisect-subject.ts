@@ -17,7 +17,7 @@ import { SEED_COUNT } from './seeds.ts'
 export type Runner = Pick<CellRunner, 'run'> & { readonly firstSeed: number }
 
 /** The test that is being bisected, with an object that runs it for each version of the system. */
-export type Subject = { readonly name: string; readonly runners: ReadonlyMap<string, Runner> }
+export type Bisected = { readonly name: string; readonly runners: ReadonlyMap<string, Runner> }
 
 export type SearchOptions = {
   readonly certainty: Certainty
@@ -63,7 +63,7 @@ export async function runnerOf(
 
 /** Searches one release branch for the versions at which the verdict changes. */
 export async function searchBranch(
-  { name, runners }: Subject,
+  { name, runners }: Bisected,
   branch: string,
   versions: readonly string[],
   { certainty, out, anomaly }: SearchOptions,

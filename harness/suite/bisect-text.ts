@@ -3,7 +3,7 @@
 import { counted, wrapped } from '../../reports/format.ts'
 import { table } from '../../reports/text/table.ts'
 import type { Failure } from '../core/results/suite-result.ts'
-import type { Bisection, Boundary, Certainty, Tested } from './bisection.ts'
+import type { Bisection, Boundary, Certainty, TestedVersion } from './bisection.ts'
 
 /** The bisection of one run or scenario over the versions of one release branch. */
 export type Search = Bisection & {
@@ -41,7 +41,7 @@ export function searchText(search: Search, { confidence, rate, maxAttempts }: Ce
   return `${lines.join('\n')}\n\n`
 }
 
-function rowOf(tested: Tested): readonly string[] {
+function rowOf(tested: TestedVersion): readonly string[] {
   const counts = (['invalid', 'valid', 'unknown'] as const).flatMap((verdict) =>
     tested[verdict] > 0 ? `${tested[verdict]} ${verdict}` : [],
   )

@@ -17,7 +17,7 @@ export type Certainty = {
 
 type Counts = { [verdict in Verdict]: number }
 
-export type Tested = Readonly<Counts> & {
+export type TestedVersion = Readonly<Counts> & {
   readonly version: string
   readonly state: 'fails' | 'passes' | 'undecided' | 'not needed'
 }
@@ -34,7 +34,7 @@ export type Boundary = {
 }
 
 export type Bisection = {
-  readonly versions: readonly Tested[]
+  readonly versions: readonly TestedVersion[]
   readonly boundaries: readonly Boundary[]
   /** The number of valid attempts that a version needed in order to pass. */
   readonly needed: number
@@ -109,18 +109,18 @@ function isExhausted(tally: Tally, { maxAttempts }: Certainty): boolean {
   return tally.unknownInRow >= UNKNOWN_IN_ROW_MAX || attemptsOf(tally) >= maxAttempts
 }
 
-function testedOf(tally: Tally, needed: number, certainty: Certainty): Tested {
+function testedOf(tally: Tally, needed: number, certainty: Certainty): TestedVersion {
   const { unknownInRow: _, ...counts } = tally
   if (tally.invalid > 0) return { ...counts, state: 'fails' }
   if (tally.valid >= needed) return { ...counts, state: 'passes' }
   return { ...counts, state: isExhausted(tally, certainty) ? 'undecided' : 'not needed' }
 }
 
-function isOpen({ state }: Tested): boolean {
+function isOpen({ state }: TestedVersion): boolean {
   return state === 'not needed'
 }
 
-function nextToTest(tested: readonly Tested[]): Tested | undefined {
+function nextToTest(tested: readonly TestedVersion[]): TestedVersion | undefined {
   const usable = tested.filter(({ state }) => state !== 'undecided')
   const ends = [...usable.slice(0, 1), ...usable.slice(-1)].filter(isOpen)
   const open = usable.filter(isOpen)
@@ -134,9 +134,9 @@ function nextToTest(tested: readonly Tested[]): Tested | undefined {
 }
 
 /** A passing and a failing version, in either order, such that no version between them is known to pass or fail. */
-type Gap = { readonly older: Tested; readonly newer: Tested; readonly between: readonly Tested[] }
+type Gap = { readonly older: TestedVersion; readonly newer: TestedVersion; readonly between: readonly TestedVersion[] }
 
-function gapsIn(tested: readonly Tested[]): readonly Gap[] {
+function gapsIn(tested: readonly TestedVersion[]): readonly Gap[] {
   const decided = tested.filter(({ state }) => state === 'fails' || state === 'passes')
   return decided.flatMap((newer, i) => {
     const older = decided[i - 1]

@@ -27,11 +27,11 @@ import {
 import { parseSeeds, RUNS_MAX } from './seeds.ts'
 
 /** The path to a value in a suite's definition, such as ['include', 2]. */
-export type Place = readonly (string | number)[]
+export type ValuePath = readonly (string | number)[]
 
 export type Cell = {
   readonly name: string
-  readonly place: Place
+  readonly place: ValuePath
   readonly options: Omit<CellOptions, 'name' | 'seeds'>
   /** The seeds to run. If they are absent, the suite draws seeds. */
   readonly seeds?: readonly number[]
@@ -44,7 +44,7 @@ export type Suite = {
   readonly warnings: readonly string[]
 }
 
-type Entry = { readonly place: Place; readonly options: CellOptions }
+type Entry = { readonly place: ValuePath; readonly options: CellOptions }
 type Mask = (options: CellOptions) => CellOptions
 
 const CELLS_MAX = 10_000
@@ -89,7 +89,7 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}): S
   }
 }
 
-function at<Value>(place: Place, read: () => Value): Value {
+function at<Value>(place: ValuePath, read: () => Value): Value {
   try {
     return read()
   } catch (error) {
@@ -103,7 +103,7 @@ function entriesOf(list: unknown, field: string): readonly Entry[] {
   return [list ?? []].flat().map((given, i) => entryAt([field, i], given))
 }
 
-function entryAt(place: Place, given: unknown): Entry {
+function entryAt(place: ValuePath, given: unknown): Entry {
   return { place, options: at(place, () => cellOptions(given)) }
 }
 

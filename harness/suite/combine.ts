@@ -13,7 +13,7 @@ import {
   type TimedRun,
   worstStatus,
 } from '../core/results/suite-result.ts'
-import type { CutOff, Journal, JournalEntry, SuiteOutline } from './journal.ts'
+import type { CutOff, JournalEntry, SuiteJournal, SuiteOutline } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
@@ -27,7 +27,7 @@ const HANG = { times: 3, seconds: 10 }
  * One attempt to run a cell with a seed, and the shard journal that recorded it. `isReplaced` is true if that shard was
  * later run again and finished.
  */
-type Made = JournalEntry & { readonly journal: Journal; readonly isReplaced: boolean }
+type Made = JournalEntry & { readonly journal: SuiteJournal; readonly isReplaced: boolean }
 
 /** This maps each missing or unfinished shard to a sentence that says so. A shard that finished has no entry. */
 type Absences = ReadonlyMap<number, string>
@@ -36,7 +36,7 @@ type Absences = ReadonlyMap<number, string>
  * Merges the result logs of a suite's shards, which must be sorted by id and thus by time within a shard. With `only`, the result
  * covers just that shard, and its paths are relative to the shard's folder. Otherwise they are relative to its parent.
  */
-export function combine(journals: readonly [Journal, ...Journal[]], only?: Shard): SuiteResult {
+export function combine(journals: readonly [SuiteJournal, ...SuiteJournal[]], only?: Shard): SuiteResult {
   const [{ plan, shard }] = journals
   const covered = only ? [only.index] : Array.from({ length: shard.total }, (_, i) => i + 1)
   const absences = absencesOf(journals, covered, shard.total)
@@ -82,8 +82,8 @@ export function combine(journals: readonly [Journal, ...Journal[]], only?: Shard
 }
 
 /** Throws UsageError MIXED_PLANS if the journals cannot be combined. */
-export function requireSamePlan(first: Journal, other: Journal): void {
-  const identityOf = ({ plan, shard }: Journal): SuiteOutline['identity'] => ({
+export function requireSamePlan(first: SuiteJournal, other: SuiteJournal): void {
+  const identityOf = ({ plan, shard }: SuiteJournal): SuiteOutline['identity'] => ({
     ...plan.identity,
     'number of shards': String(shard.total),
   })
@@ -97,7 +97,7 @@ export function requireSamePlan(first: Journal, other: Journal): void {
   })
 }
 
-function absencesOf(journals: readonly Journal[], covered: readonly number[], total: number): Absences {
+function absencesOf(journals: readonly SuiteJournal[], covered: readonly number[], total: number): Absences {
   const byShard = Map.groupBy(journals, ({ shard }) => shard.index)
   return new Map(
     covered.flatMap((index) => {
@@ -108,7 +108,7 @@ function absencesOf(journals: readonly Journal[], covered: readonly number[], to
   )
 }
 
-function rerunsOf(journals: readonly Journal[]): readonly string[] {
+function rerunsOf(journals: readonly SuiteJournal[]): readonly string[] {
   return [...Map.groupBy(journals, ({ shard }) => shardName(shard))].flatMap(([who, own]) =>
     own.length > 1 ? `${who} ran ${own.length} times: ${own.map(({ id }) => id).join(', ')}` : [],
   )

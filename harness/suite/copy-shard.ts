@@ -2,7 +2,7 @@ import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Observer } from '../execute/observer.ts'
 import { storeError } from '../run/store/store-error.ts'
-import type { Journal, JournalEntry } from './journal.ts'
+import type { JournalEntry, SuiteJournal } from './journal.ts'
 
 /**
  * Copies a shard's folder into `out`, where the merged report is written. That report links to the shard's runs, and
@@ -11,10 +11,10 @@ import type { Journal, JournalEntry } from './journal.ts'
  */
 export function copyShard(
   out: string,
-  journal: Journal,
+  journal: SuiteJournal,
   surplus: ReadonlySet<JournalEntry>,
   observer: Observer,
-): Journal {
+): SuiteJournal {
   const [source, target] = [realpathSync(journal.directory), join(out, journal.id)]
   const leftOut = new Set<string>()
   const attempts = journal.attempts.map((attempt) => {

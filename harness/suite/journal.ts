@@ -64,7 +64,7 @@ export type JournalEntry = { readonly cell: number; readonly seed: number } & (
 )
 
 /** The first line of a journal. `id` is also the name of the journal's folder. */
-export type Heading = {
+export type Preamble = {
   readonly id: string
   readonly plan: SuiteOutline
   readonly shard: Shard
@@ -72,7 +72,7 @@ export type Heading = {
   readonly machine?: string
 }
 
-export type Journal = Heading & {
+export type SuiteJournal = Preamble & {
   readonly directory: string
   readonly attempts: readonly JournalEntry[]
   readonly isFinished: boolean
@@ -161,7 +161,7 @@ const lineSchema = v.union([
 ])
 
 /** Creates a journal in a new folder below `out`, and returns that folder. Throws as appendToJournal does. */
-export function beginJournal(out: string, heading: Heading): string {
+export function beginJournal(out: string, heading: Preamble): string {
   const directory = join(out, heading.id)
   appendToJournal(directory, { format: SUITE_FORMAT, ...heading })
   return directory
@@ -170,7 +170,7 @@ export function beginJournal(out: string, heading: Heading): string {
 /** Throws EnvironmentError STORE_FULL or STORE_UNWRITABLE. */
 export function appendToJournal(
   directory: string,
-  line: JournalEntry | { readonly finished: true } | (Heading & { readonly format: number }),
+  line: JournalEntry | { readonly finished: true } | (Preamble & { readonly format: number }),
 ): void {
   try {
     mkdirSync(directory, { recursive: true })
@@ -184,9 +184,9 @@ export function appendToJournal(
  * Reads the journals in and below these folders. If one journal has several copies, the longest wins. Throws UsageError
  * BAD_JOURNAL.
  */
-export function readJournals(folders: readonly string[]): readonly Journal[] {
+export function readJournals(folders: readonly string[]): readonly SuiteJournal[] {
   const all = folders.flatMap((folder) => foldersWithJournal(folder, SEARCH_DEPTH)).flatMap(readJournal)
-  const length = ({ attempts, isFinished }: Journal) => attempts.length + Number(isFinished)
+  const length = ({ attempts, isFinished }: SuiteJournal) => attempts.length + Number(isFinished)
   const byId = new Map(all.sort((a, b) => length(a) - length(b)).map((journal) => [journal.id, journal]))
   return [...byId.values()].sort((a, b) => (a.id < b.id ? -1 : 1))
 }
@@ -200,7 +200,7 @@ function foldersWithJournal(folder: string, depth: number): readonly string[] {
 }
 
 /** Returns an empty list if the shard was killed before it wrote its plan. */
-function readJournal(directory: string): readonly Journal[] {
+function readJournal(directory: string): readonly SuiteJournal[] {
   const path = join(directory, JOURNAL_FILE)
   const lines = readFileSync(path, 'utf8').split('\n')
   const hint = 'Merge with the version of ordeal that ran the shards, and leave their files unchanged.'

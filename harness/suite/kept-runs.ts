@@ -1,23 +1,23 @@
 /** Decides which runs of a suite keep their folders. Shards cannot talk to each other, so each gets a fixed share of the limits. */
 import { withLongestOutage } from '../../reports/suite/run-table.ts'
 import { type JudgedRun, outageNsOf, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
-import type { Journal, JournalEntry } from './journal.ts'
+import type { JournalEntry, SuiteJournal } from './journal.ts'
 
 /** In the whole suite, a cell keeps the folders of this many runs of each outcome. */
 export const KEPT = { passed: 3, failed: 10, unknown: 10, known: 3 }
 
 /** The number of a cell's runs of each outcome in this shard so far, and their longest outage. */
-export type Seen = typeof KEPT & { outageNs: number }
+export type OutcomeCounts = typeof KEPT & { outageNs: number }
 
-export function countRun(seen: Seen, run: JudgedRun): void {
+export function countRun(seen: OutcomeCounts, run: JudgedRun): void {
   seen[outcomeOfRun(run)] += 1
   seen.outageNs = Math.max(seen.outageNs, outageNsOf(run))
 }
 
 /** `firstShard` has the cell's first run. The cell's folders are dealt in turn from there, as its runs are. */
-export type Keeping = { readonly seen: Seen; readonly shard: Shard; readonly firstShard: number }
+export type KeptRuns = { readonly seen: OutcomeCounts; readonly shard: Shard; readonly firstShard: number }
 
-export function isKept(run: JudgedRun, { seen, shard: { index, total }, firstShard }: Keeping): boolean {
+export function isKept(run: JudgedRun, { seen, shard: { index, total }, firstShard }: KeptRuns): boolean {
   const outcome = outcomeOfRun(run)
   const share = Math.ceil((KEPT[outcome] - ((index - firstShard + total) % total)) / total)
   // No other shard may have seen this anomaly or this warning, so a shard without a share keeps one too.
@@ -32,7 +32,7 @@ function isIrreplaceable({ status, fingerprint }: JudgedRun): boolean {
 }
 
 /** Returns the runs that the shards have kept beyond the limits. A directed scenario stays, because its shard's page links to it. */
-export function surplusOf(journals: readonly Journal[]): ReadonlySet<JournalEntry> {
+export function surplusOf(journals: readonly SuiteJournal[]): ReadonlySet<JournalEntry> {
   const runs = journals.flatMap(({ attempts }) => attempts.filter((attempt) => 'status' in attempt))
   const kept = runs
     .filter((run) => run.folder && !run.guarantees && !isIrreplaceable(run))

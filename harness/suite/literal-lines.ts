@@ -2,14 +2,14 @@
  * Finds the line numbers of the values in `defineSuite({ ... })`, for CI annotations. It only follows brackets, commas
  * and keys, so a value that code computes has no line of its own.
  */
-import type { Place } from './cells.ts'
+import type { ValuePath } from './cells.ts'
 
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|(["'`])(?:\\[\s\S]|(?!\1)[^\\])*\1|\.\.\.|[\w$]+|\n|\S/g
 const COMPUTED = '?'
 
 type Level = { readonly bracket: string; key: string | number; isAtStart: boolean }
 
-export function literalLines(code: string): (place: Place) => number | undefined {
+export function literalLines(code: string): (place: ValuePath) => number | undefined {
   const start = /\bdefineSuite\(\s*(?=\{)|export default\s*(?=\{)/.exec(code)
   if (start === null) return () => undefined
   const from = start.index + start[0].length

@@ -9,10 +9,10 @@ export type CheckedRecord = Pick<ScriptRecord, 'results' | 'verdict'> & {
   readonly stopped?: RunRecord['stopped'] | string
 }
 
-export type Question = Pick<Doubt, 'sentence' | 'mayBe'>
+export type OpenQuestion = Pick<Doubt, 'sentence' | 'mayBe'>
 
 /** Findings are left out, because they say what ordeal saw. `isCutShort` says that a directed scenario did not run all its forms. */
-export function openQuestions(records: readonly CheckedRecord[], isCutShort = false): readonly Question[] {
+export function openQuestions(records: readonly CheckedRecord[], isCutShort = false): readonly OpenQuestion[] {
   const isOpen = (record: CheckedRecord) => record.verdict === 'unknown' && !doubtsOf(record).some(isFinding)
   return [
     ...records.flatMap(({ results }) => results.flatMap(questionsOf)),
@@ -21,7 +21,7 @@ export function openQuestions(records: readonly CheckedRecord[], isCutShort = fa
   ]
 }
 
-function questionsOf({ checker, verdict, isMonitor, reason, doubts = [] }: CheckResult): readonly Question[] {
+function questionsOf({ checker, verdict, isMonitor, reason, doubts = [] }: CheckResult): readonly OpenQuestion[] {
   if (isMonitor || !(verdict === 'unknown' || (verdict === 'invalid' && reason !== undefined))) return []
   const open = doubts.length === 0 ? [{ sentence: reason }] : doubts.filter((doubt) => !isFinding(doubt))
   return open.map((each) => ({ ...each, sentence: `the check ${checker} is incomplete: ${each.sentence}` }))

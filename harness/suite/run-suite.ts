@@ -15,8 +15,8 @@ import { isSystem } from './cell-options.ts'
 import { GuaranteePages } from './guarantee-pages.ts'
 import { appendToJournal, type JournalEntry } from './journal.ts'
 import type { CellRun } from './judged-run.ts'
-import { countRun, isKept, KEPT, type Keeping, type Seen } from './kept-runs.ts'
-import type { Scheduler, Turn, TurnResult } from './scheduler.ts'
+import { countRun, isKept, KEPT, type KeptRuns, type OutcomeCounts } from './kept-runs.ts'
+import type { Scheduler, SuiteTurn, TurnResult } from './scheduler.ts'
 import { requiredRuns, UNSHARDED } from './shard.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 
@@ -30,7 +30,7 @@ const CHARTS_MAX = 1_000
 const REPEAT_OUT = 'runs/repeat'
 
 /** One run as plain data, which another process can make. */
-export type RunTask = Pick<Turn, 'cell' | 'seed'> & { readonly out: string; readonly keeping: Keeping }
+export type RunTask = Pick<SuiteTurn, 'cell' | 'seed'> & { readonly out: string; readonly keeping: KeptRuns }
 
 export type Execution = ReadySuite & {
   readonly shard?: Shard
@@ -106,18 +106,18 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   const budget = new Budget(budgetMs)
   const imagesOf = imageGetter(cells, budget)
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0, known: 0, outageNs: -1 }))
-  for (const entry of earlier) if ('status' in entry) countRun(counts[entry.cell] as Seen, entry)
+  for (const entry of earlier) if ('status' in entry) countRun(counts[entry.cell] as OutcomeCounts, entry)
   scheduler.skip(earlier.filter((entry) => 'status' in entry || ('error' in entry && !entry.mayRetry)))
   const firstShards = requiredRuns(cells, shard.total).map(([first]) => first?.shard)
   const withPages = { ...execution, pages: new GuaranteePages(directory) }
-  const running = new Map<Turn, Promise<unknown>>()
+  const running = new Map<SuiteTurn, Promise<unknown>>()
   let done = 0
-  const take = async (turn: Turn): Promise<void> => {
+  const take = async (turn: SuiteTurn): Promise<void> => {
     const label = `${cells[turn.cell]?.name}, seed ${turn.seed}`
     const left = () => (budgetMs === undefined ? '' : `, ${Math.round(budget.leftMs / 1000)} s left`)
     const cellObserver = prefixed(observer, () => `${counted(done, 'run')} done${left()} · ${label} · `)
     cellObserver.onStep?.(turn.errors > 0 ? 'waiting to retry' : 'starting')
-    const seen = counts[turn.cell] as Seen
+    const seen = counts[turn.cell] as OutcomeCounts
     // The cell's runs that are under way will probably pass and be kept.
     const passed = seen.passed + [...running.keys()].filter(({ cell }) => cell === turn.cell).length
     const keeping = { seen: { ...seen, passed }, shard, firstShard: firstShards[turn.cell] ?? 1 }
@@ -189,8 +189,8 @@ function isFailedBuild(error: unknown): boolean {
 }
 
 async function runTurn(
-  { cell, seed }: Turn,
-  keeping: Keeping,
+  { cell, seed }: SuiteTurn,
+  keeping: KeptRuns,
   { cells, directory, command, pages, runInJob }: Execution & { readonly pages: GuaranteePages },
   observer: Abortable,
   images: Promise<unknown>,

@@ -23,7 +23,7 @@ export type ScheduleOptions = {
 /** `leastMs` is the minimum time that a run of the cell takes. */
 type ScheduledCell = DealtCell & { readonly leastMs: number; readonly runsAlone?: boolean }
 
-export type Turn = {
+export type SuiteTurn = {
   readonly cell: number
   readonly seed: number
   /** The number of earlier attempts at this seed, all of which ended in an error. */
@@ -36,7 +36,7 @@ export type TurnResult = 'verdict' | 'environment error' | 'other error'
 type Progress = ScheduledCell & {
   readonly cell: number
   /** The runs that are still due, as a stack with the next run last. */
-  waiting: Pick<Turn, 'seed' | 'errors'>[]
+  waiting: Pick<SuiteTurn, 'seed' | 'errors'>[]
   skipped?: ReadonlySet<number>
   drawn: number
   running: number
@@ -95,7 +95,7 @@ export class Scheduler {
   }
 
   /** Leaves out the runs that a lost execution of this shard has made, and counts their time as used by their cells. */
-  skip(runs: readonly (Pick<Turn, 'cell' | 'seed'> & { readonly seconds?: number })[]): void {
+  skip(runs: readonly (Pick<SuiteTurn, 'cell' | 'seed'> & { readonly seconds?: number })[]): void {
     for (const [cell, own] of Map.groupBy(runs, (run) => run.cell)) {
       const progress = this.#cells[cell] as Progress
       const skipped = new Set(own.map(({ seed }) => seed))
@@ -109,7 +109,7 @@ export class Scheduler {
    * Returns the next run to make (its cell, seed and start time), or undefined at the end, or if a run must finish first.
    * The start is in the future if all remaining cells are pausing after an error.
    */
-  next(nowMs: number): Turn | undefined {
+  next(nowMs: number): SuiteTurn | undefined {
     const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1 } = this.#options
     const busy = this.#cells.filter(({ running }) => running > 0)
     if (busy.reduce((sum, { running }) => sum + running, 0) >= jobs) return undefined
@@ -133,7 +133,7 @@ export class Scheduler {
   }
 
   /** Records how a run ended. Only a run that ended in an environment error is queued for a retry. */
-  finish({ cell, seed, errors, startMs }: Turn, ending: TurnResult, nowMs: number): void {
+  finish({ cell, seed, errors, startMs }: SuiteTurn, ending: TurnResult, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.running -= 1
     progress.spentMs += nowMs - startMs

@@ -4,12 +4,12 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { type NamedRow, ROWS } from '../core/option-rows.ts'
 import { quoted } from '../core/replay-command.ts'
-import { parseData, type Refusal, readUsersText } from '../plugins/data-file.ts'
+import { parseData, type RefuseFile, readUsersText } from '../plugins/data-file.ts'
 import { importPlugin, isPluginPath, isScript, type UserCode } from '../plugins/import-plugin.ts'
 import { isInline, isPlanFile } from '../plugins/plan-file.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
 import { itemsOf } from '../scenario/nemesis-items.ts'
-import type { Cell, Place } from './cells.ts'
+import type { Cell, ValuePath } from './cells.ts'
 import { withInlinePlans } from './inline-plans.ts'
 import { literalLines } from './literal-lines.ts'
 
@@ -20,7 +20,7 @@ export type SuiteFile = {
    * Returns the line in the suite's file of the value at this path of keys, or else of the nearest value that encloses
    * it.
    */
-  readonly lineOf: (place: Place) => number
+  readonly lineOf: (place: ValuePath) => number
 }
 
 const ERRORS = {
@@ -58,13 +58,13 @@ function textIn(path: string): string {
   return readUsersText(path, refusal(path))
 }
 
-function refusal(path: string): Refusal {
+function refusal(path: string): RefuseFile {
   return (message, line, hint) =>
     new UsageError('BAD_SUITE', `${path}${line === undefined ? '' : `:${line}`}: ${message}`, { ...(hint && { hint }) })
 }
 
-function nearest(exact: (place: Place) => number | undefined): SuiteFile['lineOf'] {
-  const lineOf = (place: Place): number => exact(place) ?? (place.length === 0 ? 1 : lineOf(place.slice(0, -1)))
+function nearest(exact: (place: ValuePath) => number | undefined): SuiteFile['lineOf'] {
+  const lineOf = (place: ValuePath): number => exact(place) ?? (place.length === 0 ? 1 : lineOf(place.slice(0, -1)))
   return lineOf
 }
 

@@ -10,14 +10,14 @@ import { duration } from '../core/option-values.ts'
 import { ordealVersion } from '../execute/version.ts'
 import { byName } from './cell-options.ts'
 import { type CellRunner, cellRunner } from './cell-runner.ts'
-import { type Cell, expandSuite, type Place } from './cells.ts'
+import { type Cell, expandSuite, type ValuePath } from './cells.ts'
 import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from './ci-variables.ts'
 import type { SuiteOutline } from './journal.ts'
 import { parseSeeds } from './seeds.ts'
 import { ranked } from './shard.ts'
 import { readSuiteFile, withPathsFromHere } from './suite-file.ts'
 
-export type PlanOptions = {
+export type SuitePlanOptions = {
   readonly time?: string
   readonly seeds?: string
   readonly only?: string
@@ -33,20 +33,20 @@ export type ReadySuite = {
   readonly warnings: readonly string[]
 }
 
-export async function planSuite(path: string, { time, seeds, only, budget }: PlanOptions): Promise<ReadySuite> {
+export async function planSuite(path: string, { time, seeds, only, budget }: SuitePlanOptions): Promise<ReadySuite> {
   // Check --time and --seeds before the suite's file is read, so that their errors are not reported as errors of the
   // file.
   if (time !== undefined) duration('time', time)
   if (seeds !== undefined) parseSeeds(seeds)
   const { definition, code, lineOf } = await readSuiteFile(path)
-  const atLine = async <Value>(place: Place, about: string, act: () => Value): Promise<Awaited<Value>> => {
+  const atLine = async <Value>(place: ValuePath, about: string, act: () => Value): Promise<Awaited<Value>> => {
     try {
       return await act()
     } catch (error) {
       // An error in an inline plan already names its line, so it is rethrown unchanged.
       if (!(error instanceof UsageError) || (error.code === 'PLAN_MISTAKE' && error.facts['file'] === path)) throw error
       const { message, hint, facts } = error
-      const line = lineOf((facts['place'] as Place | undefined) ?? place)
+      const line = lineOf((facts['place'] as ValuePath | undefined) ?? place)
       throw new UsageError(error.code, `${path}:${line}: ${about}${message}`, { ...(hint && { hint }), facts })
     }
   }

@@ -14,7 +14,7 @@ type Draft = Omit<Note, 'timeNs' | 'kind' | 'entries'> & {
 }
 
 /** Selects the log entries to follow: those whose command has one of these descriptions, and those at these indexes. */
-export type Watched = {
+export type FollowedEntries = {
   readonly descriptions: ReadonlySet<string>
   readonly indexes: ReadonlySet<number>
   /** The log commands, as text, that only one client call sent. If two log entries hold such a command, it was duplicated. */
@@ -24,7 +24,7 @@ export type Watched = {
 export class EventLog {
   readonly committed: CommittedEntries = new CommittedEntries()
   readonly #describe: (command: unknown) => string
-  readonly #watched: Watched
+  readonly #watched: FollowedEntries
   /** The log entries selected by `#watched` that have appeared in any node's log, in order of appearance. */
   readonly #seen = new Map<string, EntryId & { readonly description: string }>()
   readonly #noted = new Set<string>()
@@ -35,7 +35,7 @@ export class EventLog {
   readonly #acknowledged = new Map<string, EntryId>()
   readonly #note: (note: Note) => void
 
-  constructor(watched: Watched, describe: (command: unknown) => string, note: (note: Note) => void) {
+  constructor(watched: FollowedEntries, describe: (command: unknown) => string, note: (note: Note) => void) {
     this.#watched = watched
     this.#describe = describe
     this.#note = note

@@ -13,7 +13,7 @@ import { answerNote, isCommitted } from './answers.ts'
 import { CauseFinder } from './cause-finder.ts'
 import { chosenEvents } from './chosen-events.ts'
 import { CopyTracker } from './copy-tracker.ts'
-import { EventLog, type Watched } from './event-log.ts'
+import { EventLog, type FollowedEntries } from './event-log.ts'
 import { type FocusOperation, type InsideFocus, instantsOf, isNear } from './focus.ts'
 import { KeptMoments } from './log-moments.ts'
 import { MessageTracker } from './message-tracker.ts'
@@ -44,7 +44,7 @@ function beforeTheRun({ moment, ...note }: Note): Note {
 /**
  * Selects the entries to follow: those that the witness wrote, or, if it wrote none, those in the monitors' findings.
  */
-function watchedOf({ operations, findings }: InsideFocus): Watched {
+function watchedOf({ operations, findings }: InsideFocus): FollowedEntries {
   const descriptions = new Set(operations.flatMap(({ writes }) => writes ?? []))
   const ofOneCall = new Set(operations.flatMap(({ writes, isAmbiguous }) => (isAmbiguous ? [] : (writes ?? []))))
   return {

@@ -4,10 +4,10 @@
  */
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import {
-  type Cause,
   type Moment,
   type Moments,
   OUTAGES,
+  type Provocation,
   type Strike,
   type Victim,
 } from '../../harness/core/plan/aimed.ts'
@@ -30,7 +30,7 @@ const STRIKING = [...OUTAGES, 'power', 'partition', 'partition', 'transfer', 'me
 const AT_A_MOMENT: readonly Victim[] = ['it', 'it', 'it', 'it', 'it', 'it and a partner', 'partner', 'others', 'all']
 
 /** For each kind of event, the fault families and the targets that provoke it. */
-const PROVOKING: { readonly [cause in Cause]: readonly [readonly string[], readonly Victim[]] } = {
+const PROVOKING: { readonly [cause in Provocation]: readonly [readonly string[], readonly Victim[]] } = {
   election: [OUTAGES, ['leader', 'leader', 'leader', 'leader and a follower', 'majority']],
   restart: [
     ['kill', 'power'],
@@ -49,20 +49,20 @@ const PROVOKING: { readonly [cause in Cause]: readonly [readonly string[], reado
 }
 
 /** Returns the kinds of event with which a chain can begin: those that the system reports and that an available fault can provoke. */
-export function possibleCauses(setting: AimSetting): readonly Cause[] {
+export function possibleCauses(setting: AimSetting): readonly Provocation[] {
   const causes = [...new Set(setting.moments.map(({ cause }) => cause))]
   return causes.filter((cause) => cause === 'load' || optionsOf(...PROVOKING[cause], setting).length > 0)
 }
 
 /** Returns a fault that provokes `cause`, followed by one to three faults that the resulting events trigger. */
-export function drawChain(cause: Cause, setting: AimSetting, random: Random): readonly Strike[] {
+export function drawChain(cause: Provocation, setting: AimSetting, random: Random): readonly Strike[] {
   const paceNs = setting.paceMs * MS
   const first = drawFault(...PROVOKING[cause], setting, random)
   // These faults must last long enough for another node to take over, or for the other logs to get ahead.
   const isLong = cause === 'election' || cause === 'return' || cause === 'load'
   const forNs = isLong ? random.integer(setting.paceMs, 3 * setting.paceMs) * MS : drawLength(paceNs, random)
   const strikes: Strike[] = first === undefined ? [] : [{ afterNs: 0, withinNs: 2 * paceNs, ...first, forNs }]
-  let causes: readonly Cause[] = [cause]
+  let causes: readonly Provocation[] = [cause]
   for (let left = random.pick([1, 2, 2, 3, 3]); left > 0; left--) {
     const moment = drawMoment(causes, setting, random)
     const strike = moment && drawStrike(moment, strikes, setting, random)
@@ -73,7 +73,7 @@ export function drawChain(cause: Cause, setting: AimSetting, random: Random): re
   return strikes
 }
 
-function drawMoment(causes: readonly Cause[], { moments }: AimSetting, random: Random): Moment | undefined {
+function drawMoment(causes: readonly Provocation[], { moments }: AimSetting, random: Random): Moment | undefined {
   const shown = causes.filter((cause) => moments.some((moment) => moment.cause === cause))
   if (shown.length === 0) return undefined
   const cause = random.pick(shown)
@@ -111,7 +111,7 @@ function drawLength(paceNs: number, random: Random): number {
   return random.integer(Math.ceil(longestMs / 3), longestMs) * MS
 }
 
-function causesOf({ family }: Strike): readonly Cause[] {
+function causesOf({ family }: Strike): readonly Provocation[] {
   if (family === 'members') return ['members', 'members', 'election']
   if (family === 'transfer') return ['transfer', 'election']
   if (!OUTAGES.includes(family)) return ['load']

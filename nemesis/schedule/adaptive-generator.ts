@@ -14,7 +14,7 @@ import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fa
 import { outageKindOf } from '../../harness/core/outages/requests.ts'
 import type { Steering } from '../../harness/core/outages/steering.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
-import { type Moment, momentsOf } from './nemesis-generator.ts'
+import { type DueAction, momentsOf } from './nemesis-generator.ts'
 
 /**
  * Faults begin and end only at multiples of this interval, at which the run's scheduler always wakes up (`ticks`). Its timers are
@@ -48,7 +48,7 @@ export type AdaptiveRun = {
 }
 
 type Plan = AdaptiveRun & {
-  readonly moments: readonly Moment[]
+  readonly moments: readonly DueAction[]
   /** The planned time by which every family has finished one fault. */
   readonly firstTurnsNs: number
 }
@@ -143,7 +143,7 @@ class Adaptive implements Generator {
     const { moments, overtime } = this.#plan
     let { position } = this.#state
     for (; overtime !== undefined && position < moments.length; position++) {
-      const { planned } = moments[position] as Moment
+      const { planned } = moments[position] as DueAction
       if (overtime.wants(planned, timeNs) || this.#plan.nodesHit(planned.id) !== undefined) break
     }
     return position
@@ -160,7 +160,7 @@ class Adaptive implements Generator {
   }
 
   /** Returns the time at which an injection or heal is due, or undefined if it still has to wait for the system. */
-  #readyNs({ f, atNs, planned }: Moment, nowNs: number): number | undefined {
+  #readyNs({ f, atNs, planned }: DueAction, nowNs: number): number | undefined {
     const { moments, timeNs, firstTurnsNs, keepsTimes } = this.#plan
     const { position, lastNs, recoveredNs } = this.#state
     const beforeNs = moments[position - 1]?.atNs ?? 0

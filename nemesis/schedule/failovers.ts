@@ -63,10 +63,10 @@ export function isLeadersTurn(turn: number, families: number): boolean {
 }
 
 /** Says whether faults wait for failovers and for recovery. Durations that the user chose are never extended by such waits. */
-export type Waits = { readonly forFailover?: FailoverFamily | undefined; readonly forRecovery: boolean }
+export type FaultWaits = { readonly forFailover?: FailoverFamily | undefined; readonly forRecovery: boolean }
 
 /** Marks the faults that last until another node leads, and those that wait until the system works again. */
-export function withWaits(schedule: Schedule, { forFailover, forRecovery }: Waits): Schedule {
+export function withWaits(schedule: Schedule, { forFailover, forRecovery }: FaultWaits): Schedule {
   let healedNs = Number.NaN
   return schedule.map((planned, i) => {
     const followsQuiet = planned.atNs >= healedNs

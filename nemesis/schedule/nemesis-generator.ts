@@ -7,7 +7,7 @@ import { type Context, DONE, type Generator, type GeneratorStep } from '../../ha
 import type { PlannedFault } from '../../harness/core/faults/fault.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 
-export type Moment = { readonly atNs: number; readonly f: 'apply' | 'heal'; readonly planned: PlannedFault }
+export type DueAction = { readonly atNs: number; readonly f: 'apply' | 'heal'; readonly planned: PlannedFault }
 
 /**
  * Yields the operations in order of time. At equal times the lower id goes first, so an ending fault is healed before a
@@ -18,8 +18,8 @@ export function nemesisGenerator(schedule: Schedule): Generator {
   return new Moments(momentsOf(schedule), 0)
 }
 
-export function momentsOf(schedule: Schedule): readonly Moment[] {
-  const moments = schedule.flatMap((planned): Moment[] => [
+export function momentsOf(schedule: Schedule): readonly DueAction[] {
+  const moments = schedule.flatMap((planned): DueAction[] => [
     { atNs: planned.atNs, f: 'apply', planned },
     { atNs: planned.atNs + planned.durationNs, f: 'heal', planned },
   ])
@@ -27,10 +27,10 @@ export function momentsOf(schedule: Schedule): readonly Moment[] {
 }
 
 class Moments implements Generator {
-  readonly #moments: readonly Moment[]
+  readonly #moments: readonly DueAction[]
   readonly #position: number
 
-  constructor(moments: readonly Moment[], position: number) {
+  constructor(moments: readonly DueAction[], position: number) {
     this.#moments = moments
     this.#position = position
   }

@@ -9,7 +9,7 @@ import { listed } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { endOf } from './dropped-data.ts'
 import { familyIn } from './fault-sentence.ts'
-import { blamedRows, canExplain, settingSentences, type Violation } from './setting-sentences.ts'
+import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
 
 export type DiskPromise = {
   readonly family?: string
@@ -22,13 +22,13 @@ export type DiskPromise = {
 export type Unpromised = { readonly sentences: readonly string[]; readonly rows: readonly PromiseRow[] }
 
 /** Returns a sentence for each kind of disk fault of the `violation`, or else of the run, that goes beyond what the system promises. */
-export function diskPromises(record: RunRecord, violation?: Violation): readonly DiskPromise[] {
+export function diskPromises(record: RunRecord, violation?: SettingEffect): readonly DiskPromise[] {
   const sentence = lostDataSentence(record, violation?.faults)
   const citation = 'Ongaro & Ousterhout 2014, Figure 2, "Persistent state on all servers"'
   return [...(sentence === undefined ? [] : [{ sentence, citation }]), ...listedPromises(record, violation)]
 }
 
-function listedPromises(record: RunRecord, violation: Violation | undefined): readonly DiskPromise[] {
+function listedPromises(record: RunRecord, violation: SettingEffect | undefined): readonly DiskPromise[] {
   if (record.disks === undefined) return []
   const { system: name, workload } = record.scenario
   const { promises } = declaredFor(record.scenario, record.declared)
@@ -80,7 +80,10 @@ export function unpromised(
   return { sentences: sentences.concat(ofDisk?.sentence ?? []), rows: rows.concat(ofDisk?.row ?? []) }
 }
 
-function familiesOf({ scenario }: RunRecord, faults: RunRecord['faults']): Pick<Violation, 'faults' | 'onAllNodes'> {
+function familiesOf(
+  { scenario }: RunRecord,
+  faults: RunRecord['faults'],
+): Pick<SettingEffect, 'faults' | 'onAllNodes'> {
   const begun = faults.filter(({ phases }) => phases.applied !== undefined)
   return {
     faults: begun.map(({ type }) => type),

@@ -2,7 +2,7 @@
 import type { Claim, Commit } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { type Answer, answersOf, claimsAfterStops } from '../../harness/core/tenures.ts'
+import { answersOf, claimsAfterStops, type OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { declaredFor } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
@@ -13,7 +13,7 @@ import { partitionOf } from './partition.ts'
 /** A change of leader shows in the history within this time, because clients poll each node several times a second. */
 const NOTICED_NS = 1e9
 
-type Claims = readonly Answer<Claim>[]
+type Claims = readonly OkAnswer<Claim>[]
 type Scene = {
   readonly record: RunRecord
   readonly faults: readonly FaultView[]
@@ -51,7 +51,7 @@ function electionOf(claims: Claims, node: string, token: number) {
   return { before: own[at - 1], first: own[at] }
 }
 
-function inMinority({ record, faults, claims, word }: Scene, commit: Answer<Commit>): Cause | undefined {
+function inMinority({ record, faults, claims, word }: Scene, commit: OkAnswer<Commit>): Cause | undefined {
   const { node, invokedNs, completedNs, value } = commit
   for (const fault of faults) {
     const { summary, startNs = 0, endNs = 0 } = fault
@@ -76,12 +76,12 @@ function inMinority({ record, faults, claims, word }: Scene, commit: Answer<Comm
 /** Explains the change of leader between two conflicting commits, of which `first` was acknowledged before `second`. */
 function succession(
   { record, faults, claims, word }: Scene,
-  first: Answer<Commit>,
-  second: Answer<Commit>,
+  first: OkAnswer<Commit>,
+  second: OkAnswer<Commit>,
 ): Cause | undefined {
   const [older, newer] = first.value.token <= second.value.token ? [first, second] : [second, first]
   const led = electionOf(claims, newer.node, newer.value.token)
-  const commitText = ({ node, value, completedNs }: Answer<Commit>) =>
+  const commitText = ({ node, value, completedNs }: OkAnswer<Commit>) =>
     `${node} acknowledged its commit with ${word} ${value.token} at ${seconds(completedNs)}`
   if (second.value.token <= first.value.token && first.completed < second.invoked) {
     const { before, first: again } = electionOf(
@@ -152,12 +152,12 @@ function unsettled(
 /** Says whether the nodes tried to elect a successor to the last leader. This needs the nodes to report election message counts. */
 function effortSentences(
   claims: ReturnType<typeof claimsAfterStops>,
-  last: Answer<Claim>,
+  last: OkAnswer<Claim>,
   late: Claims,
 ): readonly string[] {
   if (late.some(({ value }) => value.messages === undefined)) return []
   const counts = new Map<string, number>()
-  let busy: Answer<Claim> | undefined
+  let busy: OkAnswer<Claim> | undefined
   for (const { claim, stop } of claims) {
     const count = claim.value.messages ?? 0
     const before = counts.get(claim.node) ?? 0

@@ -1,6 +1,6 @@
 /** Guesses which of the common mistakes of event-driven applications a run has met. Ordeal cannot see the code, so it never knows. */
 
-import type { Fate } from '../../harness/core/eventbridge.ts'
+import type { EventFate } from '../../harness/core/eventbridge.ts'
 import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { applicationOf } from '../../harness/core/results/crash-points.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -17,7 +17,7 @@ const EARLY_ACKNOWLEDGEMENT =
   'If the consumer does that, check that it gets unacknowledged events again after a restart.'
 const NO_IDEMPOTENCE =
   "No idempotence: an event came again and was handled again. Save the input's own key with the effect, and skip known keys."
-const OF_FATE: { readonly [fate in Fate]: string } = {
+const OF_FATE: { readonly [fate in EventFate]: string } = {
   'failed-entry':
     'Ignored failure: an entry failed in an answer with status 200. Check FailedEntryCount, and send failed entries again.',
   'no-bus':

@@ -7,7 +7,7 @@ import { BUILT_IN_FAMILIES, cut } from '../../nemesis/index.ts'
 import { listed } from '../format.ts'
 import { clipped } from '../visible.ts'
 
-export type Partition = {
+export type Split = {
   readonly nodes: readonly string[]
   /** Returns true if the fault dropped the packets in this direction. */
   readonly drops: (from: string, to: string) => boolean
@@ -23,7 +23,7 @@ const CUTTING = [...BUILT_IN_FAMILIES.filter(({ group }) => group === 'partition
 export function partitionOf(
   { type, nodes: touched, chosen: hit = touched, parameters }: FaultSummary,
   { scenario, ownFamilies }: Pick<RunRecord, 'scenario' | 'ownFamilies'>,
-): Partition | undefined {
+): Split | undefined {
   const nodes = nodesOfScenario(scenario)
   const family = CUTTING.find((each) => each.type === promisedName(type, ownFamilies))
   if (family === undefined || parameters === undefined || !hit.every((node) => nodes.includes(node))) return undefined
@@ -38,7 +38,7 @@ export function partitionOf(
   }
 }
 
-function cutLinks({ nodes, drops }: Partition): readonly CutLink[] {
+function cutLinks({ nodes, drops }: Split): readonly CutLink[] {
   return nodes.flatMap((a, i) =>
     nodes.slice(i + 1).flatMap((b) => {
       const [isForth, isBack] = [drops(a, b), drops(b, a)]
@@ -49,7 +49,7 @@ function cutLinks({ nodes, drops }: Partition): readonly CutLink[] {
 }
 
 /** Returns a clause such as 'a partition cut off n1 from n2 and n3'. The smaller side comes first, whichever the fault was aimed at. */
-export function partitionText(partition: Partition): string {
+export function partitionText(partition: Split): string {
   const { nodes, drops } = partition
   const links = cutLinks(partition)
   const isBothWays = links.every((link) => link.isBothWays)

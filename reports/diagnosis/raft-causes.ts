@@ -1,5 +1,5 @@
 /** The usual mistakes in a Raft store, and the clues for and against each. raft-clues.ts explains the names of the clues. */
-export type Cause = {
+export type RaftCause = {
   readonly mistake: string
   /** The rule that the mistake breaks, with its place in the Raft paper. */
   readonly rule: string
@@ -55,7 +55,7 @@ const FAILOVERS = [
 const PAUSING_FORMS = ['deposed-leader-reads', 'late-replies', 'double-vote', 'double-vote-pre-vote', 'late-vote']
 const ANY_LOSS = [...REPAIRS, ...AFTER_RESTART, ...FAILOVERS]
 
-export const CAUSES: Readonly<Record<string, Cause>> = {
+export const CAUSES: Readonly<Record<string, RaftCause>> = {
   'answer-before-commit': {
     mistake: 'The leader acknowledges a write before a majority has stored it.',
     rule: 'Answer a client only after its entry is committed and applied (Figure 2, and section 5.3).',

@@ -3,7 +3,7 @@ import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { counted, listed, tally } from '../format.ts'
 import { systemName, VIOLATIONS } from '../guarantee-cases.ts'
-import { CAUSES, type Cause } from './raft-causes.ts'
+import { CAUSES, type RaftCause } from './raft-causes.ts'
 import { type Clue, cluesOf, FAILURES, generalName } from './raft-clues.ts'
 
 const [FORMS_SHOWN, ALTERNATIVES_SHOWN] = [2, 2]
@@ -87,9 +87,9 @@ export function diagnosisParagraphs(forms: readonly FormAttempts[]): readonly st
   )
 }
 
-type Weighed = Cause & { readonly name: string } & Readonly<Record<'pro' | 'contra' | 'explained', readonly Clue[]>>
+type Weighed = RaftCause & { readonly name: string } & Readonly<Record<'pro' | 'contra' | 'explained', readonly Clue[]>>
 
-function weigh(name: string, cause: Cause, clues: readonly Clue[]): Weighed {
+function weigh(name: string, cause: RaftCause, clues: readonly Clue[]): Weighed {
   const { supports, explains = [], contradicts = [], confirmedBy } = cause
   const among = (names: readonly string[]) =>
     clues.filter((clue) => names.includes(clue.name) || names.includes(generalName(clue.name)))

@@ -4,11 +4,11 @@ import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { Declared } from '../../harness/core/results/declared.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { WATCH_BUGS } from '../../systems/raft-kv/watch/bugs.ts'
-import { chosenSettings, declaredFor, type Tested } from '../declared.ts'
+import { chosenSettings, declaredFor, type TestedSetup } from '../declared.ts'
 import { listed } from '../format.ts'
 import { omittedKeySentences } from '../safety-sentences.ts'
 
-export type Violation = {
+export type SettingEffect = {
   readonly anomaly: string
   /** The families of the faults that may have caused the violation. */
   readonly faults: readonly string[]
@@ -18,7 +18,7 @@ export type Violation = {
   readonly needsFault?: boolean
 }
 
-export function settingSentences(tested: Tested, violation?: Violation, stored?: Declared): readonly string[] {
+export function settingSentences(tested: TestedSetup, violation?: SettingEffect, stored?: Declared): readonly string[] {
   return [
     ...weakerGuarantee(tested, blamedRows(tested, violation, stored), declaredFor(tested, stored)),
     ...defectSentences(tested),
@@ -26,14 +26,14 @@ export function settingSentences(tested: Tested, violation?: Violation, stored?:
   ]
 }
 
-function unfenced({ settings }: Tested): readonly string[] {
+function unfenced({ settings }: TestedSetup): readonly string[] {
   return settings['fencing'] === 'off' ? ['With fencing=off, the resource does not check tokens.'] : []
 }
 
 /** Returns true if a documented guarantee or limitation concerns the violation's faults and, if one is given, its `anomaly`. */
 export function canExplain(
   { faults, explains }: PromiseRow,
-  violation: Partial<Violation> & Pick<Violation, 'faults'>,
+  violation: Partial<SettingEffect> & Pick<SettingEffect, 'faults'>,
 ): boolean {
   const { anomaly, onAllNodes = [], needsFault = false } = violation
   if (anomaly !== undefined && explains?.anomalies?.includes(anomaly) === false) return false
@@ -44,7 +44,7 @@ export function canExplain(
 }
 
 /** Returns the guarantees that the chosen settings give up, and that can explain the violation. */
-function givenUp(tested: Tested, violation: Violation | undefined, declared: Declared): readonly PromiseRow[] {
+function givenUp(tested: TestedSetup, violation: SettingEffect | undefined, declared: Declared): readonly PromiseRow[] {
   const chosen = chosenSettings(tested, declared)
   const hasWindows = (tested.inFlight ?? 1) > 1
   const fits = (row: PromiseRow) =>
@@ -62,7 +62,7 @@ function givenUp(tested: Tested, violation: Violation | undefined, declared: Dec
 }
 
 /** Returns the rows of the one guarantee whose loss explains the violation best. */
-export function blamedRows(tested: Tested, violation?: Violation, stored?: Declared): readonly PromiseRow[] {
+export function blamedRows(tested: TestedSetup, violation?: SettingEffect, stored?: Declared): readonly PromiseRow[] {
   const others = givenUp(tested, violation, declaredFor(tested, stored))
   const missing = others.find(({ explains, instead }) => instead && explains?.anomalies) ?? others[0]
   if (missing === undefined) return []
@@ -70,7 +70,7 @@ export function blamedRows(tested: Tested, violation?: Violation, stored?: Decla
   return [missing, ...others.filter(({ guarantee, instead }) => instead && guarantee === missing.guarantee)]
 }
 
-function weakerGuarantee(tested: Tested, rows: readonly PromiseRow[], declared: Declared): readonly string[] {
+function weakerGuarantee(tested: TestedSetup, rows: readonly PromiseRow[], declared: Declared): readonly string[] {
   const [missing] = rows
   if (missing === undefined) return []
   const settings = [...new Set(rows.flatMap((row) => row.settings))]
@@ -85,7 +85,7 @@ function weakerGuarantee(tested: Tested, rows: readonly PromiseRow[], declared: 
   ]
 }
 
-export function defectSentences({ system, settings: { bug } }: Tested): readonly string[] {
+export function defectSentences({ system, settings: { bug } }: TestedSetup): readonly string[] {
   if (bug === undefined || bug === 'none') return []
   // The description of a bug states the mistake, then its sources in brackets.
   const [mistake] =

@@ -9,7 +9,7 @@ import { niceAtLeast } from './axis.ts'
 /** The static chart of the whole run has at most this many bins. */
 export const MOST_BINS = 300
 
-export type Latency = { readonly p50: number; readonly p95: number; readonly max: number }
+export type Percentiles = { readonly p50: number; readonly p95: number; readonly max: number }
 
 export type Bins = {
   readonly binNs: number
@@ -21,7 +21,7 @@ export type Bins = {
   readonly fail: Float64Array
   readonly info: Float64Array
   /** The latency of each bin's ok operations, in nanoseconds. It is undefined for a bin without such operations. */
-  readonly latency: readonly (Latency | undefined)[]
+  readonly latency: readonly (Percentiles | undefined)[]
 }
 
 /**
@@ -53,7 +53,7 @@ export function binsOf(history: History, endNs: number, most = MOST_BINS): Bins 
   const binNs = Math.max(1, niceAtLeast(Math.max(1, endNs) / (most - 1)))
   const length = Math.floor(endNs / binNs) + 1
   const counts = [new Float64Array(length), new Float64Array(length), new Float64Array(length)] as const
-  const latency = new Array<Latency | undefined>(length).fill(undefined)
+  const latency = new Array<Percentiles | undefined>(length).fill(undefined)
   // The operations come in order of time, so only the latencies of one bin are held.
   const lengthsNs: number[] = []
   let current = 0
@@ -69,7 +69,7 @@ export function binsOf(history: History, endNs: number, most = MOST_BINS): Bins 
   return { binNs, ok: counts[0], fail: counts[1], info: counts[2], latency }
 }
 
-function quantiles(lengthsNs: readonly number[]): Latency | undefined {
+function quantiles(lengthsNs: readonly number[]): Percentiles | undefined {
   if (lengthsNs.length === 0) return undefined
   const sorted = Float64Array.from(lengthsNs).sort()
   // This is the nearest-rank quantile: the smallest latency that at least this share of the operations does not exceed.

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { type Content, html, type Markup, NOTHING } from './markup.ts'
 
-export type Page = {
+export type PageParts = {
   readonly title: string
   /** The texts at the left and at the right of the page's header line. */
   readonly brand: readonly [what: string, which: string]
@@ -18,7 +18,7 @@ export type Page = {
   readonly script?: Markup
 }
 
-export function htmlDocument({ title, brand, navigation, styles, main, footer, script }: Page): string {
+export function htmlDocument({ title, brand, navigation, styles, main, footer, script }: PageParts): string {
   const style = styles.map(({ text }) => text).join('')
   const page = html`<!doctype html>
 <html lang="en">

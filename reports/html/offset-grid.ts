@@ -19,7 +19,7 @@ const AROUND = 2
  * The value that an operation reported at an offset. The text is `PASSED` if a poll went past the offset without
  * returning a record.
  */
-export type Cell = { readonly text: string; readonly mark?: 'differs' | 'twice' }
+export type GridCell = { readonly text: string; readonly mark?: 'differs' | 'twice' }
 
 export type GridColumn = { readonly operation: OperationView; readonly number?: number }
 
@@ -29,7 +29,7 @@ export type OffsetGrid = {
   readonly rows: readonly {
     readonly offset: number
     readonly folded: boolean
-    readonly cells: readonly (Cell | undefined)[]
+    readonly cells: readonly (GridCell | undefined)[]
   }[]
 }
 
@@ -157,7 +157,7 @@ function rowsOf(centres: readonly number[], reported: readonly Reported[]): Offs
   return sorted.map((offset, i) => {
     const texts = reported.map((each) => (covers(each, offset) ? String(each.at.get(offset) ?? PASSED) : undefined))
     const differs = new Set(texts.filter((text) => text !== undefined)).size > 1
-    const cells = texts.map((text): Cell | undefined => {
+    const cells = texts.map((text): GridCell | undefined => {
       if (text === undefined) return undefined
       if (differs) return { text, mark: 'differs' }
       return (places.get(Number(text))?.size ?? 0) > 1 ? { text, mark: 'twice' } : { text }

@@ -8,7 +8,7 @@ import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { scrollable } from './blocks.ts'
 import { html, type Markup, NEWLINE, NOTHING } from './markup.ts'
-import { type Cell, type GridColumn, type OffsetGrid, offsetGrid, PASSED } from './offset-grid.ts'
+import { type GridCell, type GridColumn, type OffsetGrid, offsetGrid, PASSED } from './offset-grid.ts'
 import { type Column, table } from './table.ts'
 import type { WitnessWindow } from './witness-window.ts'
 
@@ -46,7 +46,7 @@ function operationColumn({ operation, number }: GridColumn, i: number): Column<G
   }
 }
 
-function cellText({ text, mark }: Cell): string {
+function cellText({ text, mark }: GridCell): string {
   if (mark === undefined) return text
   return `${mark === 'differs' ? '≠' : '2×'} ${text}`
 }

@@ -11,7 +11,7 @@ import { count, duration, seconds } from '../format.ts'
 import { caughtAt, type RunLog } from '../log-window.ts'
 import { anomaliesOf, distinctAnomalies } from '../run-sentences.ts'
 import { px, scaleTop, ticks } from './axis.ts'
-import type { Bins, Latency } from './bins.ts'
+import type { Bins, Percentiles } from './bins.ts'
 import { binsOf } from './bins.ts'
 import { card } from './blocks.ts'
 import type { Frame } from './chart-frame.ts'
@@ -165,7 +165,7 @@ function latencies({ binNs, latency }: Bins, frame: Frame): Markup {
     y: y(at),
     label: duration(at),
   }))
-  const line = (name: keyof Latency) => {
+  const line = (name: keyof Percentiles) => {
     let path = ''
     latency.forEach((lengths, i) => {
       if (lengths === undefined) return

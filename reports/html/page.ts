@@ -35,7 +35,7 @@ import { STYLE } from './style.ts'
 import { outcomes, results, tested } from './tables.ts'
 import { wallTime } from './timings.ts'
 import { allowedAnomalies, TRANSACTION_STYLE } from './transactions.ts'
-import { inViews, type View } from './views.ts'
+import { inViews, type PageTab } from './views.ts'
 
 /**
  * `logs` holds the nodes' log lines around the witnesses, if the nodes keep logs. `folder` is the path of the run as a
@@ -56,7 +56,7 @@ export function htmlReport(
   const kinds = [...new Set(record.faults.map(({ type }) => type))]
   const colour = (type: string) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS
   const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${runFacts(record).join(' · ')}`
-  const views: readonly View[] = [
+  const views: readonly PageTab[] = [
     {
       id: 'summary',
       title: 'Summary',

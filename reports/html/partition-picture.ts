@@ -1,6 +1,6 @@
 /** Draws a partition as a ring of nodes. What is cut is red and dashed, and a link that is cut one way has an arrow for each direction. */
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { type Partition, partitionOf, partitionText } from '../diagnosis/partition.ts'
+import { partitionOf, partitionText, type Split } from '../diagnosis/partition.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
 import { px } from './axis.ts'
@@ -23,7 +23,7 @@ export function partitionPictures(faults: readonly FaultView[], record: RunRecor
   return figures.length > 0 && html`<div class="partitions">${figures}</div>`
 }
 
-function caption({ nodes, drops }: Partition, startNs: number): Content {
+function caption({ nodes, drops }: Split, startNs: number): Content {
   const hasArrow = nodes.some((a) => nodes.some((b) => drops(a, b) && !drops(b, a)))
   return [
     `Partition at ${seconds(startNs)}. `,
@@ -43,7 +43,7 @@ function direction(from: Point, to: Point, isCut: boolean): Markup {
   return arrow(isCut ? 'link cut' : 'link', aside(from), aside(to), NODE + 1)
 }
 
-function picture(partition: Partition): Markup {
+function picture(partition: Split): Markup {
   const { nodes, drops } = partition
   const places = nodes.map((node, i) => {
     const angle = (2 * Math.PI * i) / nodes.length

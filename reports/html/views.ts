@@ -4,10 +4,10 @@
  */
 import { type Content, html, joined, lines, type Markup } from './markup.ts'
 
-export type View = { readonly id: string; readonly title: string; readonly sections: readonly Content[] }
+export type PageTab = { readonly id: string; readonly title: string; readonly sections: readonly Content[] }
 
 /** Returns the parts of the page for `htmlDocument`. A view without content is left out. */
-export function inViews(views: readonly View[]): { readonly navigation: Markup; readonly main: Markup } {
+export function inViews(views: readonly PageTab[]): { readonly navigation: Markup; readonly main: Markup } {
   const shown = views
     .map(({ id, title, sections }) => ({ id, title, body: joined(...sections) }))
     .filter(({ body }) => body.text !== '')

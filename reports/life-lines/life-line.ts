@@ -7,7 +7,7 @@
  * Among the kinds of step, `beside` is the delivery of a neighbouring message, `end` is the end of a consumer, and
  * `empty` is the state of the queue after the last drain.
  */
-export type StepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end' | 'empty'
+export type LifeStepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end' | 'empty'
 
 /**
  * A `bad` step is impossible if the system keeps its guarantee. A `doubtful` step has an unknown outcome or is
@@ -16,7 +16,7 @@ export type StepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end'
 export type Tone = 'good' | 'plain' | 'doubtful' | 'bad'
 
 export type LifeStep = {
-  readonly kind: StepKind
+  readonly kind: LifeStepKind
   readonly tone: Tone
   /** The history index of the invocation of the operation that reported this step. */
   readonly operation: number

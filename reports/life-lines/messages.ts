@@ -7,7 +7,7 @@ import type { Json } from '../../harness/core/json.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
 import { neighbourSteps } from './neighbours.ts'
 import { fieldsOf, type LifeOperation, named, outcomeText, whoOf } from './operation.ts'
-import { type Delivery, endText, nounOf, type QueueEvents } from './queue-events.ts'
+import { type DeliveryEvent, endText, nounOf, type QueueEvents } from './queue-events.ts'
 
 /** The context of an anomaly: its queue, and the invocation indexes of its witness. */
 export type Question = {
@@ -87,8 +87,8 @@ function bindingSteps(
 }
 
 function deliverySteps(
-  { by, place, timeNs, redelivered, acknowledged }: Delivery,
-  before: readonly Delivery[],
+  { by, place, timeNs, redelivered, acknowledged }: DeliveryEvent,
+  before: readonly DeliveryEvent[],
   send: LifeOperation | undefined,
   key: string | undefined,
   { isLoss, witness, isAutomatic }: Question,

@@ -5,7 +5,7 @@
  */
 import type { LifeStep } from './life-line.ts'
 import { whoOf } from './operation.ts'
-import { type Delivery, endText, nounOf, type QueueEvents } from './queue-events.ts'
+import { type DeliveryEvent, endText, nounOf, type QueueEvents } from './queue-events.ts'
 
 export function neighbourSteps(events: QueueEvents, message: number, key: string | undefined): readonly LifeStep[] {
   const { sent, deliveries } = events
@@ -29,7 +29,7 @@ export function neighbourSteps(events: QueueEvents, message: number, key: string
   ]
 }
 
-function wentTo(noun: string, { message, by, timeNs }: Delivery, which: string): LifeStep {
+function wentTo(noun: string, { message, by, timeNs }: DeliveryEvent, which: string): LifeStep {
   const description = `${noun} ${message}, ${which}, was delivered to ${whoOf(by)}`
   return { kind: 'beside', tone: 'plain', operation: by.invocation, fromNs: timeNs, toNs: timeNs, description }
 }

@@ -7,7 +7,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import { fieldsOf, type LifeOperation, listIn, operationsNamed } from './operation.ts'
 
 /** The delivery of one message to one consumer. */
-export type Delivery = {
+export type DeliveryEvent = {
   readonly message: number
   readonly by: LifeOperation
   /** The position of this delivery among the consumer's deliveries, counted from 1. */
@@ -21,7 +21,7 @@ export type QueueEvents = {
   /** The operation that sent each message, in order of sending. */
   readonly sent: ReadonlyMap<number, LifeOperation>
   /** The deliveries of each message from all queues, ordered by the invocation of their consumers. */
-  readonly deliveries: ReadonlyMap<number, readonly Delivery[]>
+  readonly deliveries: ReadonlyMap<number, readonly DeliveryEvent[]>
   readonly bound: readonly LifeOperation[]
   /** The consume and drain operations that ended ok. */
   readonly consumers: readonly LifeOperation[]
@@ -42,7 +42,7 @@ export function queueEvents(history: History): QueueEvents {
     if (operation.f === 'subscribe') bound.push(operation)
     if (operation.f === 'consume' || operation.f === 'drain') consumers.push(operation)
   }
-  const deliveries = new Map<number, Delivery[]>()
+  const deliveries = new Map<number, DeliveryEvent[]>()
   for (const each of consumers.flatMap((by) => deliveriesTo(by, sent))) {
     const known = deliveries.get(each.message)
     if (known === undefined) deliveries.set(each.message, [each])
@@ -55,7 +55,7 @@ export function queueEvents(history: History): QueueEvents {
  * Reads a consumer's deliveries. The history stores each as [message, redelivered, ms since the invocation,
  * acknowledged].
  */
-function deliveriesTo(by: LifeOperation, sent: QueueEvents['sent']): readonly Delivery[] {
+function deliveriesTo(by: LifeOperation, sent: QueueEvents['sent']): readonly DeliveryEvent[] {
   return listIn(fieldsOf(by.value)['deliveries']).flatMap((delivery, i) => {
     const [message, redelivered, ms, acknowledged] = listIn(delivery)
     if (typeof message !== 'number') return []

@@ -9,7 +9,7 @@ import { counted, seconds } from '../format.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
 import { fieldsOf, type LifeOperation, listIn, named, operationsNamed, outcomeText, whoOf } from './operation.ts'
 
-export type Poll = {
+export type PollEvent = {
   readonly by: LifeOperation
   readonly from: number
   readonly next: number
@@ -22,13 +22,13 @@ export type LogTimeline = {
   /** The send operation of each record, keyed by the record's value. */
   readonly sent: ReadonlyMap<number, LifeOperation>
   /** The polls that ended ok, in order of invocation. */
-  readonly polls: readonly Poll[]
+  readonly polls: readonly PollEvent[]
 }
 
 /** `key` names the log. If it is undefined, the operations without a key are used. */
 export function logTimeline(history: History, key: string | undefined): LogTimeline {
   const sent = new Map<number, LifeOperation>()
-  const polls: Poll[] = []
+  const polls: PollEvent[] = []
   for (const operation of operationsNamed(history, ['send', 'poll'])) {
     if (operation.key !== key) continue
     if (operation.f === 'send' && typeof operation.asked === 'number') sent.set(operation.asked, operation)
@@ -86,13 +86,13 @@ function sentStep(send: LifeOperation, offset: Json | undefined, isShown: boolea
  * only counted. `places` lists the offsets at which the record was seen, starting with the offset where it belongs.
  */
 function pollSteps(
-  polls: readonly Poll[],
+  polls: readonly PollEvent[],
   value: number,
   places: readonly number[],
   isFailed: boolean,
   witness: ReadonlySet<number>,
 ): readonly LifeStep[] {
-  const answers = new Map<string, { readonly tone: Tone; readonly listed: Poll[]; readonly others: Poll[] }>()
+  const answers = new Map<string, { readonly tone: Tone; readonly listed: PollEvent[]; readonly others: PollEvent[] }>()
   for (const poll of polls) {
     const answer = answerOf(poll, value, places, isFailed)
     if (answer === undefined) continue
@@ -126,7 +126,7 @@ function pollSteps(
  * result is undefined if the poll shows neither.
  */
 function answerOf(
-  { from, next, at }: Poll,
+  { from, next, at }: PollEvent,
   value: number,
   [home, ...elsewhere]: readonly number[],
   isFailed: boolean,

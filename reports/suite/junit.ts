@@ -3,7 +3,7 @@
  * not happen is an error and not a skip, because CI systems count skipped tests as passed.
  */
 import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
-import { attribute, type Case, caseLines, countAttributes } from '../junit.ts'
+import { attribute, caseLines, countAttributes, type JunitCase } from '../junit.ts'
 import { failureText, firstOf, secondsOf, seedLabel, suiteTitle, totalsOfRuns } from './rows.ts'
 
 /** If a cell has more seeds than this, all seeds with the same result share one test case. */
@@ -18,7 +18,7 @@ export function suiteJunit(result: SuiteResult): string {
     cases: casesOf(cell),
   }))
   const others = firstOf(problems, SEEDS_LISTED).map(
-    (text): Case => ({ name: text, result: 'error', type: 'incomplete', message: text, text }),
+    (text): JunitCase => ({ name: text, result: 'error', type: 'incomplete', message: text, text }),
   )
   if (others.length > 0) groups.push({ name: 'shards', line: 1, seconds: 0, cases: others })
   const suites = groups.flatMap(({ name, line, seconds, cases }) => {
@@ -37,14 +37,14 @@ export function suiteJunit(result: SuiteResult): string {
 /**
  * Test cases of randomly drawn seeds are named without the seed, so that a CI system can track them from run to run.
  */
-function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly Case[] {
+function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly JunitCase[] {
   const isGrouped = drawsSeeds || runs.length + notRun.flatMap(({ seeds }) => seeds).length > SEEDS_LISTED
   const judged = Map.groupBy(runs, ({ seed, failure }) =>
     isGrouped ? (failure?.kind ?? 'seeds that passed') : `seed ${seed}`,
   )
   const missing = notRun.flatMap(({ why, seeds }) =>
     (isGrouped ? [seeds] : seeds.map((seed) => [seed])).map(
-      (group): Case => ({
+      (group): JunitCase => ({
         name: seedLabel(group),
         result: 'error',
         type: 'not-run',
@@ -56,7 +56,7 @@ function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly Case[] {
   return [...[...judged].map(([name, group]) => caseOf(name, group)), ...missing]
 }
 
-function caseOf(name: string, runs: readonly TimedRun[]): Case {
+function caseOf(name: string, runs: readonly TimedRun[]): JunitCase {
   const { status, failure } = runs[0] as TimedRun
   const attributes = { time: secondsOf(runs).toFixed(3) }
   const seeds = [seedLabel(runs.map(({ seed }) => seed)), totalsOfRuns(runs)].filter(Boolean).join(': ')

@@ -2,15 +2,15 @@
 
 import { inPlainWords } from '../../harness/core/plain-words.ts'
 import {
+  type CellChange,
   type CellResult,
-  type Change,
   type Failure,
   isCovered,
   type NotRun,
   OUTCOMES,
-  type Outcome,
   outageNsOf,
   outcomeOfRun,
+  type RunOutcome,
   STATUSES,
   type Status,
   type SuiteResult,
@@ -22,7 +22,7 @@ import { count, counted } from '../format.ts'
 import { totalsText } from '../total-sentences.ts'
 import { clipped } from '../visible.ts'
 
-export const STATUS_SYMBOL: Readonly<Record<Outcome, string>> = {
+export const STATUS_SYMBOL: Readonly<Record<RunOutcome, string>> = {
   failed: '✗',
   unknown: '?',
   incomplete: '!',
@@ -119,7 +119,7 @@ export function suiteTitle({ name, shard }: SuiteResult): string {
 /** Returns each outcome that some run has, with a text such as '2 failed'. */
 export function outcomeCounts(
   cells: readonly CellResult[],
-): readonly { readonly outcome: Outcome; readonly text: string }[] {
+): readonly { readonly outcome: RunOutcome; readonly text: string }[] {
   const runs = cells.flatMap((cell) => cell.runs)
   return OUTCOMES.flatMap((outcome) => {
     const isMissing = outcome === 'incomplete'
@@ -160,7 +160,7 @@ export function sentenceLists(
   { cells, problems, changes, notes }: SuiteResult,
   most: number,
 ): readonly { readonly title: string; readonly lines: readonly string[] }[] {
-  const of = (...kinds: readonly Change['change'][]) =>
+  const of = (...kinds: readonly CellChange['change'][]) =>
     (changes ?? []).filter(({ change }) => kinds.includes(change)).map(changeText)
   const added = of('new failure', 'no longer complete', 'new cell')
   return Object.entries({
@@ -207,7 +207,7 @@ export function splitAtLinks(title: string, line: string): readonly string[] {
   return title === 'Known' ? line.split(/(https?:\/\/[\w./?=&%#:~+-]*[\w/])/) : [line]
 }
 
-function changeText({ change, cell, kind, baselineCell, reason }: Change): string {
+function changeText({ change, cell, kind, baselineCell, reason }: CellChange): string {
   const text = `${change}: ${cell}${kind === undefined ? '' : ` (${kind})`}`
   if (reason !== undefined) return `${text}, because ${reason}`
   return change === 'still fails' ? `${text}, as in the baseline's cell '${baselineCell ?? cell}'` : text

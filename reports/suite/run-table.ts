@@ -2,9 +2,9 @@
 import {
   type CellResult,
   OUTCOMES,
-  type Outcome,
   outageNsOf,
   outcomeOfRun,
+  type RunOutcome,
   type TimedRun,
 } from '../../harness/core/results/suite-result.ts'
 import { count, counted, duration } from '../format.ts'
@@ -14,7 +14,7 @@ import { outageChart } from '../html/outage-chart.ts'
 import { type Column, table } from '../html/table.ts'
 import { countText, STATUS_SYMBOL, secondsOf, totalsOfRuns } from './rows.ts'
 
-export const TONE: Readonly<Record<Outcome, string>> = {
+export const TONE: Readonly<Record<RunOutcome, string>> = {
   failed: 'invalid',
   unknown: 'unknown',
   incomplete: 'unknown',
@@ -26,7 +26,7 @@ const MOST_RUNS = 2_000
 /** A table row shows either one run with its seed, or all runs of one test configuration (`cell`), the most notable first. */
 type Row = {
   readonly cell: CellResult
-  readonly outcome: Outcome
+  readonly outcome: RunOutcome
   readonly runs: readonly TimedRun[]
   readonly seed?: number
 }
@@ -135,7 +135,7 @@ export function timeText(runs: readonly TimedRun[]): string {
   return seconds < 100 ? duration(secondsOf(runs) * 1e9) : `${count(Math.floor(seconds / 60))} min ${seconds % 60} s`
 }
 
-export function outcomeTag(outcome: Outcome): Markup {
+export function outcomeTag(outcome: RunOutcome): Markup {
   return tag(TONE[outcome], `${STATUS_SYMBOL[outcome]} ${outcome}`)
 }
 

@@ -3,9 +3,9 @@ import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { type Call, coded, httpConnection } from '../coordination/http.ts'
+import { coded, type HttpCall, httpConnection } from '../coordination/http.ts'
 import { CLIENT_PORT } from './container.ts'
-import { get, type Reads, transact } from './kv.ts'
+import { type ConsulReads, get, transact } from './kv.ts'
 import { openLock } from './lock.ts'
 import { provesNoChange } from './outcomes.ts'
 
@@ -13,7 +13,7 @@ export function pathOf(key: string): string {
   return `ordeal/keys/${key}`
 }
 
-export function openClient(node: NodeAddress, reads: Reads): AsyncClient {
+export function openClient(node: NodeAddress, reads: ConsulReads): AsyncClient {
   const { within, close } = httpConnection(node, CLIENT_PORT)
   const lock = openLock(node)
   return {
@@ -34,7 +34,7 @@ export function openClient(node: NodeAddress, reads: Reads): AsyncClient {
   }
 }
 
-async function perform({ f, value }: ClientRequest, key: Key, reads: Reads): Promise<Json> {
+async function perform({ f, value }: ClientRequest, key: Key, reads: ConsulReads): Promise<Json> {
   switch (f) {
     case 'read':
       return key.read(reads)
@@ -78,15 +78,15 @@ function rolledBack(): never {
 export class Key {
   /** This is true if a transaction was sent and Consul has not rolled it back. */
   mayHaveChanged = false
-  readonly #call: Call
+  readonly #call: HttpCall
   readonly #path: string
 
-  constructor(call: Call, path: string) {
+  constructor(call: HttpCall, path: string) {
     this.#call = call
     this.#path = path
   }
 
-  async read(reads: Reads): Promise<[revision: number, value: Json]> {
+  async read(reads: ConsulReads): Promise<[revision: number, value: Json]> {
     const entry = await get(this.#call, this.#path, reads)
     return entry === undefined ? [0, null] : [entry.ModifyIndex, JSON.parse(atob(entry.Value ?? ''))]
   }

@@ -1,27 +1,27 @@
 /** The requests to Consul's KV store that the clients share. */
-import type { Call } from '../coordination/http.ts'
+import type { HttpCall } from '../coordination/http.ts'
 
-export type Reads = 'consistent' | 'default' | 'stale'
+export type ConsulReads = 'consistent' | 'default' | 'stale'
 
 /** `ModifyIndex` is the Raft index of the key's last change, and `Value` is in base64. */
-export type Entry = { readonly ModifyIndex: number; readonly Value: string | null; readonly Session?: string }
+export type KvEntry = { readonly ModifyIndex: number; readonly Value: string | null; readonly Session?: string }
 
 export const isMissing = (status: number): boolean => status === 404
 
 /** Returns the key's entry, or undefined if the key does not exist. */
-export async function get(call: Call, key: string, reads: Reads): Promise<Entry | undefined> {
+export async function get(call: HttpCall, key: string, reads: ConsulReads): Promise<KvEntry | undefined> {
   const path = key.split('/').map(encodeURIComponent).join('/')
   const query = reads === 'default' ? '' : `?${reads}`
-  return (await call<Entry[]>(`/v1/kv/${path}${query}`, { isRefusal: isMissing }))?.[0]
+  return (await call<KvEntry[]>(`/v1/kv/${path}${query}`, { isRefusal: isMissing }))?.[0]
 }
 
 /**
  * Runs the operations in one transaction. Returns the last operation's result, or undefined if Consul rolled back. All
  * changes are sent this way, because a plain PUT does not return the index that it made.
  */
-export async function transact(call: Call, ...operations: readonly object[]): Promise<Entry | undefined> {
+export async function transact(call: HttpCall, ...operations: readonly object[]): Promise<KvEntry | undefined> {
   const body = operations.map((operation) => ({ KV: operation }))
-  const reply = await call<{ Results?: { KV?: Entry }[] }>('/v1/txn', {
+  const reply = await call<{ Results?: { KV?: KvEntry }[] }>('/v1/txn', {
     method: 'PUT',
     body,
     isRefusal: (status) => status === 409,

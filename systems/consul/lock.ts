@@ -7,9 +7,9 @@ import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { LockAnswer } from '../../harness/contracts/lock-client.ts'
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import { electionClient } from '../coordination/client.ts'
-import { type Call, httpConnection } from '../coordination/http.ts'
+import { type HttpCall, httpConnection } from '../coordination/http.ts'
 import { CLIENT_PORT } from './container.ts'
-import { type Entry, get, isMissing, transact } from './kv.ts'
+import { get, isMissing, type KvEntry, transact } from './kv.ts'
 
 const LOCK = 'ordeal/leader'
 const TTL_MS = 2_000
@@ -19,13 +19,13 @@ const TTL_MS = 2_000
  */
 const SESSION = { TTL: `${TTL_MS}ms`, LockDelay: '0s', Checks: [], NodeChecks: [] }
 
-const readLock = (call: Call) => get(call, LOCK, 'consistent')
+const readLock = (call: HttpCall) => get(call, LOCK, 'consistent')
 
 export function openLock(node: NodeAddress): AsyncClient {
   const { within, close } = httpConnection(node, CLIENT_PORT)
   let session: string | undefined
 
-  async function campaign(call: Call, name: string): Promise<LockAnswer> {
+  async function campaign(call: HttpCall, name: string): Promise<LockAnswer> {
     const holder = (await readLock(call))?.Session
     // This session may hold the lock already, if the reply to its acquire request was lost.
     if (holder !== undefined) return holder === session ? renew(call) : { token: null }
@@ -35,7 +35,7 @@ export function openLock(node: NodeAddress): AsyncClient {
   }
 
   /** A deposed server may still renew sessions, so a consistent read confirms the lock. */
-  async function renew(call: Call): Promise<LockAnswer> {
+  async function renew(call: HttpCall): Promise<LockAnswer> {
     const renewed = session && (await call(`/v1/session/renew/${session}`, { method: 'PUT', isRefusal: isMissing }))
     const entry = renewed === undefined ? undefined : await readLock(call)
     return answerOf(entry?.Session === session ? entry : undefined)
@@ -51,7 +51,7 @@ export function openLock(node: NodeAddress): AsyncClient {
   )
 }
 
-async function commit(call: Call, { token, value }: Proposal): Promise<Commit | null> {
+async function commit(call: HttpCall, { token, value }: Proposal): Promise<Commit | null> {
   const entry = await transact(
     call,
     { Verb: 'check-index', Key: LOCK, Index: token },
@@ -60,6 +60,6 @@ async function commit(call: Call, { token, value }: Proposal): Promise<Commit | 
   return entry === undefined ? null : { token, position: entry.ModifyIndex }
 }
 
-function answerOf(entry: Entry | undefined): LockAnswer {
+function answerOf(entry: KvEntry | undefined): LockAnswer {
   return entry === undefined ? { token: null } : { token: entry.ModifyIndex, ttlMs: TTL_MS }
 }

@@ -1,7 +1,7 @@
 /** Asks Consul's servers whether they are ready, and for the state of their Raft. */
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
-import { askOnce, type Call, httpConnection } from '../coordination/http.ts'
+import { askOnce, type HttpCall, httpConnection } from '../coordination/http.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { CLIENT_PORT } from './container.ts'
 
@@ -50,7 +50,7 @@ export const leader: FindLeader = leaderFinder<Self['Stats']>({
   },
 })
 
-async function statsOf(call: Call): Promise<Self['Stats']> {
+async function statsOf(call: HttpCall): Promise<Self['Stats']> {
   const { consul, raft } = ((await call<Self>(SELF)) as Self).Stats
   if (raft === undefined) throw new Error('the agent is not a server')
   return { consul, raft }

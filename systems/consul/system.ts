@@ -6,7 +6,7 @@ import { openClient } from './client.ts'
 import { CLIENT_PORT, container } from './container.ts'
 import { image, vendorImage, versions } from './images.ts'
 import { knownBugs } from './known-bugs.ts'
-import type { Reads } from './kv.ts'
+import type { ConsulReads } from './kv.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { leader, ready, status } from './status.ts'
@@ -54,5 +54,5 @@ export const consul: ContainerSystem = {
   leader,
   status,
   checkedClient: async () => (await import('./checked-client.ts')).consulClient,
-  open: (node, settings) => openClient(node, setting(settings, 'reads') as Reads),
+  open: (node, settings) => openClient(node, setting(settings, 'reads') as ConsulReads),
 }

@@ -13,11 +13,11 @@ type Request = {
   readonly isRefusal?: (status: number, body: string) => boolean
 }
 
-export type Call = <Reply>(path: string, request?: Request) => Promise<Reply | undefined>
+export type HttpCall = <Reply>(path: string, request?: Request) => Promise<Reply | undefined>
 
 export type HttpConnection = {
   /** All calls of the returned function share the deadline. */
-  within(deadlineMs: number): Call
+  within(deadlineMs: number): HttpCall
   close(): void
 }
 
@@ -51,7 +51,7 @@ export function httpConnection(node: NodeAddress, usualPort: number): HttpConnec
 export function askOnce<Answer>(
   connection: HttpConnection,
   deadlineMs: number,
-  question: (call: Call) => Promise<Answer>,
+  question: (call: HttpCall) => Promise<Answer>,
 ): Promise<Answer> {
   return question(connection.within(deadlineMs)).finally(connection.close)
 }

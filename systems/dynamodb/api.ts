@@ -2,7 +2,7 @@
  * Speaks DynamoDB's JSON protocol to a local emulator. No AWS SDK is involved, so nothing searches for the user's
  * credentials or for an endpoint.
  */
-import type { Call } from '../coordination/http.ts'
+import type { HttpCall } from '../coordination/http.ts'
 
 export const CLIENT_PORT = 8000
 
@@ -17,7 +17,7 @@ const HEADERS = {
 /**
  * Sends one DynamoDB request. Resolves with undefined if a condition is false or the table to create already exists.
  */
-export function send<Reply>(call: Call, action: string, body: object): Promise<Reply | undefined> {
+export function send<Reply>(call: HttpCall, action: string, body: object): Promise<Reply | undefined> {
   return call('/', {
     method: 'POST',
     headers: { ...HEADERS, 'x-amz-target': `DynamoDB_20120810.${action}` },

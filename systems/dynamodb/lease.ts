@@ -8,7 +8,7 @@ import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { LockAnswer } from '../../harness/contracts/lock-client.ts'
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import { electionClient } from '../coordination/client.ts'
-import { type Call, httpConnection } from '../coordination/http.ts'
+import { type HttpCall, httpConnection } from '../coordination/http.ts'
 import { CLIENT_PORT, send } from './api.ts'
 
 const LEASE_MS = 2_000
@@ -24,7 +24,7 @@ type Lease = {
 
 const numeric = (value: number): Numeric => ({ N: String(value) })
 
-export async function createTable(call: Call): Promise<void> {
+export async function createTable(call: HttpCall): Promise<void> {
   await send(call, 'CreateTable', {
     TableName: ITEM.TableName,
     BillingMode: 'PAY_PER_REQUEST',
@@ -33,7 +33,7 @@ export async function createTable(call: Call): Promise<void> {
   })
 }
 
-export async function readLease(call: Call): Promise<Lease | undefined> {
+export async function readLease(call: HttpCall): Promise<Lease | undefined> {
   return (await send<{ Item?: Lease }>(call, 'GetItem', { ...ITEM, ConsistentRead: true }))?.Item
 }
 
@@ -41,7 +41,7 @@ export function openLease(node: NodeAddress): AsyncClient {
   const { within, close } = httpConnection(node, CLIENT_PORT)
   let seen: { readonly beat: string; readonly sinceMs: number } | undefined
 
-  async function campaign(call: Call, name: string): Promise<LockAnswer> {
+  async function campaign(call: HttpCall, name: string): Promise<LockAnswer> {
     const { beat } = (await readLease(call)) ?? {}
     if (beat !== undefined) {
       if (seen?.beat !== beat.N) seen = { beat: beat.N, sinceMs: performance.now() }
@@ -66,7 +66,7 @@ export function openLease(node: NodeAddress): AsyncClient {
   )
 }
 
-async function commit(call: Call, { token, value }: Proposal): Promise<Commit | null> {
+async function commit(call: HttpCall, { token, value }: Proposal): Promise<Commit | null> {
   const values = { ':token': numeric(token), ':value': numeric(value) }
   const lease = await update(call, 'fence = :token', 'SET latest = :value ADD commits :one', values)
   return lease === undefined ? null : { token, position: Number(lease.commits?.N) }
@@ -77,7 +77,7 @@ function answerOf(lease: Lease | undefined): LockAnswer {
 }
 
 /** Updates the lease item conditionally. Returns the updated item, or undefined if the condition is false. */
-async function update(call: Call, condition: string, change: string, values: object): Promise<Lease | undefined> {
+async function update(call: HttpCall, condition: string, change: string, values: object): Promise<Lease | undefined> {
   const reply = await send<{ Attributes: Lease }>(call, 'UpdateItem', {
     ...ITEM,
     ConditionExpression: condition,

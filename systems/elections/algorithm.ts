@@ -25,7 +25,7 @@ export type ElectionEvent<Message> =
   | Extract<SimEvent, { type: 'timer' | 'synced' | 'sync-failed' }>
 
 /** The inputs of one step of an algorithm, and the list that collects the step's effects. */
-export type Turn<Rules = unknown> = {
+export type ElectionTurn<Rules = unknown> = {
   readonly context: SimNodeContext
   readonly rules: Rules
   readonly effects: SimEffect[]
@@ -59,9 +59,9 @@ export type Algorithm<State extends NodeState = NodeState, Message = { readonly 
    * Returns a node's state when it starts. `saved` is undefined on the first start, and `disk` is for an algorithm that
    * writes its own files.
    */
-  start(saved: State['durable'] | undefined, turn: Turn<Rules>, disk: DiskImage): State
+  start(saved: State['durable'] | undefined, turn: ElectionTurn<Rules>, disk: DiskImage): State
   /** Returns the node's next state and must be deterministic. A message that a node sends to itself arrives at once. */
-  step(state: State, event: ElectionEvent<Message>, turn: Turn<Rules>): State
+  step(state: State, event: ElectionEvent<Message>, turn: ElectionTurn<Rules>): State
   claim(state: State, nowUs: number): Claim
   /** Enables the Raft monitors. Their function `view` receives the whole `ElectionNode`. */
   readonly monitored?: MonitoredRaft
@@ -69,32 +69,32 @@ export type Algorithm<State extends NodeState = NodeState, Message = { readonly 
 
 /** Returns a `send` function that is typed for one algorithm's messages. */
 export function sender<Message>() {
-  return (turn: Turn, to: string | readonly string[], message: Message): void => {
+  return (turn: ElectionTurn, to: string | readonly string[], message: Message): void => {
     for (const node of typeof to === 'string' ? [to] : to) turn.effects.push({ type: 'send', to: node, message })
   }
 }
 
-export function setTimer(turn: Turn, timer: string, delayUs: number): void {
+export function setTimer(turn: ElectionTurn, timer: string, delayUs: number): void {
   turn.effects.push({ type: 'set-timer', timer, delayUs })
 }
 
 /** Restarts the timer 'timeout'. All algorithms suspect a leader after 1 to 2 s, as raft-kv does, so their times can be compared. */
-export function restartTimeout(turn: Turn): void {
+export function restartTimeout(turn: ElectionTurn): void {
   setTimer(turn, 'timeout', turn.context.random.integer(ELECTION_TIMEOUT_US_MIN, 2 * ELECTION_TIMEOUT_US_MIN - 1))
 }
 
-export function answerCommit(turn: Turn, request: number, value: Commit | null): void {
+export function answerCommit(turn: ElectionTurn, request: number, value: Commit | null): void {
   turn.effects.push({ type: 'reply', request, completion: { type: 'ok', value } })
 }
 
-export function rankOf({ context }: Turn, node: string = context.node): number {
+export function rankOf({ context }: ElectionTurn, node: string = context.node): number {
   return context.nodes.indexOf(node)
 }
 
-export function peersOf({ context }: Turn): readonly string[] {
+export function peersOf({ context }: ElectionTurn): readonly string[] {
   return context.nodes.filter((node) => node !== context.node)
 }
 
-export function isMajority(count: number, { context }: Turn): boolean {
+export function isMajority(count: number, { context }: ElectionTurn): boolean {
   return 2 * count > context.nodes.length
 }

@@ -2,7 +2,7 @@
  * Implements the Bully election. A node asks all higher-ranked nodes whether they are alive. If none answers, it halts
  * all lower-ranked nodes and becomes leader.
  */
-import { type Algorithm, ANSWER_US, rankOf, sender, setTimer, type Turn } from './algorithm.ts'
+import { type Algorithm, ANSWER_US, type ElectionTurn, rankOf, sender, setTimer } from './algorithm.ts'
 import {
   type Coordinator,
   type CoordinatorMessage,
@@ -59,7 +59,7 @@ export const bully: Algorithm<State, Message, Rules> = {
   claim: ({ token }) => ({ token }),
 }
 
-function elect(state: State, turn: Turn<Rules>): State {
+function elect(state: State, turn: ElectionTurn<Rules>): State {
   const higher = turn.context.nodes.slice(rankOf(turn) + 1)
   if (higher.length === 0) return halt(state, turn)
   send(turn, higher, { type: 'election', number: state.durable })
@@ -67,13 +67,13 @@ function elect(state: State, turn: Turn<Rules>): State {
   return { ...state, stage: 'asking' }
 }
 
-function halt(state: State, turn: Turn<Rules>): State {
+function halt(state: State, turn: ElectionTurn<Rules>): State {
   send(turn, turn.context.nodes.slice(0, rankOf(turn)), { type: 'halt', number: state.durable })
   setTimer(turn, 'timeout', ANSWER_US)
   return { ...state, stage: 'halting' }
 }
 
-function onMessage(state: State, from: string, message: Message, turn: Turn<Rules>): State {
+function onMessage(state: State, from: string, message: Message, turn: ElectionTurn<Rules>): State {
   switch (message.type) {
     case 'election':
       send(turn, from, { type: 'alive', number: state.durable })

@@ -3,7 +3,7 @@
  * heartbeats announce the leader and detect its failure. Second, a new leader's token is one more than the highest
  * election number it has seen, which is the best token possible without a quorum.
  */
-import { HEARTBEAT_US, peersOf, rankOf, restartTimeout, sender, setTimer, type Turn } from './algorithm.ts'
+import { type ElectionTurn, HEARTBEAT_US, peersOf, rankOf, restartTimeout, sender, setTimer } from './algorithm.ts'
 
 export type CoordinatorMessage = { readonly type: 'heartbeat' | 'outdated'; readonly number: number }
 
@@ -28,16 +28,16 @@ export const PASSIVE_AFTER_RESTART = {
 
 const send = sender<CoordinatorMessage>()
 
-export function lead({ durable }: Coordinator, turn: Turn): Coordinator {
+export function lead({ durable }: Coordinator, turn: ElectionTurn): Coordinator {
   return heartbeat({ durable: durable + 1, token: durable + 1 }, turn)
 }
 
-export function follow({ durable }: Coordinator, turn: Turn): Coordinator {
+export function follow({ durable }: Coordinator, turn: ElectionTurn): Coordinator {
   restartTimeout(turn)
   return { durable, token: null }
 }
 
-export function heartbeat<State extends Coordinator>(state: State, turn: Turn): State {
+export function heartbeat<State extends Coordinator>(state: State, turn: ElectionTurn): State {
   if (state.token === null) return state
   send(turn, peersOf(turn), { type: 'heartbeat', number: state.token })
   setTimer(turn, 'heartbeat', HEARTBEAT_US)
@@ -56,7 +56,7 @@ export function onCoordinatorMessage(
   state: Coordinator,
   from: string,
   { type, number }: CoordinatorMessage,
-  turn: Turn<CoordinatorRules>,
+  turn: ElectionTurn<CoordinatorRules>,
 ): Coordinator {
   if (type === 'outdated') return state.token !== null && number >= state.token ? lead(state, turn) : state
   if (rankOf(turn, from) < rankOf(turn) || (state.token !== null && !turn.rules.leaderYields)) return state

@@ -6,13 +6,13 @@
 import {
   type Algorithm,
   answerCommit,
+  type ElectionTurn,
   HEARTBEAT_US,
   isMajority,
   rankOf,
   restartTimeout,
   sender,
   setTimer,
-  type Turn,
 } from './algorithm.ts'
 import { appended, EMPTY_LOG, longer, type ValueLog, valuesBefore } from './value-log.ts'
 
@@ -97,7 +97,7 @@ export const multiPaxos: Algorithm<State, Message, Rules> = {
 }
 
 /** Runs Paxos phase 1a: picks a higher ballot and sends prepare to all nodes. */
-function prepare(durable: Acceptor, turn: Turn): State {
+function prepare(durable: Acceptor, turn: ElectionTurn): State {
   const { nodes } = turn.context
   const ballot = (Math.floor(durable.promised / nodes.length) + 1) * nodes.length + rankOf(turn)
   send(turn, nodes, { type: 'prepare', ballot })
@@ -105,7 +105,7 @@ function prepare(durable: Acceptor, turn: Turn): State {
 }
 
 /** Runs Paxos phase 2a: sends accept messages for all open log positions. */
-function propose(durable: Acceptor, proposer: Leader, turn: Turn): State {
+function propose(durable: Acceptor, proposer: Leader, turn: ElectionTurn): State {
   send(turn, turn.context.nodes, {
     type: 'accept',
     ballot: durable.promised,
@@ -116,7 +116,7 @@ function propose(durable: Acceptor, proposer: Leader, turn: Turn): State {
   return { durable, proposer }
 }
 
-function onMessage(before: State, from: string, message: Message, turn: Turn<Rules>): State {
+function onMessage(before: State, from: string, message: Message, turn: ElectionTurn<Rules>): State {
   const { type, ballot } = message
   const state: State = ballot > before.durable.promised ? { durable: { ...before.durable, promised: ballot } } : before
   const { durable, proposer } = state
@@ -151,7 +151,7 @@ function accept(acceptor: Acceptor, message: Accept): Acceptor {
  * Makes the candidate leader once a majority has promised. As in section 3 of the paper, each open log position gets
  * the reported value with the highest ballot, and a gap gets a no-op.
  */
-function onPromises(durable: Acceptor, promises: Candidate['promises'], turn: Turn<Rules>): State {
+function onPromises(durable: Acceptor, promises: Candidate['promises'], turn: ElectionTurn<Rules>): State {
   const acceptors = Object.values(promises)
   if (!isMajority(acceptors.length, turn)) return { durable, proposer: { type: 'candidate', promises } }
   const chosen = acceptors.map((acceptor) => acceptor.chosen).reduce(longer)
@@ -167,7 +167,7 @@ function onPromises(durable: Acceptor, promises: Candidate['promises'], turn: Tu
 }
 
 /** A value is chosen when a majority has accepted it. */
-function learn(leader: Leader, from: string, upTo: number, turn: Turn): Leader {
+function learn(leader: Leader, from: string, upTo: number, turn: ElectionTurn): Leader {
   if (upTo <= (leader.acceptedUpTo[from] ?? 0)) return leader
   const acceptedUpTo = { ...leader.acceptedUpTo, [from]: upTo }
   let { chosen } = leader

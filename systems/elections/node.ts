@@ -5,7 +5,7 @@
 import type { SimEffect, SimEvent } from '../../harness/contracts/sim-system.ts'
 import type { Proposal } from '../../harness/core/election.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { Algorithm, ElectionEvent, NodeState, Turn } from './algorithm.ts'
+import type { Algorithm, ElectionEvent, ElectionTurn, NodeState } from './algorithm.ts'
 
 const FILE = 'durable'
 const RECORD_BYTES = 64
@@ -35,7 +35,12 @@ export function newNode(): ElectionNode {
   return { state: undefined, nowUs: 0, messages: 0, tokens: new Set(), requests: new Set(), held: [] }
 }
 
-export function stepNode(algorithm: Algorithm, node: ElectionNode, event: SimEvent, turn: Turn<object>): SimEffect[] {
+export function stepNode(
+  algorithm: Algorithm,
+  node: ElectionNode,
+  event: SimEvent,
+  turn: ElectionTurn<object>,
+): SimEffect[] {
   const saved = node.state?.durable
   if (saved !== undefined && event.type === 'synced') return node.held.shift() ?? []
   if (saved !== undefined && event.type === 'sync-failed') return [{ type: 'exit', reason: 'sync failed' }]
@@ -66,7 +71,7 @@ export function stepNode(algorithm: Algorithm, node: ElectionNode, event: SimEve
   return effects
 }
 
-function handleEvent(algorithm: Algorithm, node: ElectionNode, event: SimEvent, turn: Turn<object>): NodeState {
+function handleEvent(algorithm: Algorithm, node: ElectionNode, event: SimEvent, turn: ElectionTurn<object>): NodeState {
   if (event.type === 'start')
     return algorithm.start(event.disk.get(FILE)?.findLast(({ whole }) => whole)?.value, turn, event.disk)
   const state = node.state as NodeState

@@ -9,11 +9,11 @@ import { voteWithoutLogCheck } from '../raft-kv/bugs/vote-without-log-check.ts'
 import { detailsOf } from '../raft-kv/details.ts'
 import { RAFT_KV_INSIDE } from '../raft-kv/inspect.ts'
 import { featuresOf, raftKvOptions } from '../raft-kv/options.ts'
-import type { Message } from '../raft-kv/raft/messages.ts'
+import type { KvMessage } from '../raft-kv/raft/messages.ts'
 import { RAFT_RULES, type Rules } from '../raft-kv/raft/rules.ts'
 import type { RaftState } from '../raft-kv/raft/state.ts'
 import { emptyState, raftStep } from '../raft-kv/raft/step.ts'
-import { type Algorithm, answerCommit, type Turn } from './algorithm.ts'
+import { type Algorithm, answerCommit, type ElectionTurn } from './algorithm.ts'
 import type { ElectionNode } from './node.ts'
 
 type State = {
@@ -28,7 +28,7 @@ type State = {
 const settings = resolveSettings(raftKvOptions([]), { retries: 'off', snapshots: '1000' })
 const features = featuresOf(settings)
 
-export const raft: Algorithm<State, Message, Rules> = {
+export const raft: Algorithm<State, KvMessage, Rules> = {
   name: 'raft-election',
   summary: 'the election of raft-kv, simulated: a majority votes once in each term',
   source: 'Ongaro & Ousterhout 2014, "In Search of an Understandable Consensus Algorithm"',
@@ -71,7 +71,7 @@ export const raft: Algorithm<State, Message, Rules> = {
   },
 }
 
-function forward(state: State, event: SimEvent, turn: Turn<Rules>): State {
+function forward(state: State, event: SimEvent, turn: ElectionTurn<Rules>): State {
   const { state: node, effects } = raftStep(state.node, event, turn.context, { rules: turn.rules, features })
   let { proposed } = state
   for (const effect of effects) {

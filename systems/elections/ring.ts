@@ -3,7 +3,7 @@
  * its own. The node that receives its own name becomes leader. The paper assumes an intact ring. Here each hop is
  * acknowledged, and a node skips a successor that does not answer.
  */
-import { type Algorithm, ANSWER_US, rankOf, restartTimeout, sender, setTimer, type Turn } from './algorithm.ts'
+import { type Algorithm, ANSWER_US, type ElectionTurn, rankOf, restartTimeout, sender, setTimer } from './algorithm.ts'
 import {
   type Coordinator,
   type CoordinatorMessage,
@@ -67,7 +67,7 @@ export const ring: Algorithm<State, Message, Rules> = {
 }
 
 /** Forwards a candidate to the next node in the ring. A leader that does so stops leading. */
-function passOn({ durable }: State, candidate: number, turn: Turn, after = rankOf(turn)): State {
+function passOn({ durable }: State, candidate: number, turn: ElectionTurn, after = rankOf(turn)): State {
   const { nodes } = turn.context
   const awaited = (after + 1) % nodes.length
   send(turn, nodes[awaited] as string, { type: 'candidate', candidate, number: durable })
@@ -76,7 +76,7 @@ function passOn({ durable }: State, candidate: number, turn: Turn, after = rankO
   return { durable, token: null, candidate, awaited }
 }
 
-function skipSuccessor(state: State, turn: Turn<Rules>): State {
+function skipSuccessor(state: State, turn: ElectionTurn<Rules>): State {
   const { candidate, awaited } = state
   if (candidate === undefined || awaited === undefined) return state
   // Only a candidate removes its own name from the ring, so the name of an unresponsive candidate would circulate
@@ -84,7 +84,7 @@ function skipSuccessor(state: State, turn: Turn<Rules>): State {
   return passOn(state, candidate === awaited ? rankOf(turn) : candidate, turn, awaited)
 }
 
-function onMessage(state: State, from: string, message: Message, turn: Turn<Rules>): State {
+function onMessage(state: State, from: string, message: Message, turn: ElectionTurn<Rules>): State {
   if (!('candidate' in message)) return onCoordinatorMessage(state, from, message, turn)
   const { type, candidate } = message
   if (type === 'received')

@@ -5,7 +5,7 @@
  * rate.
  */
 import { SIM_QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
-import { type Algorithm, answerCommit, HEARTBEAT_US, rankOf, sender, setTimer, type Turn } from './algorithm.ts'
+import { type Algorithm, answerCommit, type ElectionTurn, HEARTBEAT_US, rankOf, sender, setTimer } from './algorithm.ts'
 
 /** The lease term equals the mean election timeout of the other algorithms. */
 const TERM_US = 1_500_000
@@ -92,7 +92,7 @@ function claim({ lease }: State, nowUs: number) {
   return { token: lease.token, validMs: Math.floor((lease.untilUs - nowUs) / 1000) }
 }
 
-function atStore(row: Row, from: string, message: Message, turn: Turn<Rules>): Row {
+function atStore(row: Row, from: string, message: Message, turn: ElectionTurn<Rules>): Row {
   const { type, stamp } = message
   const { token, version, commits } = row
   if (type === 'write') {
@@ -112,7 +112,7 @@ function atStore(row: Row, from: string, message: Message, turn: Turn<Rules>): R
   return row
 }
 
-function atContender(state: State, store: string, message: Message, turn: Turn<Rules>): State {
+function atContender(state: State, store: string, message: Message, turn: ElectionTurn<Rules>): State {
   const { nowUs, life } = turn.context
   if ('request' in message) {
     const { request, token, position } = message

@@ -8,6 +8,7 @@ import {
   type Algorithm,
   ANSWER_US,
   answerCommit,
+  type ElectionTurn,
   HEARTBEAT_US,
   isMajority,
   peersOf,
@@ -15,7 +16,6 @@ import {
   restartTimeout,
   sender,
   setTimer,
-  type Turn,
 } from './algorithm.ts'
 import { appended, EMPTY_LOG, longer, type ValueLog, valuesBefore } from './value-log.ts'
 
@@ -103,7 +103,7 @@ export const zab: Algorithm<State, Message, Rules> = {
   claim: ({ durable, role }) => ({ token: role.type === 'broadcasting' ? durable.currentEpoch : null }),
 }
 
-function onTimer(state: State, timer: string, turn: Turn): State {
+function onTimer(state: State, timer: string, turn: ElectionTurn): State {
   const { durable, round, role } = state
   if (role.type === 'broadcasting') {
     const recent = Object.values(role.lastReplyUs).filter((timeUs) => turn.context.nowUs - timeUs < SYNC_LIMIT_US)
@@ -115,7 +115,7 @@ function onTimer(state: State, timer: string, turn: Turn): State {
   return look(durable, round + 1, turn)
 }
 
-function onMessage(state: State, from: string, message: Message, turn: Turn<Rules>): State {
+function onMessage(state: State, from: string, message: Message, turn: ElectionTurn<Rules>): State {
   const { role } = state
   switch (message.type) {
     case 'vote':
@@ -133,13 +133,13 @@ function onMessage(state: State, from: string, message: Message, turn: Turn<Rule
   }
 }
 
-function look(durable: Durable, round: number, turn: Turn): State & { readonly role: Looking } {
+function look(durable: Durable, round: number, turn: ElectionTurn): State & { readonly role: Looking } {
   const vote = { currentEpoch: durable.currentEpoch, history: durable.history, leader: turn.context.node }
   restartTimeout(turn)
   return { durable, round, role: announce(round, vote, {}, turn) }
 }
 
-function announce(round: number, vote: Vote, votes: Looking['votes'], turn: Turn): Looking {
+function announce(round: number, vote: Vote, votes: Looking['votes'], turn: ElectionTurn): Looking {
   send(turn, peersOf(turn), { type: 'vote', round, vote })
   setTimer(turn, 'decide', ANSWER_US)
   return { type: 'looking', vote, votes }
@@ -149,7 +149,7 @@ function announce(round: number, vote: Vote, votes: Looking['votes'], turn: Turn
  * Handles a vote. A node adopts a vote for a newer history, or for a higher-ranked node with an equally new history. It
  * decides once no vote has arrived for a while.
  */
-function onVote(state: State, role: Looking, from: string, ballot: Ballot, turn: Turn<Rules>): State {
+function onVote(state: State, role: Looking, from: string, ballot: Ballot, turn: ElectionTurn<Rules>): State {
   const { durable, round } = state
   if (ballot.round > round) {
     const later = look(durable, ballot.round, turn)
@@ -165,11 +165,11 @@ function onVote(state: State, role: Looking, from: string, ballot: Ballot, turn:
   return { durable, round, role: { ...role, votes } }
 }
 
-function isAgreed({ vote, votes }: Looking, turn: Turn): boolean {
+function isAgreed({ vote, votes }: Looking, turn: ElectionTurn): boolean {
   return isMajority(1 + Object.values(votes).filter((leader) => leader === vote.leader).length, turn)
 }
 
-function join(state: State, leader: string, turn: Turn): State {
+function join(state: State, leader: string, turn: ElectionTurn): State {
   restartTimeout(turn)
   if (leader !== turn.context.node) return heartbeat({ ...state, role: { type: 'joining', leader } }, turn)
   send(turn, leader, { type: 'follower-info', epoch: state.durable.acceptedEpoch })
@@ -177,7 +177,7 @@ function join(state: State, leader: string, turn: Turn): State {
 }
 
 /** Sends the messages that a node in this role must repeat periodically, since messages may be lost. */
-function heartbeat(state: State, turn: Turn): State {
+function heartbeat(state: State, turn: ElectionTurn): State {
   const { role } = state
   const { acceptedEpoch: epoch, history } = state.durable
   if (role.type === 'joining') send(turn, role.leader, { type: 'follower-info', epoch })
@@ -189,7 +189,7 @@ function heartbeat(state: State, turn: Turn): State {
   return state
 }
 
-function asFollower(state: State, leader: string, message: ToFollower, turn: Turn): State {
+function asFollower(state: State, leader: string, message: ToFollower, turn: ElectionTurn): State {
   const { durable, round } = state
   const { epoch } = message
   if (epoch < durable.acceptedEpoch) return state
@@ -207,7 +207,7 @@ function asFollower(state: State, leader: string, message: ToFollower, turn: Tur
   return { durable: { acceptedEpoch: epoch, currentEpoch: epoch, history }, round, role: state.role }
 }
 
-function asLeader(state: State, from: string, message: ToLeader, turn: Turn<Rules>): State {
+function asLeader(state: State, from: string, message: ToLeader, turn: ElectionTurn<Rules>): State {
   const { durable, round, role } = state
   const epoch = durable.acceptedEpoch
   if (message.type === 'follower-info') {
@@ -225,7 +225,7 @@ function asLeader(state: State, from: string, message: ToLeader, turn: Turn<Rule
 }
 
 /** Picks the new epoch once a quorum has reported. It is higher than every epoch that this quorum has accepted. */
-function gather(state: State, epochs: ByNode<number>, turn: Turn<Rules>): State {
+function gather(state: State, epochs: ByNode<number>, turn: ElectionTurn<Rules>): State {
   if (!isMajority(Object.keys(epochs).length, turn)) return { ...state, role: { type: 'gathering', epochs } }
   const epoch = Math.max(...Object.values(epochs)) + 1
   send(turn, Object.keys(epochs), { type: 'new-epoch', epoch })
@@ -234,7 +234,7 @@ function gather(state: State, epochs: ByNode<number>, turn: Turn<Rules>): State 
 }
 
 /** Starts the epoch with the newest history among a quorum, once that quorum has acknowledged the epoch. */
-function discover(state: State, acks: ByNode<Progress>, turn: Turn<Rules>): State {
+function discover(state: State, acks: ByNode<Progress>, turn: ElectionTurn<Rules>): State {
   if (!isMajority(Object.keys(acks).length, turn)) return { ...state, role: { type: 'discovering', acks } }
   const { history } = Object.values(acks).reduce((a, b) => (turn.rules.compare(b, a) > 0 ? b : a))
   const { acceptedEpoch } = state.durable
@@ -242,7 +242,7 @@ function discover(state: State, acks: ByNode<Progress>, turn: Turn<Rules>): Stat
   return heartbeat({ ...state, durable: { acceptedEpoch, currentEpoch: acceptedEpoch, history }, role }, turn)
 }
 
-function onAck(role: Leading, from: string, length: number, durable: Durable, turn: Turn<Rules>): Leading {
+function onAck(role: Leading, from: string, length: number, durable: Durable, turn: ElectionTurn<Rules>): Leading {
   const { acceptedEpoch: token, history } = durable
   const lastReplyUs = { ...role.lastReplyUs, [from]: turn.context.nowUs }
   if (length <= (role.acked[from] ?? -1)) return { ...role, lastReplyUs }

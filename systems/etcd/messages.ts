@@ -45,7 +45,7 @@ export type DeleteResponse = {
 }
 
 /** A condition of a transaction. `mod_revision` is a decimal string, and a missing key has mod_revision 0. */
-export type Compare = { readonly result: 'EQUAL'; readonly key: Buffer } & (
+export type TxnCompare = { readonly result: 'EQUAL'; readonly key: Buffer } & (
   | { readonly target: 'VERSION'; readonly version: number; readonly range_end: Buffer }
   | { readonly target: 'VALUE'; readonly value: Buffer }
   | { readonly target: 'MOD'; readonly mod_revision: string }
@@ -60,7 +60,7 @@ type ResponseOp = {
   readonly response_delete_range?: DeleteResponse
 }
 export type TxnRequest = {
-  readonly compare: readonly Compare[]
+  readonly compare: readonly TxnCompare[]
   readonly success: readonly RequestOp[]
   readonly failure: readonly RequestOp[]
 }

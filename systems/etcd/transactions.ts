@@ -9,10 +9,10 @@ import type { Json } from '../../harness/core/json.ts'
 import { isWrite, type Value } from '../statement-values.ts'
 import { failed, malformed, nothingWritten, revisionOf } from './answers.ts'
 import type { Connection } from './connection.ts'
-import { type Compare, type RangeResponse, TXN, type TxnResponse } from './messages.ts'
+import { type RangeResponse, TXN, type TxnCompare, type TxnResponse } from './messages.ts'
 import { keysToReadFirst, planOf, storedKey, type TxnLayout } from './transaction-plan.ts'
 
-type Before = { readonly values: Map<number, Value>; readonly compare: Compare[] }
+type Before = { readonly values: Map<number, Value>; readonly compare: TxnCompare[] }
 
 /**
  * Runs a transaction. With `serializable`, the node may answer a read-only transaction from its own, possibly stale,

@@ -9,7 +9,7 @@ import { following, prepare } from './service/broker.ts'
 import { Cluster } from './service/cluster.ts'
 import { Traffic } from './service/traffic.ts'
 import { topicView } from './service/view.ts'
-import { type Claim, controllerClaim, finderOf, leader, READY_LOG } from './status.ts'
+import { controllerClaim, finderOf, type LeaderClaim, leader, READY_LOG } from './status.ts'
 
 const LEADER_MS = 1_000
 
@@ -43,7 +43,7 @@ export function applicationSupport(
 }
 
 /** Without a topic, the alphabetically first one of the user counts, or else the controller. */
-async function claimOf(at: Connection, topic: string | undefined, partition: number): Promise<Claim | undefined> {
+async function claimOf(at: Connection, topic: string | undefined, partition: number): Promise<LeaderClaim | undefined> {
   const { topics } = await metadataV12.api.async(at, topic === undefined ? null : [topic], false, false)
   const [first] = topics
     .filter(({ name, isInternal }) => name === topic || (!isInternal && name !== READY_LOG))

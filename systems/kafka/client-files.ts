@@ -5,7 +5,7 @@ import { type ConfigEntry, dotted } from '../../harness/core/config-entry.ts'
 import { parseDurationMs } from '../../harness/core/duration.ts'
 import { parseBytes } from '../../harness/core/node-limits.ts'
 import { mention } from '../config-rules.ts'
-import { asForeign, asSetting, type Place, REFERENCES, readAt } from '../config-wrappers.ts'
+import { asForeign, asSetting, type ConfigSlot, REFERENCES, readAt } from '../config-wrappers.ts'
 import { relaxed, springEnvironment, withSharedBindings } from '../spring.ts'
 import { OTHER_TOPICS } from './topic-settings.ts'
 
@@ -40,7 +40,7 @@ const BINDER = 'spring.cloud.stream.kafka(.streams)?.binder'
 const below = (prefix: string, key = '.+') => new RegExp(`^${prefix.replaceAll('.', '\\.')}\\.(?<key>${key})$`)
 
 /** The order is that of Boot's KafkaProperties and of Cloud Stream's KafkaMessageChannelBinder. */
-const OF_SPRING: readonly Place[] = [
+const OF_SPRING: readonly ConfigSlot[] = [
   REFERENCES,
   [below(BINDER, 'replication.factor'), (entry) => (entry.value === '-1' ? [] : { ...entry, part: 'topic' })],
   [below(BINDER, 'required.acks'), asSetting],
@@ -63,7 +63,7 @@ const OF_SPRING: readonly Place[] = [
 ]
 
 /** Kafka Streams, Connect, Micronaut, Quarkus and many applications put a prefix before the client's keys. */
-const PREFIXES: readonly Place[] = [
+const PREFIXES: readonly ConfigSlot[] = [
   [below('(kafka(.cfg|.properties)?|spec.config|connect)'), asSetting],
   [below('(\\w+.)*(?<!(restore|global).)(producer|consumer)(s.default)?(.properties|.config)?'), asSetting],
   [below('(\\w+.)*((producer|consumer).override|main.consumer)'), asSetting],

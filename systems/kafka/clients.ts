@@ -13,7 +13,7 @@ import { FetchingConsumer, FollowingConsumer } from './consumers.ts'
 import { errorOf } from './error-codes.ts'
 import { javaLibrary } from './java.ts'
 import { kafkajsFollow, kafkajsProducer } from './kafkajs.ts'
-import type { Library } from './library.ts'
+import type { ClientMaker } from './library.ts'
 import { platformaticFollow, platformaticProducer } from './platformatic.ts'
 import type { Library as LibraryName } from './sender.ts'
 import { brokerAt, type SessionOptions } from './session.ts'
@@ -142,7 +142,7 @@ function sharedOf(settings: Settings, cluster: (LiveCluster & { readonly keyPref
   return shared
 }
 
-function libraryOf(target: string, settings: Settings, cluster: LiveCluster | undefined): Library {
+function libraryOf(target: string, settings: Settings, cluster: LiveCluster | undefined): ClientMaker {
   const options = {
     target,
     readCommitted: setting(settings, 'isolation') === 'committed',

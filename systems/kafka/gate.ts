@@ -2,7 +2,7 @@
 
 type Turn = { readonly allowed: PromiseWithResolvers<void>; readonly made: PromiseWithResolvers<void> }
 
-export class Gate {
+export class TurnGate {
   readonly #turns: Turn[] = []
   #calls = 0
   #advances = 0

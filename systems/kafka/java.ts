@@ -6,8 +6,8 @@ import { only, settingsOf } from '../../harness/core/configuration.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { withUsers } from '../config-rules.ts'
 import {
+  type ClientMaker,
   type Consumer,
-  type Library,
   type LibraryOptions,
   type Offsets,
   POLL_MS,
@@ -131,7 +131,7 @@ export function javaLibrary(
   options: LibraryOptions,
   protocol: string,
   settings?: Settings,
-): Library {
+): ClientMaker {
   return {
     producer: (transactions) => new JavaProducer(program, options, transactions, settings),
     consumer: (group) =>

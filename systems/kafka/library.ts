@@ -35,7 +35,7 @@ export interface Consumer {
 
 export type TransactionOptions = { readonly id: string; readonly timeoutMs: number }
 
-export interface Library {
+export interface ClientMaker {
   /** Returns an idempotent producer with acks=all, which is transactional if it gets options for that. */
   producer(transactions?: TransactionOptions): Producer
   /** Only a consumer with a group can subscribe. */

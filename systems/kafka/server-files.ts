@@ -7,10 +7,10 @@ import {
   asForeign,
   asSetting,
   type Candidate,
+  type ConfigSlot,
   chosen,
   type Entries,
   itemsAt,
-  type Place,
   resourcesOf,
   serverFiles,
   valueAt,
@@ -19,7 +19,7 @@ import {
 
 /** A chart may be a dependency of another, whose values then have its own under its name. */
 const inChart = (keys: string) => new RegExp(`^((cp-)?kafka\\.)?${keys}$`)
-const textOrMapping = (keys: string): readonly Place[] => [
+const textOrMapping = (keys: string): readonly ConfigSlot[] => [
   [inChart(keys), asFile],
   [inChart(`${keys}\\.(?<key>.+)`), asSetting],
 ]

@@ -101,10 +101,10 @@ const findController = finderOf(controllerClaim)
 const findLogLeader = finderOf(logClaim)
 
 export function finderOf(
-  claimOf: (connection: Connection, address: string, log?: string) => Promise<Claim | undefined>,
+  claimOf: (connection: Connection, address: string, log?: string) => Promise<LeaderClaim | undefined>,
   rules: { readonly mustConfirm?: true } = {},
 ): FindLeader {
-  return leaderFinder<Claim>((cluster) => ({
+  return leaderFinder<LeaderClaim>((cluster) => ({
     ...rules,
     connect({ address }) {
       let connection: Connection | undefined
@@ -128,27 +128,27 @@ export function finderOf(
   }))
 }
 
-export type Claim = { readonly leader: number; readonly epoch: number }
+export type LeaderClaim = { readonly leader: number; readonly epoch: number }
 
 /**
  * Picks the leader that the claims of the highest epoch agree on. Returns undefined if they disagree or report no
  * leader. This function is exported for tests.
  */
-export function leaderAmong(nodes: readonly NodeAddress[], claims: readonly Claim[]): string | undefined {
+export function leaderAmong(nodes: readonly NodeAddress[], claims: readonly LeaderClaim[]): string | undefined {
   const epoch = Math.max(...claims.map((claim) => claim.epoch))
   const newest = new Set(claims.filter((claim) => claim.epoch === epoch).map((claim) => claim.leader))
   const [id] = newest
   return newest.size === 1 && id !== undefined ? nodes[id - 1]?.name : undefined
 }
 
-async function logClaim(connection: Connection, address: string, key = FIRST_LOG): Promise<Claim | undefined> {
+async function logClaim(connection: Connection, address: string, key = FIRST_LOG): Promise<LeaderClaim | undefined> {
   const log = `${ACCESS.at(address)?.cluster.keyPrefix ?? ''}${key}`
   const { topics } = await metadataV12.api.async(connection, [log], false, false)
   const partition = topics[0]?.partitions[PARTITION]
   return partition === undefined ? undefined : { leader: partition.leaderId, epoch: partition.leaderEpoch }
 }
 
-export async function controllerClaim(connection: Connection): Promise<Claim | undefined> {
+export async function controllerClaim(connection: Connection): Promise<LeaderClaim | undefined> {
   const asked = [{ topicName: METADATA_LOG, partitions: [{ partitionIndex: 0 }] }]
   const { topics } = await describeQuorumV0.api.async(connection, asked)
   const partition = topics[0]?.partitions[0]

@@ -15,8 +15,8 @@ import { invariant } from '../../harness/core/errors.ts'
 import type { OpError } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { errorOf } from './error-codes.ts'
-import { Gate } from './gate.ts'
-import type { Consumer, Library, Offsets, Producer, TransactionOptions } from './library.ts'
+import { TurnGate } from './gate.ts'
+import type { ClientMaker, Consumer, Offsets, Producer, TransactionOptions } from './library.ts'
 
 type Step = readonly [kind: string, ...rest: Json[]]
 
@@ -75,9 +75,9 @@ class Stop extends Error {
 }
 
 export class StepClient implements AsyncClient {
-  readonly #library: Library
+  readonly #library: ClientMaker
   readonly #options: StepClientOptions
-  readonly #gate = new Gate()
+  readonly #gate = new TurnGate()
   #producer: Producer | undefined
   /** The last producer that was kept after an error. */
   #recovered: Producer | undefined
@@ -96,7 +96,7 @@ export class StepClient implements AsyncClient {
   /** An operation that has failed by its deadline still has to abort, and the next one waits for that. */
   #queue: Promise<unknown> = Promise.resolve()
 
-  constructor(library: Library, options: StepClientOptions) {
+  constructor(library: ClientMaker, options: StepClientOptions) {
     this.#library = library
     this.#options = options
   }

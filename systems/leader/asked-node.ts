@@ -7,7 +7,7 @@ export type LeaderConnection<Answer> = {
   close(): unknown
 }
 
-export type Connect<Answer> = (node: NodeAddress) => LeaderConnection<Answer>
+export type ConnectNode<Answer> = (node: NodeAddress) => LeaderConnection<Answer>
 
 /** A node that has just failed is left alone for this long, so that a dead one does not cost a connection for each call. */
 const REST_MS = 100
@@ -23,7 +23,7 @@ export class AskedNode<Answer> {
   #waitingSinceMs = 0
   #isClosed = false
 
-  constructor(node: NodeAddress, connect: Connect<Answer>) {
+  constructor(node: NodeAddress, connect: ConnectNode<Answer>) {
     this.#open = () => connect(node)
   }
 

@@ -4,13 +4,13 @@
  */
 import type { LiveCluster, NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
-import { AskedNode, type Connect } from './asked-node.ts'
+import { AskedNode, type ConnectNode } from './asked-node.ts'
 
 /** The latest answer of each node that has answered, by the node's name. */
 export type Answers<Answer> = ReadonlyMap<string, Answer>
 
 export type LeaderRules<Answer> = {
-  readonly connect: Connect<Answer>
+  readonly connect: ConnectNode<Answer>
   /**
    * Maps each node to the leader that it follows. Omit it if nodes report only whether they themselves lead. A node
    * that claims to lead is then believed once every other node has answered or has been silent for `CLAIM_GRACE_MS`.

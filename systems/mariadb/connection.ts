@@ -3,9 +3,9 @@
 import { connect } from 'node:net'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { ServerAddress } from '../../harness/core/server-address.ts'
-import { type Connection, type Rows, ServerError } from '../sql/connection.ts'
+import { type Rows, ServerError, type SqlConnection } from '../sql/connection.ts'
 
-export function mariadbConnection(endpoint: ServerAddress): Connection {
+export function mariadbConnection(endpoint: ServerAddress): SqlConnection {
   const closing = new AbortController()
   const connecting = import('mysql2/promise').then(async ({ createConnection }) => {
     closing.signal.throwIfAborted()

@@ -7,7 +7,7 @@ import type { AsyncClient, Completion } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { Proposal } from '../../harness/core/election.ts'
 import { ask, type Perform, sqlClient } from '../sql/client.ts'
-import { type Send, ServerError } from '../sql/connection.ts'
+import { type SendSql, ServerError } from '../sql/connection.ts'
 import { pgConnection } from '../sql/pg-connection.ts'
 import { CLIENT_PORT } from './container.ts'
 
@@ -86,7 +86,7 @@ const perform: Perform = async ({ f, value }, { send, commit }) => {
  * Runs the SQL and returns the number from its last statement. Returns null if there is none, or if a read-only standby
  * rejects the statement.
  */
-async function numberFrom(send: Send, sql: string): Promise<number | null> {
+async function numberFrom(send: SendSql, sql: string): Promise<number | null> {
   try {
     const value = (await send(sql)).at(-1)?.[0]?.val ?? null
     return value === null ? null : Number(value)

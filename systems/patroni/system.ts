@@ -3,7 +3,7 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { explained } from '../../harness/contracts/options.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { highestClaimant, isStore, storeAndThree } from '../coordination/cluster.ts'
-import { askOnce, type Call, httpConnection } from '../coordination/http.ts'
+import { askOnce, type HttpCall, httpConnection } from '../coordination/http.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
 import { postgres } from '../postgres/system.ts'
 import { openClient, ready } from './client.ts'
@@ -56,7 +56,7 @@ export const patroni: ContainerSystem = {
 }
 
 /** In synchronous mode only the standby that etcd names can take over. Patroni names it some seconds after the first commit. */
-async function requireSuccessor(call: Call): Promise<void> {
+async function requireSuccessor(call: HttpCall): Promise<void> {
   if ((await call<{ synchronous_mode?: boolean }>('/config'))?.synchronous_mode !== true) return
   const cluster = await call<{ members: { role: string }[] }>('/cluster')
   if (!cluster?.members.some(({ role }) => role === 'sync_standby'))

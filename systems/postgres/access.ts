@@ -2,14 +2,14 @@
  * Defines the ways in which transactions access PostgreSQL's rows. Both PostgreSQL-specific ones, `upsert` and
  * `whole-table`, have exposed a missing predicate lock (docs/findings/postgres.md).
  */
-import { type Access, byIndex } from '../sql/access.ts'
+import { type AccessPath, byIndex } from '../sql/access.ts'
 import { COLUMNS, ON_CONFLICT, select, TABLES, tableOf, textOf, upsert } from '../sql/tables.ts'
 
 /** Rows or tables are created for this many keys at once. */
 const BLOCK = 100
 const GUESSES_MAX = 10_000
 
-export function accessNamed(name: string): Access {
+export function accessNamed(name: string): AccessPath {
   if (name === 'upsert') return byUpsert()
   return name === 'whole-table' ? byWholeTable() : byIndex(name, ON_CONFLICT)
 }
@@ -19,7 +19,7 @@ export function accessNamed(name: string): Access {
  * value that this session saw. If the upsert returns no row, it changed nothing and the guess was right. Otherwise it
  * stores the current value again and returns it.
  */
-function byUpsert(): Access {
+function byUpsert(): AccessPath {
   const guesses = new Map<number, string>()
   let reads = 0
   const remember = (key: number, text: string) => {
@@ -47,7 +47,7 @@ function byUpsert(): Access {
 }
 
 /** Gives each key its own table, which is empty until the first write. A read scans the table's whole index. */
-function byWholeTable(): Access {
+function byWholeTable(): AccessPath {
   return {
     prepare: oncePerBlock(createTables),
     query(statement) {
@@ -59,7 +59,7 @@ function byWholeTable(): Access {
 }
 
 /** Sends the SQL from `create` once for each block of keys, before the session first uses a key in that block. */
-function oncePerBlock(create: (first: number) => string): NonNullable<Access['prepare']> {
+function oncePerBlock(create: (first: number) => string): NonNullable<AccessPath['prepare']> {
   const created = new Set<number>()
   return async (statements, send) => {
     for (const [, key] of statements) {

@@ -6,7 +6,7 @@ import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { ServerAddress } from '../../harness/core/server-address.ts'
 import { ask, type Perform, sqlClient } from '../sql/client.ts'
 import { confirmIsolation } from '../sql/confirm-isolation.ts'
-import type { Connect, Connection } from '../sql/connection.ts'
+import type { Connect, SqlConnection } from '../sql/connection.ts'
 import { pgConnection } from '../sql/pg-connection.ts'
 import { CREATE_TABLES, READ_TABLES } from '../sql/tables.ts'
 import { beginAt, transaction } from '../sql/transaction.ts'
@@ -20,7 +20,7 @@ import { CLIENT_PORT, PRIMARY } from './server.ts'
  */
 const BY_INDEX = '-c enable_seqscan=off -c enable_bitmapscan=off -c jit=off'
 
-export function connect(endpoint: ServerAddress): Connection {
+export function connect(endpoint: ServerAddress): SqlConnection {
   return pgConnection({ ...endpoint, user: 'ordeal', database: 'postgres', options: BY_INDEX })
 }
 

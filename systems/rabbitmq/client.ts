@@ -10,7 +10,7 @@ import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ACCESS } from './access.ts'
 import { ended } from './answers.ts'
-import { Connection, NotConnected } from './connection.ts'
+import { AmqpConnection, NotConnected } from './connection.ts'
 import { consume } from './consume.ts'
 import { declare, subscribe } from './declare.ts'
 import { drain, type Remainder } from './drain.ts'
@@ -26,7 +26,7 @@ const LEAD_MS = 10
  * is called to count the messages that consumers still hold.
  */
 export function openClient(target: string, settings: Settings, remainder?: Remainder): AsyncClient {
-  const connection = new Connection(target)
+  const connection = new AmqpConnection(target)
   const memory: LogMemory = { made: new Set(), positions: new Map(), emptyPolls: new Map() }
 
   async function carryOut(request: ClientRequest, endMs: number): Promise<Completion> {

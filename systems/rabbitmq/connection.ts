@@ -21,7 +21,7 @@ export type Opened<Kind> = { readonly channel: Kind; readonly lost: Promise<stri
 /** This error means that nothing was sent for the operation, because no connection or channel could be opened. */
 export class NotConnected extends Error {}
 
-export class Connection {
+export class AmqpConnection {
   readonly #target: string
   readonly #vhost: string | undefined
   #model: ChannelModel | undefined

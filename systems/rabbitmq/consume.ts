@@ -12,17 +12,17 @@ import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import { ended } from './answers.ts'
-import type { Connection } from './connection.ts'
+import type { AmqpConnection } from './connection.ts'
 import { queueOf } from './publish.ts'
-import { type Consumption, type Delivery, type End, Receiver } from './receiver.ts'
+import { type Consumption, type DeliveryRow, type End, Receiver } from './receiver.ts'
 
 /** Consuming stops this long before the deadline, to leave time to close the channel and report the deliveries. */
 const LEAD_MS = 300
 
-export type Received = { readonly deliveries: readonly Delivery[]; readonly ended: End }
+export type Received = { readonly deliveries: readonly DeliveryRow[]; readonly ended: End }
 
 export async function consume(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   consumption: Consumption,
@@ -80,7 +80,7 @@ function mustCancel(settings: Settings): boolean {
  * are still recorded until the server has processed the cancellation.
  */
 async function giveBack(
-  connection: Connection,
+  connection: AmqpConnection,
   channel: Channel,
   tag: string | undefined,
   endMs: number,

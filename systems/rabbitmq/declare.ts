@@ -11,7 +11,7 @@ import { settingsOf } from '../../harness/core/configuration.ts'
 import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
-import type { Connection } from './connection.ts'
+import type { AmqpConnection } from './connection.ts'
 import { deadLetterArguments, declareDeadLetters, hasDeadLetters } from './dead-letter.ts'
 import { brokerVersion, deliveryLimit, type QueueArguments } from './delivery-limit.ts'
 import { queueOf } from './publish.ts'
@@ -19,7 +19,7 @@ import { queueOf } from './publish.ts'
 const TIMED_OUT = Symbol('timed out')
 
 export function declare(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   endMs: number,
@@ -29,7 +29,7 @@ export function declare(
 
 /** Declares the stream for the log that the request names. */
 export function declareStream(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   endMs: number,
@@ -43,7 +43,7 @@ export function declareStream(
 }
 
 export function subscribe(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   endMs: number,
@@ -64,7 +64,7 @@ export function subscribe(
 
 /** Runs a declaration on a separate channel, because the server closes the channel if it refuses. */
 async function make(
-  connection: Connection,
+  connection: AmqpConnection,
   request: ClientRequest,
   value: Json,
   endMs: number,

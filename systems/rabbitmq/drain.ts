@@ -9,11 +9,11 @@ import type { ClientRequest, Completion } from '../../harness/contracts/client.t
 import type { Settings } from '../../harness/contracts/options.ts'
 import { within } from '../../harness/contracts/within.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { Connection } from './connection.ts'
+import type { AmqpConnection } from './connection.ts'
 import { consume } from './consume.ts'
 import { deadLetterQueue, hasDeadLetters } from './dead-letter.ts'
 import { queueOf } from './publish.ts'
-import type { Consumption, Delivery } from './receiver.ts'
+import type { Consumption, DeliveryRow } from './receiver.ts'
 
 const CREDIT = 500
 const IDLE_MS = 300
@@ -37,7 +37,7 @@ const UNKNOWN_COUNTS: Remaining = { ready: null, held: null }
  * if the count was not available.
  */
 export async function drain(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   remainder: Remainder | undefined,
@@ -69,12 +69,12 @@ export async function drain(
  * from the main queue are always reported.
  */
 async function deadLettersIn(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   consumption: Consumption,
   endMs: number,
-): Promise<readonly Delivery[] | undefined> {
+): Promise<readonly DeliveryRow[] | undefined> {
   if (endMs - performance.now() < LEAST_MS) return undefined
   try {
     const received = await consume(connection, settings, request, consumption, endMs)
@@ -90,7 +90,7 @@ function together(a: Remaining, b: Remaining): Remaining {
 }
 
 async function leftIn(
-  connection: Connection,
+  connection: AmqpConnection,
   queue: string,
   remainder: Remainder | undefined,
   endMs: number,
@@ -107,7 +107,7 @@ async function leftIn(
   return { ready, held }
 }
 
-async function readyIn(connection: Connection, queue: string, endMs: number): Promise<number | null> {
+async function readyIn(connection: AmqpConnection, queue: string, endMs: number): Promise<number | null> {
   try {
     const { channel } = await connection.channel(endMs - performance.now())
     const answer = await within(endMs - performance.now(), channel.checkQueue(queue), undefined)

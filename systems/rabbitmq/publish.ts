@@ -10,7 +10,7 @@ import { within } from '../../harness/contracts/within.ts'
 import { invariant, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
-import type { Connection, Opened } from './connection.ts'
+import type { AmqpConnection, Opened } from './connection.ts'
 
 const TIMED_OUT = Symbol('timed out')
 
@@ -20,7 +20,7 @@ type Messages = { readonly exchange: string; readonly routingKey: string; readon
 type Answer = 'acked' | 'nacked' | 'returned' | { readonly lost: string }
 
 export function publish(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   endMs: number,
@@ -30,7 +30,7 @@ export function publish(
 }
 
 export function emit(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   endMs: number,
@@ -48,7 +48,7 @@ function contentOf(value: Json): Buffer {
 }
 
 async function deliver(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   messages: Messages,

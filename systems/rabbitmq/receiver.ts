@@ -19,7 +19,7 @@ export type Consumption = {
   readonly crash: boolean
 }
 
-export type Delivery = readonly [message: Json, redelivered: 0 | 1, timeMs: number, acknowledged: 0 | 1]
+export type DeliveryRow = readonly [message: Json, redelivered: 0 | 1, timeMs: number, acknowledged: 0 | 1]
 
 export type End = 'taken' | 'idle' | 'deadline' | 'cancelled' | 'crashed' | 'lost'
 
@@ -28,7 +28,7 @@ export type End = 'taken' | 'idle' | 'deadline' | 'cancelled' | 'crashed' | 'los
  * is closed, it records and acknowledges nothing.
  */
 export class Receiver {
-  readonly deliveries: Delivery[] = []
+  readonly deliveries: DeliveryRow[] = []
   readonly auto: boolean
   readonly end: Promise<End>
   readonly #channel: Channel

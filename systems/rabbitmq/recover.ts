@@ -16,7 +16,7 @@ import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { StuckNode } from '../../harness/core/results/liveness.ts'
 import { openClient } from './client.ts'
-import { Connection } from './connection.ts'
+import { AmqpConnection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { type QueueReport, queues } from './management.ts'
 import { PROBE } from './probe-queue.ts'
@@ -53,7 +53,7 @@ async function named(
  * waits for another node can.
  */
 async function unreachable({ address }: NodeAddress, deadlineMs: number): Promise<string | undefined> {
-  const connection = new Connection(`${address}:${CLIENT_PORT}`)
+  const connection = new AmqpConnection(`${address}:${CLIENT_PORT}`)
   try {
     await connection.channel(deadlineMs)
     return undefined
@@ -112,11 +112,11 @@ async function unanswered(
   all: readonly QueueReport[],
   deadlineMs: number,
 ): Promise<string | undefined> {
-  const connections = new Map(all.map(({ vhost }) => [vhost, new Connection(`${address}:${CLIENT_PORT}`, vhost)]))
+  const connections = new Map(all.map(({ vhost }) => [vhost, new AmqpConnection(`${address}:${CLIENT_PORT}`, vhost)]))
   const endMs = performance.now() + deadlineMs
   try {
     for (const { name: queue, vhost } of all) {
-      const connection = connections.get(vhost) as Connection
+      const connection = connections.get(vhost) as AmqpConnection
       const { channel } = await connection.channel(Math.max(1, endMs - performance.now()))
       const answer = await within(endMs - performance.now(), channel.checkQueue(queue), undefined)
       if (answer === undefined) return `queue ${queue} does not answer`

@@ -8,14 +8,14 @@ import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { serverLost } from '../server-lost.ts'
-import { Connection } from './connection.ts'
+import { AmqpConnection } from './connection.ts'
 import { read } from './stream-reader.ts'
 
 const DEADLINE_MS = 10_000
 const IDLE_MS = 400
 
 export function serverView(target: string): ServerView {
-  const connection = new Connection(target)
+  const connection = new AmqpConnection(target)
   const streams = new Set<string>()
   let messages = 0
 
@@ -85,7 +85,7 @@ function emitting(exchange: string, event: number): PreparedOperation {
   }
 }
 
-async function recordsIn(connection: Connection, stream: string): Promise<number> {
+async function recordsIn(connection: AmqpConnection, stream: string): Promise<number> {
   try {
     const options = { from: 0, idleMs: IDLE_MS }
     const { records, problem } = await read(connection, stream, options, performance.now() + DEADLINE_MS)

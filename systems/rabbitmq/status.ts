@@ -10,7 +10,7 @@ import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { isOfRun } from './access.ts'
-import { Connection } from './connection.ts'
+import { AmqpConnection } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { brokerVersion } from './delivery-limit.ts'
 import { Elections } from './elections.ts'
@@ -31,7 +31,7 @@ import {
 export async function ready({ address }: NodeAddress, deadlineMs: number): Promise<void> {
   const target = `${address}:${CLIENT_PORT}`
   const endMs = performance.now() + deadlineMs
-  const connection = new Connection(target)
+  const connection = new AmqpConnection(target)
   try {
     const { channel } = await connection.channel(deadlineMs)
     const declaring = channel.assertQueue('', { exclusive: true, arguments: { 'x-queue-type': 'classic' } })
@@ -46,7 +46,7 @@ export async function ready({ address }: NodeAddress, deadlineMs: number): Promi
 
 /** Returns the version that the node announces to clients. It accepts them only at the end of its start. */
 export async function announcedVersion(address: string, deadlineMs: number): Promise<string> {
-  const connection = new Connection(`${address}:${CLIENT_PORT}`)
+  const connection = new AmqpConnection(`${address}:${CLIENT_PORT}`)
   try {
     return brokerVersion((await connection.channel(deadlineMs)).channel) ?? 'no version'
   } finally {

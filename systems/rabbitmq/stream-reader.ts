@@ -9,7 +9,7 @@ import type { Channel, ConsumeMessage } from 'amqplib'
 import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { Connection } from './connection.ts'
+import type { AmqpConnection } from './connection.ts'
 import { messageIn } from './receiver.ts'
 
 /** One read returns at most this many records. */
@@ -27,7 +27,7 @@ type Read = { readonly records: readonly Record[]; readonly problem?: string }
 
 /** Reads a stream from offset `from` until no record has arrived for `idleMs`. Throws NotConnected. */
 export async function read(
-  connection: Connection,
+  connection: AmqpConnection,
   log: string,
   { from, idleMs }: { readonly from: number; readonly idleMs: number },
   endMs: number,

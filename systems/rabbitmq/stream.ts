@@ -8,7 +8,7 @@ import type { ClientRequest, Completion, MessageWindow } from '../../harness/con
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
-import type { Connection } from './connection.ts'
+import type { AmqpConnection } from './connection.ts'
 import { declareStream } from './declare.ts'
 import { publish, queueOf } from './publish.ts'
 import { read } from './stream-reader.ts'
@@ -32,7 +32,7 @@ export type LogMemory = {
 
 /** Sends a record to a log, first declaring its stream unless that is known to exist. */
 export async function send(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   memory: LogMemory,
@@ -51,7 +51,7 @@ function withoutOffsets({ values, acknowledge }: MessageWindow): MessageWindow {
 }
 
 export async function poll(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   memory: LogMemory,
@@ -81,7 +81,7 @@ export async function poll(
  * which the operation fails.
  */
 async function withStream(
-  connection: Connection,
+  connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
   { made }: LogMemory,

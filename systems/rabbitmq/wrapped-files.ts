@@ -2,7 +2,7 @@
 import type { Unwrap } from '../../harness/contracts/configurable.ts'
 import type { UsersCluster } from '../../harness/contracts/users-cluster.ts'
 import { dotted } from '../../harness/core/config-entry.ts'
-import { asFile, asForeign, type Place, REFERENCES, readAt, serverFiles, valueAt } from '../config-wrappers.ts'
+import { asFile, asForeign, type ConfigSlot, REFERENCES, readAt, serverFiles, valueAt } from '../config-wrappers.ts'
 import { relaxed, springEnvironment, withSharedBindings } from '../spring.ts'
 import { EMBEDDED } from './definitions.ts'
 
@@ -55,7 +55,7 @@ export const unwrapServer: Unwrap = (entries, tools) => {
 
 const BOUND = ['publisher-confirm-type', 'publisher-confirms', 'acknowledge-mode', 'delivery-mode', 'virtual-host']
 
-const bound: Place[1] = (entry) => ({
+const bound: ConfigSlot[1] = (entry) => ({
   ...entry,
   key: BOUND.find((key) => relaxed(key) === relaxed(entry.key)) ?? entry.key,
 })
@@ -63,7 +63,7 @@ const bound: Place[1] = (entry) => ({
 const TRANSACTED = "ordeal's client has no transactions; --set client.publisher-confirm-type=simple comes closest"
 
 /** Cloud Stream declares the queue of a consumer with these properties (RabbitCommonProperties). */
-const asArgument: Place[1] = (entry) => {
+const asArgument: ConfigSlot[1] = (entry) => {
   const name = entry.key.replace(/^quorum\.|\.behavior$/, '').replace('ttl', 'message.ttl')
   if (name !== 'enabled') return { ...entry, part: 'queue', key: `x-${name.replaceAll('.', '-')}` }
   return { ...entry, part: 'queue', key: 'x-queue-type', value: entry.value === 'true' ? 'quorum' : 'classic' }
@@ -73,7 +73,7 @@ export const unwrapClient: Unwrap = (written, tools) => {
   const entries = springEnvironment(written, tools)
   const listener = entries.find(({ key }) => dotted(key) === 'spring.rabbitmq.listener.type')?.value.toLowerCase()
   const [used, unused] = listener === 'direct' ? ['direct', 'simple'] : ['simple', 'direct']
-  const places: readonly Place[] = [
+  const places: readonly ConfigSlot[] = [
     REFERENCES,
     [/^spring\.rabbitmq\.(listener\.)?(?<key>.+)/, bound],
     [new RegExp(`^spring.rabbitmq.listener.${used}.(?<key>.+)`), bound],

@@ -13,12 +13,12 @@ import { logged, logRequestOf } from './machine/logged.ts'
 import { digestOf } from './machine/machine.ts'
 import { featuresOf } from './options.ts'
 import type { Entry } from './raft/log.ts'
-import type { AppendEntries, Message } from './raft/messages.ts'
+import type { AppendEntries, KvMessage } from './raft/messages.ts'
 import { configurationOf, knownLeader, type RaftState } from './raft/state.ts'
 import { readLog } from './read-log.ts'
 import { HEARTBEAT_US, REQUEST_TIMEOUT_US } from './timing.ts'
 
-const TYPES: { readonly [type in Message['type']]: MessageType } = {
+const TYPES: { readonly [type in KvMessage['type']]: MessageType } = {
   'pre-vote': 'pre-vote',
   'pre-vote-reply': 'pre-vote-reply',
   'request-vote': 'vote',
@@ -36,9 +36,9 @@ const TYPES: { readonly [type in Message['type']]: MessageType } = {
 }
 
 export const RAFT_KV_INSIDE: SimRaft = {
-  describe: (from, to, message) => describe(from, to, message as Message),
-  typeOf: (message) => typeOf(message as Message),
-  cut: (message, afterIndex) => cut(message as Message, afterIndex),
+  describe: (from, to, message) => describe(from, to, message as KvMessage),
+  typeOf: (message) => typeOf(message as KvMessage),
+  cut: (message, afterIndex) => cut(message as KvMessage, afterIndex),
   status: (node, state) => status(node, state as RaftState),
   stateHash: (node, state) => stateHash(node, state as RaftState),
   view: (state) => view(state as RaftState),
@@ -54,7 +54,7 @@ export const RAFT_KV_INSIDE: SimRaft = {
 }
 
 /** A look-up by a varying name is slow, so the most frequent messages are recognised first. */
-function typeOf({ type }: Message): MessageType {
+function typeOf({ type }: KvMessage): MessageType {
   if (type === 'heartbeat' || type === 'heartbeat-reply') return type
   if (type === 'append-entries') return 'append'
   return type === 'append-accepted' ? 'append-reply' : TYPES[type]
@@ -70,7 +70,7 @@ function entryText(entry: Entry): string {
 const NO_ENTRIES: readonly EntryId[] = []
 
 /** The monitors call this for most messages, so it fills in one object instead of copying it. */
-function describe(from: string, to: string, message: Message): RaftMessage {
+function describe(from: string, to: string, message: KvMessage): RaftMessage {
   const described = {
     from,
     to,
@@ -127,7 +127,7 @@ function entriesOf({ prevIndex, entries }: AppendEntries): readonly EntryId[] {
  * Removes everything after `afterIndex` from a message. A snapshot cannot be shortened, so one that reaches beyond that
  * index is dropped.
  */
-function cut(message: Message, afterIndex: number): Message | undefined {
+function cut(message: KvMessage, afterIndex: number): KvMessage | undefined {
   if (message.type === 'install-snapshot') return message.snapshot.index > afterIndex ? undefined : message
   if (message.type === 'heartbeat') return { ...message, commit: Math.min(message.commit, afterIndex) }
   if (message.type !== 'append-entries') return message

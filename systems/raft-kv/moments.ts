@@ -1,6 +1,6 @@
 /** Lists the instrumented points in raft-kv's code that can trigger a fault, grouped by what leads to them, such as an election. */
 import type { Settings } from '../../harness/contracts/options.ts'
-import type { Cause, Moment, Moments } from '../../harness/core/plan/aimed.ts'
+import type { Moment, Moments, Provocation } from '../../harness/core/plan/aimed.ts'
 import { featuresOf } from './options.ts'
 import type { Mark } from './raft/marks.ts'
 
@@ -22,6 +22,6 @@ export function raftKvMoments(settings: Settings): Moments {
   }
 }
 
-function after(cause: Cause, marks: readonly Mark[]): readonly Moment[] {
+function after(cause: Provocation, marks: readonly Mark[]): readonly Moment[] {
   return marks.map((name) => ({ name, cause, trigger: { on: 'mark', name } }))
 }

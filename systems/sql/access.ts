@@ -3,17 +3,17 @@
  */
 import { explained, type SettingOption } from '../../harness/contracts/options.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
-import type { Rows, Send } from './connection.ts'
+import type { Rows, SendSql } from './connection.ts'
 import { select, tableOf, textOf, upsert } from './tables.ts'
 
 /** The SQL for one statement. `text` extracts the stored value from the rows that it returns. */
-export type Query = { readonly sql: string; text(rows: Rows): string }
+export type SqlQuery = { readonly sql: string; text(rows: Rows): string }
 
 /** An access path. It may keep state, so each session has its own instance. */
-export type Access = {
+export type AccessPath = {
   /** Prepares the rows or tables for the statements. It runs before the transaction begins. */
-  prepare?(statements: readonly Statement[], send: Send): Promise<void>
-  query(statement: Statement): Query
+  prepare?(statements: readonly Statement[], send: SendSql): Promise<void>
+  query(statement: Statement): SqlQuery
 }
 
 export const ACCESS_PARTS = ['the index that reads use', ['mixed', 'both in turn']] as const
@@ -24,7 +24,7 @@ export const ACCESS = {
   default: 'primary-key',
 } as const satisfies SettingOption
 
-export function byIndex(access: string, onConflict: string): Access {
+export function byIndex(access: string, onConflict: string): AccessPath {
   let reads = 0
   return {
     query(statement) {

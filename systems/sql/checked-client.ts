@@ -11,10 +11,10 @@ import { TRANSACTION } from '../../harness/core/history/op.ts'
 import type { ServerAddress } from '../../harness/core/server-address.ts'
 import { serverLost } from '../server-lost.ts'
 import { type Perform, sqlClient } from './client.ts'
-import type { Connection } from './connection.ts'
+import type { SqlConnection } from './connection.ts'
 import { select, textOf } from './tables.ts'
 
-export type SqlParts = { connect(endpoint: ServerAddress): Connection; perform(settings: Settings): Perform }
+export type SqlParts = { connect(endpoint: ServerAddress): SqlConnection; perform(settings: Settings): Perform }
 
 /**
  * Returns the checked client of a SQL system. `others` are its functions besides transactions, each of which takes and
@@ -50,7 +50,7 @@ function labelled(perform: Perform): Perform {
   }
 }
 
-function serverView(connection: Connection): ServerView {
+function serverView(connection: SqlConnection): ServerView {
   const keys: string[] = []
   let previous: Promise<unknown> = Promise.resolve()
   return {

@@ -5,20 +5,20 @@
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { type Connect, type Connection, type Send, ServerError } from './connection.ts'
+import { type Connect, type SendSql, ServerError, type SqlConnection } from './connection.ts'
 import { isRolledBack } from './outcomes.ts'
 
 /**
  * Both functions send SQL and reject after the deadline. SQL that can commit the operation's writes must go through
  * `commit`, because an error after it may mean `info`.
  */
-export type SqlSession = { readonly send: Send; readonly commit: Send }
+export type SqlSession = { readonly send: SendSql; readonly commit: SendSql }
 
 /** Performs an operation and resolves with the value for its `ok` completion. */
 export type Perform = (request: ClientRequest, session: SqlSession) => Promise<Json>
 
 export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
-  let connection: Connection | undefined
+  let connection: SqlConnection | undefined
   const disconnect = () => {
     connection?.destroy()
     connection = undefined
@@ -29,7 +29,7 @@ export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
       connection ??= connect()
       const { send, cancel } = withDeadline(connection, deadlineMs)
       let mayCommit = false
-      const commit: Send = (sql) => {
+      const commit: SendSql = (sql) => {
         mayCommit = true
         return send(sql)
       }
@@ -65,7 +65,7 @@ export async function ask(connect: Connect, statements: readonly string[], deadl
   }
 }
 
-function withDeadline(connection: Connection, deadlineMs: number): { readonly send: Send; cancel(): void } {
+function withDeadline(connection: SqlConnection, deadlineMs: number): { readonly send: SendSql; cancel(): void } {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     const message = `no answer within ${deadlineMs} ms`

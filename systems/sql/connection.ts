@@ -4,16 +4,16 @@
 export type Rows = readonly { readonly val: string | null }[]
 
 /** Sends one message of SQL, and resolves with the rows of each statement in it. */
-export type Send = (sql: string) => Promise<readonly Rows[]>
+export type SendSql = (sql: string) => Promise<readonly Rows[]>
 
-export type Connection = {
-  readonly send: Send
+export type SqlConnection = {
+  readonly send: SendSql
   /** Closes the socket at once. The server then rolls back any open transaction. */
   destroy(): void
 }
 
 /** Starts to connect and returns at once. The first `send` waits for the connection. */
-export type Connect = () => Connection
+export type Connect = () => SqlConnection
 
 /** The server answered with an error. `code` is its SQLSTATE. */
 export class ServerError extends Error {

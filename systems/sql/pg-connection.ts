@@ -2,7 +2,7 @@
 
 import { Socket } from 'node:net'
 import type { ServerAddress } from '../../harness/core/server-address.ts'
-import { type Connection, ServerError } from './connection.ts'
+import { ServerError, type SqlConnection } from './connection.ts'
 
 /** The data needed to log in. `options` holds session parameters in the form `-c name=value`. */
 type Login = ServerAddress & { readonly user: string; readonly database: string; readonly options: string }
@@ -19,7 +19,7 @@ const NOT_FROM_ENVIRONMENT = {
   application_name: 'ordeal',
 } as const
 
-export function pgConnection(login: Login): Connection {
+export function pgConnection(login: Login): SqlConnection {
   const socket = new Socket()
   const connecting = import('pg').then(async ({ Client }) => {
     if (socket.destroyed) throw new Error('the connection is closed')

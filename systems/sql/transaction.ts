@@ -1,13 +1,13 @@
 /** Runs the statements of a workload as one SQL transaction. */
 import type { Statement } from '../../harness/core/isolation.ts'
-import type { Access, Query } from './access.ts'
+import type { AccessPath, SqlQuery } from './access.ts'
 import type { Perform, SqlSession } from './client.ts'
 import type { Rows } from './connection.ts'
 import { parseValue } from './tables.ts'
 
-export type TransactionOptions = {
+export type SqlTxnOptions = {
   readonly begin: string
-  readonly access: Access
+  readonly access: AccessPath
   /** If this is true, the whole transaction is sent in one message. */
   readonly isBatch?: boolean
   /** The SQL for a pause. A transaction that begins with a read runs it before its first write. */
@@ -19,7 +19,7 @@ export function beginAt(isolation: string): string {
   return `BEGIN ISOLATION LEVEL ${isolation.replace('-', ' ').toUpperCase()}`
 }
 
-export function transaction({ begin, access, isBatch = false, hold }: TransactionOptions): Perform {
+export function transaction({ begin, access, isBatch = false, hold }: SqlTxnOptions): Perform {
   return async ({ value }, session) => {
     const statements = value as readonly Statement[]
     await access.prepare?.(statements, session.send)
@@ -31,7 +31,7 @@ export function transaction({ begin, access, isBatch = false, hold }: Transactio
     const [, ...results] = await (isBatch ? atOnce : oneByOne)([begin, ...texts], session)
     if (isHeld) results.splice(firstWrite, 1)
     return statements.map((statement, at) => {
-      const text = (queries[at] as Query).text(results[at] as Rows)
+      const text = (queries[at] as SqlQuery).text(results[at] as Rows)
       return statement[0] === 'r' ? ['r', statement[1], parseValue(text)] : statement
     })
   }

@@ -1,9 +1,9 @@
 /** Defines the deliberate bugs of txn-kv, which the setting `bug` selects. */
-import { READ_COMMITTED, type Rules, type Transaction, type Version, versionAt } from './rules.ts'
+import { type KeyVersion, READ_COMMITTED, type Transaction, type TxnRules, versionAt } from './rules.ts'
 
 const LAG_COMMITS = 4
 
-export const BUGS: { readonly [name: string]: Partial<Rules> } = {
+export const BUGS: { readonly [name: string]: Partial<TxnRules> } = {
   // With this bug, each write goes straight to the table without a lock.
   'dirty-write': { ...READ_COMMITTED, locks: false },
   // With this bug, writes are visible after the last statement, although the commit can still be refused.
@@ -23,7 +23,7 @@ export const BUGS: { readonly [name: string]: Partial<Rules> } = {
 }
 
 /** Returns rules under which read-only transactions see the versions selected by `isLate` a few commits late. */
-function lagging(isLate: (version: Version, reader: Transaction) => boolean): Partial<Rules> {
+function lagging(isLate: (version: KeyVersion, reader: Transaction) => boolean): Partial<TxnRules> {
   return {
     visible: (versions, reader) =>
       versions.findLast((version) => {

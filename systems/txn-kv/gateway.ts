@@ -4,16 +4,16 @@ import type { SimEffect, SimEvent, SimNodeContext } from '../../harness/contract
 import type { Statement } from '../../harness/core/isolation.ts'
 
 /** A transaction sent to the primary. Its id is unique across all nodes and their restarts. */
-export type Call = {
+export type PrimaryCall = {
   readonly id: string
   readonly node: string
   readonly request: number
   readonly statements: readonly Statement[]
 }
 
-export type Answer = { readonly call: Call; readonly completion: Completion }
+export type CallAnswer = { readonly call: PrimaryCall; readonly completion: Completion }
 
-export function callOf(request: number, { value }: ClientRequest, { node, life }: SimNodeContext): Call {
+export function callOf(request: number, { value }: ClientRequest, { node, life }: SimNodeContext): PrimaryCall {
   return { id: `${node}.${life}.${request}`, node, request, statements: value as readonly Statement[] }
 }
 
@@ -31,7 +31,7 @@ export class Gateway {
       return [{ type: 'send', to: context.nodes[0] as string, message: call }]
     }
     if (event.type !== 'message') return []
-    const { call, completion } = event.message as Answer
+    const { call, completion } = event.message as CallAnswer
     return this.open.delete(call.id) ? [{ type: 'reply', request: call.request, completion }] : []
   }
 }

@@ -3,31 +3,31 @@
  * after a torn record.
  */
 import type { DiskImage, SimEffect } from '../../harness/contracts/sim-system.ts'
-import type { Version } from './rules.ts'
+import type { KeyVersion } from './rules.ts'
 
 /** A record of the write-ahead log. `calls` holds the ids of the calls that must not run again. */
-export type LogRecord = { readonly calls: readonly string[]; readonly versions: readonly Version[] }
+export type CommitRecord = { readonly calls: readonly string[]; readonly versions: readonly KeyVersion[] }
 
 const RECORDS_PER_FILE = 100_000
 const BYTES_PER_ITEM = 24
 
 /** Recovers the records up to the first torn one, from the newest file with an intact checkpoint. */
-export function recover(disk: DiskImage): LogRecord {
+export function recover(disk: DiskImage): CommitRecord {
   const files = [...disk].sort(([a], [b]) => Number(a) - Number(b)).map(([, records]) => records)
   const stored = files.findLast(([checkpoint]) => checkpoint?.whole) ?? []
   const torn = stored.findIndex(({ whole }) => !whole)
-  const records = (torn < 0 ? stored : stored.slice(0, torn)).map(({ value }) => value as LogRecord)
+  const records = (torn < 0 ? stored : stored.slice(0, torn)).map(({ value }) => value as CommitRecord)
   return { calls: records.flatMap(({ calls }) => calls), versions: records.flatMap(({ versions }) => versions) }
 }
 
-export class Log {
-  readonly #checkpoint: () => LogRecord
+export class WriteAheadLog {
+  readonly #checkpoint: () => CommitRecord
   /** The effects that wait for each pending sync, oldest first. */
   readonly #waiting: (readonly SimEffect[])[] = []
   #files: readonly string[]
   #records = 0
 
-  constructor(disk: DiskImage, checkpoint: () => LogRecord) {
+  constructor(disk: DiskImage, checkpoint: () => CommitRecord) {
     this.#files = [...disk.keys()]
     this.#checkpoint = checkpoint
   }
@@ -36,7 +36,7 @@ export class Log {
    * Appends a record and requests a sync, after which `synced` returns the effect `whenDurable`. The checkpoint must
    * already include the record's changes, because it may be written instead of the record.
    */
-  append(record: LogRecord, whenDurable: SimEffect): readonly SimEffect[] {
+  append(record: CommitRecord, whenDurable: SimEffect): readonly SimEffect[] {
     const isFirst = this.#records++ % RECORDS_PER_FILE === 0
     const obsolete = isFirst ? this.#files : []
     const file = String(Math.max(0, ...this.#files.map(Number)) + (isFirst ? 1 : 0))

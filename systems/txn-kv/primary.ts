@@ -6,36 +6,36 @@
 import type { Completion } from '../../harness/contracts/client.ts'
 import type { DiskImage, SimEffect, SimEvent, SimNodeContext } from '../../harness/contracts/sim-system.ts'
 import { invariant } from '../../harness/core/errors.ts'
-import { type Answer, type Call, callOf } from './gateway.ts'
-import { Log, recover } from './log.ts'
-import type { Rules, Transaction } from './rules.ts'
-import { CONFLICTS, Store } from './store.ts'
+import { type CallAnswer, callOf, type PrimaryCall } from './gateway.ts'
+import { recover, WriteAheadLog } from './log.ts'
+import type { Transaction, TxnRules } from './rules.ts'
+import { CONFLICTS, TxnStore } from './store.ts'
 
 const STATEMENT_US = { min: 100, max: 1_500 }
 
 export class Primary {
-  readonly open = new Map<string, { readonly call: Call; readonly transaction: Transaction }>()
-  readonly #store: Store
-  readonly #log: Log
+  readonly open = new Map<string, { readonly call: PrimaryCall; readonly transaction: Transaction }>()
+  readonly #store: TxnStore
+  readonly #log: WriteAheadLog
   /** The ids of the calls received so far. They are tracked because the network can deliver a call twice. */
   readonly #received: Set<string>
 
-  constructor(rules: Rules, disk: DiskImage) {
+  constructor(rules: TxnRules, disk: DiskImage) {
     const { calls, versions } = recover(disk)
-    this.#store = new Store(rules, versions)
+    this.#store = new TxnStore(rules, versions)
     this.#received = new Set(calls)
-    this.#log = new Log(disk, () => ({ calls: [...this.#received], versions: this.#store.newestVersions() }))
+    this.#log = new WriteAheadLog(disk, () => ({ calls: [...this.#received], versions: this.#store.newestVersions() }))
   }
 
   step(event: SimEvent, context: SimNodeContext): readonly SimEffect[] {
     if (event.type === 'request') return this.#begin(callOf(event.request, event.body, context), context)
-    if (event.type === 'message') return this.#begin(event.message as Call, context)
+    if (event.type === 'message') return this.#begin(event.message as PrimaryCall, context)
     if (event.type === 'timer') return this.#advance(event.timer, context)
     if (event.type === 'synced') return this.#log.synced()
     return event.type === 'sync-failed' ? [{ type: 'exit', reason: 'a sync of the log failed' }] : []
   }
 
-  #begin(call: Call, context: SimNodeContext): readonly SimEffect[] {
+  #begin(call: PrimaryCall, context: SimNodeContext): readonly SimEffect[] {
     if (this.#received.has(call.id)) return []
     this.#received.add(call.id)
     this.open.set(call.id, { call, transaction: this.#store.begin(call.node, call.statements) })
@@ -56,7 +56,7 @@ export class Primary {
     const answer: SimEffect =
       call.node === context.node
         ? { type: 'reply', request: call.request, completion }
-        : { type: 'send', to: call.node, message: { call, completion } satisfies Answer }
+        : { type: 'send', to: call.node, message: { call, completion } satisfies CallAnswer }
     return this.#log.append({ calls: [id], versions: this.#store.takeUnlogged() }, answer)
   }
 }

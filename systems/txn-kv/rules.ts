@@ -6,7 +6,7 @@ import type { Value } from '../statement-values.ts'
  * One version of a key. `commit` is the sequence number among the commits that wrote something, and `node` is the node
  * that received the transaction from its client.
  */
-export type Version = { readonly key: number; readonly value: Value; readonly commit: number; readonly node: string }
+export type KeyVersion = { readonly key: number; readonly value: Value; readonly commit: number; readonly node: string }
 
 export type Transaction = {
   readonly node: string
@@ -19,9 +19,9 @@ export type Transaction = {
   readonly writes: { readonly key: number; readonly value: Value }[]
 }
 
-export type Rules = {
+export type TxnRules = {
   /** Picks the version that a read returns. `versions` are those of one key, oldest first. */
-  visible(versions: readonly Version[], reader: Transaction): Version | undefined
+  visible(versions: readonly KeyVersion[], reader: Transaction): KeyVersion | undefined
   /** Returns true if other transactions can read this transaction's uncommitted writes. */
   isExposed(writer: Transaction): boolean
   /** If this is true, a write locks its key and stays private until the commit. */
@@ -32,11 +32,11 @@ export type Rules = {
   readonly validatesReads: boolean
 }
 
-export function versionAt(versions: readonly Version[], snapshot: number): Version | undefined {
+export function versionAt(versions: readonly KeyVersion[], snapshot: number): KeyVersion | undefined {
   return versions.findLast(({ commit }) => commit <= snapshot)
 }
 
-export const READ_COMMITTED: Rules = {
+export const READ_COMMITTED: TxnRules = {
   visible: (versions) => versions.at(-1),
   isExposed: () => false,
   locks: true,
@@ -44,7 +44,7 @@ export const READ_COMMITTED: Rules = {
   validatesReads: false,
 }
 
-const SNAPSHOT_ISOLATION: Rules = {
+const SNAPSHOT_ISOLATION: TxnRules = {
   ...READ_COMMITTED,
   visible: (versions, { snapshot }) => versionAt(versions, snapshot),
   validatesWrites: true,

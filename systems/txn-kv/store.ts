@@ -3,8 +3,8 @@
  * lock, and aborts on a conflict instead.
  */
 import type { Statement } from '../../harness/core/isolation.ts'
-import { isWrite, type Value, valueAfter, type Write } from '../statement-values.ts'
-import type { Rules, Transaction, Version } from './rules.ts'
+import { isWrite, type Value, valueAfter, type WriteStatement } from '../statement-values.ts'
+import type { KeyVersion, Transaction, TxnRules } from './rules.ts'
 
 export const CONFLICTS = {
   LOCKED: 'another transaction holds the lock of a key',
@@ -14,14 +14,14 @@ export const CONFLICTS = {
 
 export type CommitResult = 'committed' | keyof typeof CONFLICTS
 
-export class Store {
-  readonly #rules: Rules
-  readonly #versions = new Map<number, Version[]>()
+export class TxnStore {
+  readonly #rules: TxnRules
+  readonly #versions = new Map<number, KeyVersion[]>()
   readonly #locks = new Map<number, Transaction>()
-  readonly #unlogged: Version[] = []
+  readonly #unlogged: KeyVersion[] = []
   #lastCommit = 0
 
-  constructor(rules: Rules, recovered: readonly Version[]) {
+  constructor(rules: TxnRules, recovered: readonly KeyVersion[]) {
     this.#rules = rules
     for (const version of recovered) this.#add(version)
   }
@@ -44,11 +44,11 @@ export class Store {
   }
 
   /** Returns the versions created since the last call, so that they can be written to the log. */
-  takeUnlogged(): readonly Version[] {
+  takeUnlogged(): readonly KeyVersion[] {
     return this.#unlogged.splice(0)
   }
 
-  newestVersions(): readonly Version[] {
+  newestVersions(): readonly KeyVersion[] {
     return [...this.#versions.values()].flatMap((versions) => versions.slice(-1))
   }
 
@@ -61,7 +61,7 @@ export class Store {
     return found?.value ?? null
   }
 
-  #write(transaction: Transaction, statement: Write): CommitResult | undefined {
+  #write(transaction: Transaction, statement: WriteStatement): CommitResult | undefined {
     const [, key] = statement
     if ((this.#locks.get(key) ?? transaction) !== transaction) return 'LOCKED'
     if (this.#rules.validatesWrites && this.#hasChanged(key, transaction)) return 'WRITE_CONFLICT'
@@ -95,7 +95,7 @@ export class Store {
     this.#unlogged.push(...versions)
   }
 
-  #add(version: Version): void {
+  #add(version: KeyVersion): void {
     const versions = this.#versions.get(version.key) ?? []
     versions.push(version)
     this.#versions.set(version.key, versions)

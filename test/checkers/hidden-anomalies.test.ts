@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { compose, withHiddenAnomalies } from '../../checkers/compose.ts'
-import { Findings } from '../../checkers/raft/monitor/findings.ts'
+import { FindingList } from '../../checkers/raft/monitor/findings.ts'
 import { changeOf, streamOf } from '../../checkers/watch/declared.ts'
 import { historyOf } from '../../harness/conformance/declared-samples.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
@@ -131,7 +131,7 @@ it.each([
 })
 
 it('a Raft monitor keeps a finding with a new name after many others', () => {
-  const findings = new Findings('durability')
+  const findings = new FindingList('durability')
   for (const name of [...Array(9).fill('vote-forgotten'), 'term-went-back']) findings.note(name, [], () => '')
   expect(findings.kept.map(({ anomaly }) => anomaly).slice(3)).toEqual(['vote-forgotten', 'term-went-back'])
 })

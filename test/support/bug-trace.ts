@@ -2,7 +2,7 @@
  * The result of running the script that exposes a bug of raft-kv twice, the second time with a recorder of the nodes'
  * internals.
  */
-import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
+import type { RaftFinding } from '../../checkers/raft/monitor/monitor.ts'
 import { monitorOf } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
@@ -105,7 +105,7 @@ function scriptOf({ name, script }: ScriptedBug): Pick<ScenarioForm, 'settings'>
   return { scenario, form: form.name, nodes, ...(settings === undefined ? {} : { settings }) }
 }
 
-function focusFinding({ checker, timeUs, places, sentence }: Finding, startUs: number): FocusFinding {
+function focusFinding({ checker, timeUs, places, sentence }: RaftFinding, startUs: number): FocusFinding {
   const indexes = places.flatMap(({ index }) => index ?? [])
   return { checker, timeNs: (timeUs - startUs) * 1000, nodes: places.map(({ node }) => node), indexes, sentence }
 }

@@ -6,7 +6,7 @@
 
 import type { Scalar } from 'porcupine-ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
-import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Version } from '../history-model.ts'
+import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Revisioned } from '../history-model.ts'
 
 /** An operation together with its effect on the register. */
 export type Deed = { readonly operation: KeyOperation; readonly effect: RegisterEffect }
@@ -28,7 +28,7 @@ export type Suspect = {
 }
 
 /** A named anomaly. Its `operations` are enough to prove it. */
-export type Finding = {
+export type NamedAnomaly = {
   readonly name: AnomalyName
   readonly sentence: string
   readonly operations: readonly KeyOperation[]
@@ -48,6 +48,6 @@ export function onlyWriter(deeds: readonly Deed[], value: Scalar | null): Deed |
  * Returns the register value, with its revision if known, that the operation wrote. If it wrote nothing, it returns the
  * one that it read.
  */
-export function shown({ effect }: Deed): Version | undefined {
+export function shown({ effect }: Deed): Revisioned | undefined {
   return effect.writes ?? effect.observes
 }

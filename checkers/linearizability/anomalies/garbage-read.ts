@@ -3,10 +3,10 @@
  * the value. It is an aborted read if only operations that definitely failed write it (G1a of Adya, "Weak consistency",
  * 1999, section 4.2.2).
  */
-import type { Finding, Suspect } from './finding.ts'
+import type { NamedAnomaly, Suspect } from './finding.ts'
 import { operationText, subject } from './sentences.ts'
 
-export function garbageRead(suspect: Suspect): Finding | undefined {
+export function garbageRead(suspect: Suspect): NamedAnomaly | undefined {
   const { historyModel, keyHistory, failed } = suspect
   const value = failed.effect.observes?.value
   if (value === undefined || value === null) return undefined

@@ -4,14 +4,14 @@
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { finalPhaseStart } from '../../stats.ts'
-import { type Deed, type Finding, isBefore, type Suspect, shown } from './finding.ts'
+import { type Deed, isBefore, type NamedAnomaly, type Suspect, shown } from './finding.ts'
 import { operationText, subject } from './sentences.ts'
 
 /**
  * A write is lost if every final read returns a value that the write had certainly replaced. If only some do, their nodes may lag. If a
  * newer write has replaced it, clients cannot tell a loss from a stale read.
  */
-export function lostValue(history: History, suspect: Omit<Suspect, 'failed' | 'deeds'>): Finding | undefined {
+export function lostValue(history: History, suspect: Omit<Suspect, 'failed' | 'deeds'>): NamedAnomaly | undefined {
   const { historyModel, keyHistory } = suspect
   const final = finalPhaseStart(history) ?? Infinity
   const deeds = keyHistory.operations.map(

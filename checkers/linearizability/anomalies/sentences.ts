@@ -1,7 +1,7 @@
 /** Builds the parts of a sentence about an operation: who did what, where and when. */
 import type { RegisterInput } from 'porcupine-ts'
 import { type History, NO_NAME } from '../../../harness/core/history/history.ts'
-import type { KeyOperation, Version } from '../history-model.ts'
+import type { KeyOperation, Revisioned } from '../history-model.ts'
 import type { Deed, Suspect } from './finding.ts'
 
 /** Describes an operation, for example as `process 4 read 3 at revision 7 on n2 (1.203 s to 1.215 s)`. */
@@ -47,7 +47,7 @@ function did({ operation, effect }: Deed): string {
 }
 
 /** Describes a version, for example as `3 at revision 7`, `3` or `nothing`. */
-export function version({ value, revision }: Version): string {
+export function version({ value, revision }: Revisioned): string {
   return `${value ?? 'nothing'}${revision === undefined ? '' : ` at revision ${revision}`}`
 }
 

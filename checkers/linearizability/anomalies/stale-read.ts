@@ -5,10 +5,10 @@
  * shared memories", SIAM J. Comput. 1997, section 4: with the write order given, one sweep decides). Without revisions,
  * real time gives part of that order for values that were written only once.
  */
-import { type Deed, type Finding, isBefore, onlyWriter, type Suspect, shown } from './finding.ts'
+import { type Deed, isBefore, type NamedAnomaly, onlyWriter, type Suspect, shown } from './finding.ts'
 import { operationText, subject, version } from './sentences.ts'
 
-export function staleRead(suspect: Suspect): Finding | undefined {
+export function staleRead(suspect: Suspect): NamedAnomaly | undefined {
   const { failed, deeds } = suspect
   if (failed.effect.observes === undefined || failed.effect.writes !== undefined) return undefined
   const newer = newerVersion(failed, deeds)
@@ -29,7 +29,7 @@ export function staleRead(suspect: Suspect): Finding | undefined {
  * changes made from the same value is lost (Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995,
  * P4).
  */
-export function lostUpdate(suspect: Suspect): Finding | undefined {
+export function lostUpdate(suspect: Suspect): NamedAnomaly | undefined {
   const { keyHistory, failed, deeds } = suspect
   const { observes, writes } = failed.effect
   if (observes === undefined || writes === undefined) return undefined

@@ -7,7 +7,7 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import { plainValue } from '../../../harness/core/history/plain-value.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
-import { all, type Finding, proved, refuted, unknown, witnessed } from './sentences.ts'
+import { all, proved, type Ruling, refuted, unknown, witnessed } from './sentences.ts'
 
 export type NotedOperation = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
 
@@ -47,7 +47,7 @@ export function writtenValue(notes: ScriptNotes, history: History, name = 'write
 /**
  * Checks that the named operation was acknowledged. `what` is the operation's description in the resulting sentence.
  */
-export function acknowledged(notes: ScriptNotes, history: History, name: string, what = name): Finding {
+export function acknowledged(notes: ScriptNotes, history: History, name: string, what = name): Ruling {
   const completion = operationOf(notes, history, name)?.completion
   return completion?.type === 'ok'
     ? proved(`the ${what} was acknowledged`, [{ op: completion.index, shows: `${completion.f} is ok` }])
@@ -55,7 +55,7 @@ export function acknowledged(notes: ScriptNotes, history: History, name: string,
 }
 
 /** Checks that the operation labelled 'write' was answered ok no later than the time that the script labelled `moment`. */
-export function acknowledgedBefore(notes: ScriptNotes, history: History, moment: string): Finding {
+export function acknowledgedBefore(notes: ScriptNotes, history: History, moment: string): Ruling {
   const operation = operationOf(notes, history, 'write')
   const at = notes.moments.find(({ name }) => name === moment)
   if (operation?.completion === undefined) return unknown("the end of the operation 'write' is not recorded")
@@ -80,7 +80,7 @@ function ofEntry({ numbers: { T, i } }: ScriptNotes): string {
  * definite failure here, since a later leader may still commit the entry. So a client that records `fail` is wrong, and
  * nothing can be concluded from its history.
  */
-export function unacknowledged(notes: ScriptNotes, history: History): Finding {
+export function unacknowledged(notes: ScriptNotes, history: History): Ruling {
   const operation = operationOf(notes, history, 'write')
   if (operation === undefined) return unknown('the write is not recorded')
   const { completion } = operation
@@ -101,12 +101,7 @@ export function unacknowledged(notes: ScriptNotes, history: History): Finding {
  * Checks who ended the scenario's write with an error. With `who` set to 'client', the client must have timed out or
  * cancelled, or the error must have come at the write's `deadlineMs`. With 'system', the server must have returned the error.
  */
-export function endedBy(
-  notes: ScriptNotes,
-  history: History,
-  who: 'system' | 'client',
-  deadlineMs = Infinity,
-): Finding {
+export function endedBy(notes: ScriptNotes, history: History, who: 'system' | 'client', deadlineMs = Infinity): Ruling {
   const { invocation, completion } = operationOf(notes, history, 'write') ?? {}
   if (invocation === undefined || completion === undefined) return unknown('the end of the write is not recorded')
   const code = completion.error?.code ?? 'none'
@@ -130,7 +125,7 @@ export function readsSaw(
   names: readonly string[],
   value: unknown,
   what: string,
-): Finding {
+): Ruling {
   if (names.length === 0) return unknown('no such read is recorded')
   const described = (each: unknown) =>
     each === writtenValue(notes, history) ? `the value ${JSON.stringify(each)}${ofEntry(notes)}` : JSON.stringify(each)
@@ -159,7 +154,7 @@ export function readsSaw(
 }
 
 /** Checks that no read of any kind, on any node, ever saw the value of the scenario's write. */
-export function neverSeen(notes: ScriptNotes, history: History): Finding {
+export function neverSeen(notes: ScriptNotes, history: History): Ruling {
   const operation = operationOf(notes, history, 'write')
   if (operation === undefined) return unknown('the write is not recorded')
   const { key, value } = operation.invocation

@@ -5,14 +5,14 @@
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
-import { all, type Finding, fromLogs, inLog, proved, refuted, unknown, witnessed } from './sentences.ts'
+import { all, fromLogs, inLog, proved, type Ruling, refuted, unknown, witnessed } from './sentences.ts'
 
 /**
  * Checks that none of these members knew the entry to be committed during the entry's term. The first hard state of a
  * later term counts too. One save may carry a new term and a new commit index together (etcd-io/raft, Ready), and a
  * commit index alone is not synced. So a member that kept running may save only then what it knew earlier.
  */
-export function commitUnknownTo(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function commitUnknownTo(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `none of ${nodes.join(', ')} knew index ${id.index} to be committed while in term ${id.term}`,
@@ -34,7 +34,7 @@ export function commitUnknownTo(evidence: RaftEvidence, nodes: readonly string[]
 }
 
 /** Checks that no member ever considered this entry committed while its log held the entry. */
-export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) => {
     for (const log of logs) {
       const state = committedHere(log, id)
@@ -57,7 +57,7 @@ export function committedIndirectly(
   nodes: readonly string[],
   id: EntryId,
   leader: string | undefined,
-): Finding {
+): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `the entry ${idText(id)} was committed under a later term, with an entry of that term after it`,

@@ -8,7 +8,7 @@ import type { LogEntry, LoggedWrite, RaftLogEvent } from '../../../harness/core/
 import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { finalLog, whyUnreadable } from '../log-view.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromCopy, fromLogs, inLog, proved, refuted, unknown } from './sentences.ts'
+import { all, fromCopy, fromLogs, inLog, proved, type Ruling, refuted, unknown } from './sentences.ts'
 
 export { whyUnreadable }
 
@@ -35,7 +35,7 @@ export function inCopy(
   nodes: readonly string[],
   id: EntryId,
   write: LoggedWrite | undefined,
-): Finding {
+): Ruling {
   return fromCopy(copy, nodes, (logs) =>
     all(
       `${nodes.join(', ')} held the entry ${idText(id)}`,
@@ -52,7 +52,7 @@ export function inCopy(
 }
 
 /** Checks that none of these members held the entry when the logs were copied. */
-export function notInCopy(copy: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function notInCopy(copy: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromCopy(copy, nodes, (logs) =>
     all(
       `${nodes.join(', ')} lacked the entry ${idText(id)}`,
@@ -70,7 +70,7 @@ export function notInCopy(copy: RaftEvidence, nodes: readonly string[], id: Entr
 }
 
 /** Checks that no copied log has the entry as committed. A member may know of a commit a little before storing it. */
-export function commitNotStored(copy: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function commitNotStored(copy: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromCopy(copy, nodes, (logs) =>
     all(
       `index ${id.index} was not stored as committed on ${nodes.join(' or ')}`,
@@ -87,7 +87,7 @@ export function commitNotStored(copy: RaftEvidence, nodes: readonly string[], id
 }
 
 /** Checks that each of these members ends with an entry of a later term at or after this index, so another leader wrote to its log. */
-export function laterTermFollows(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function laterTermFollows(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `a leader of a term after ${id.term} wrote to the logs of ${nodes.join(', ')}`,

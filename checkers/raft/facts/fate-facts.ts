@@ -8,10 +8,10 @@ import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
 import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { finalLog, truncationsOf } from '../log-view.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromLogs, inLog, proved, refuted } from './sentences.ts'
+import { all, fromLogs, inLog, proved, type Ruling, refuted } from './sentences.ts'
 
 /** Checks that the entry is in the final logs of a majority, and that no final log has another entry at its index. */
-export function survives(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function survives(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) => {
     const proofs: Proof[] = []
     for (const log of logs) {
@@ -33,7 +33,7 @@ export function overwrittenOn(
   nodes: readonly string[],
   id: EntryId,
   newTerm: (term: number) => boolean,
-): Finding {
+): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `the entry ${idText(id)} was overwritten on ${nodes.join(', ')}`,
@@ -52,7 +52,7 @@ export function overwrittenOn(
 }
 
 /** Checks that from this index on, the final logs have the same entry at every index that they share. */
-export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[], from: number): Finding {
+export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[], from: number): Ruling {
   return fromLogs(evidence, nodes, (logs) => {
     const finals = logs.map((log) => ({ log, replay: finalLog(log) }))
     for (const { log, replay } of finals)
@@ -69,7 +69,7 @@ export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[],
 }
 
 /** Checks that the client's write is in each final log exactly once. */
-export function exactlyOnce(evidence: RaftEvidence, nodes: readonly string[], write: LoggedWrite | undefined): Finding {
+export function exactlyOnce(evidence: RaftEvidence, nodes: readonly string[], write: LoggedWrite | undefined): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       'every log ends with the write in it, exactly once',

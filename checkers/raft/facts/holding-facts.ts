@@ -8,7 +8,7 @@ import { type EntryId, idText } from '../../../harness/core/raft/message.ts'
 import { entryWritten, firstStateAfterTerm } from '../log-view.ts'
 import { holdingInTerm } from './holding.ts'
 import { isWrite } from './is-write.ts'
-import { all, type Finding, fromLogs, inLog, proved, refuted, unknown } from './sentences.ts'
+import { all, fromLogs, inLog, proved, type Ruling, refuted, unknown } from './sentences.ts'
 
 /**
  * Checks that each of these members held the entry during the entry's own term, and that it is the client's write. An
@@ -19,7 +19,7 @@ export function heldBy(
   nodes: readonly string[],
   id: EntryId,
   write: LoggedWrite | undefined,
-): Finding {
+): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `${nodes.join(', ')} held the entry ${idText(id)}`,
@@ -40,7 +40,7 @@ export function heldBy(
 }
 
 /** Checks that each of these members wrote the entry at some time, in whatever term it was by then. */
-export function receivedBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function receivedBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `${nodes.join(', ')} received the entry ${idText(id)}`,
@@ -64,7 +64,7 @@ export function lackedBy(
   nodes: readonly string[],
   id: EntryId,
   cutOff: (node: string) => boolean = () => false,
-): Finding {
+): Ruling {
   return fromLogs(evidence, nodes, (logs) =>
     all(
       `${nodes.join(', ')} lacked the entry ${idText(id)} when term ${id.term} ended for them`,
@@ -86,7 +86,7 @@ export function lackedBy(
 }
 
 /** Checks that none of these members ever wrote the entry. */
-export function neverHeldBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
+export function neverHeldBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Ruling {
   return fromLogs(evidence, nodes, (logs) => {
     for (const log of logs) {
       const entry = entryWritten(log, id)

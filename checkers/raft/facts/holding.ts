@@ -15,11 +15,11 @@ import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidenc
 import type { LogEntry, RaftLogEvent } from '../../../harness/core/raft/log.ts'
 import { arrived, type EntryId, isSameId, type TraceRecord } from '../../../harness/core/raft/message.ts'
 
-export type Holding =
+export type EntryHolding =
   | { readonly held: 'yes' | 'unclear'; readonly entry: LogEntry }
   | { readonly held: 'no'; readonly entry?: LogEntry }
 
-export function holdingInTerm(evidence: RaftEvidence, log: MemberLog, id: EntryId): Holding {
+export function holdingInTerm(evidence: RaftEvidence, log: MemberLog, id: EntryId): EntryHolding {
   const { events, node } = log
   const at = events.findIndex((event) => event.type === 'entry' && isSameId(event, id))
   const entry = events[at]

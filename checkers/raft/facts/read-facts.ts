@@ -4,7 +4,7 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { type NotedOperation, seenBy } from './client-facts.ts'
-import { type Finding, proved, unknown, witnessed } from './sentences.ts'
+import { proved, type Ruling, unknown, witnessed } from './sentences.ts'
 
 export function shown({ invocation, completion }: NotedOperation): Proof {
   return {
@@ -14,7 +14,7 @@ export function shown({ invocation, completion }: NotedOperation): Proof {
 }
 
 /** Checks that each read that succeeded returned the last write to its key that was acknowledged before the read began. */
-export function areFresh(history: History, reads: readonly NotedOperation[]): Finding {
+export function areFresh(history: History, reads: readonly NotedOperation[]): Ruling {
   if (reads.length === 0) return unknown('no read was noted')
   const answered = reads.filter(({ completion }) => completion?.type === 'ok')
   for (const read of answered) {
@@ -40,12 +40,12 @@ export function collectionOf(answer: Json): readonly Json[] {
 }
 
 /** Checks that each read of a list or set has every acknowledged element, no element twice, and none whose removal was acknowledged. */
-export function areWhole(history: History, reads: readonly NotedOperation[]): Finding {
+export function areWhole(history: History, reads: readonly NotedOperation[]): Ruling {
   if (reads.length === 0) return unknown('no read was noted')
   for (const read of reads) {
     const { invocation, completion } = read
     if (completion?.type !== 'ok') return unknown('a read did not succeed')
-    const against = (symptom: NonNullable<Finding['symptom']>, what: string) => ({
+    const against = (symptom: NonNullable<Ruling['symptom']>, what: string) => ({
       ...witnessed(`the ${invocation.key} at ${invocation.node} ${what}`, [shown(read)]),
       symptom,
     })

@@ -8,13 +8,13 @@ import type { LogPlace } from '../../../harness/core/raft/log.ts'
 import type { TraceRecord } from '../../../harness/core/raft/message.ts'
 import { whyUnreadable } from '../log-view.ts'
 
-export type Finding = Omit<Fact, 'name' | 'kind'>
+export type Ruling = Omit<Fact, 'name' | 'kind'>
 
-export function proved(sentence: string, proofs: readonly Proof[] = []): Finding {
+export function proved(sentence: string, proofs: readonly Proof[] = []): Ruling {
   return { status: 'proved', sentence, proofs }
 }
 
-export function refuted(sentence: string, proofs: readonly Proof[] = []): Finding {
+export function refuted(sentence: string, proofs: readonly Proof[] = []): Ruling {
   return { status: 'refuted', sentence, proofs }
 }
 
@@ -22,15 +22,15 @@ export function refuted(sentence: string, proofs: readonly Proof[] = []): Findin
  * Refutes a scenario's claim by an observed event, such as a read of a wrong value. Unlike missing data, such an event
  * counts even if the cluster did not recover after the script.
  */
-export function witnessed(sentence: string, proofs: readonly Proof[] = []): Finding {
+export function witnessed(sentence: string, proofs: readonly Proof[] = []): Ruling {
   return { ...refuted(sentence, proofs), isWitnessed: true }
 }
 
-export function unknown(sentence: string, proofs: readonly Proof[] = []): Finding {
+export function unknown(sentence: string, proofs: readonly Proof[] = []): Ruling {
   return { status: 'unknown', sentence, proofs }
 }
 
-export function fact(kind: FactKind, name: string, finding: Finding): Fact {
+export function fact(kind: FactKind, name: string, finding: Ruling): Fact {
   return { name, kind, ...finding }
 }
 
@@ -49,8 +49,8 @@ export function inTrace({ n }: TraceRecord, shows: string): Proof {
 export function fromLogs(
   evidence: RaftEvidence,
   nodes: readonly string[],
-  judge: (logs: readonly MemberLog[]) => Finding,
-): Finding {
+  judge: (logs: readonly MemberLog[]) => Ruling,
+): Ruling {
   if (!evidence.atRest) return unknown('the logs were copied while something may still have been under way')
   return fromCopy(evidence, nodes, judge)
 }
@@ -59,8 +59,8 @@ export function fromLogs(
 export function fromCopy(
   evidence: RaftEvidence,
   nodes: readonly string[],
-  judge: (logs: readonly MemberLog[]) => Finding,
-): Finding {
+  judge: (logs: readonly MemberLog[]) => Ruling,
+): Ruling {
   if (nodes.length === 0) return unknown('there are no logs')
   const logs: MemberLog[] = []
   for (const node of nodes) {
@@ -77,7 +77,7 @@ export function fromCopy(
  * Combines the results of assertions with a logical AND. It returns the first refuted one, or else the first unknown
  * one, or else a proved one with `sentence` and the proofs of all.
  */
-export function all(sentence: string, findings: readonly Finding[]): Finding {
+export function all(sentence: string, findings: readonly Ruling[]): Ruling {
   const against =
     findings.find(({ status }) => status === 'refuted') ?? findings.find(({ status }) => status === 'unknown')
   return (

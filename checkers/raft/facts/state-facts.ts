@@ -1,6 +1,6 @@
 /** An assertion (fact) that the members' state machines end with equal contents, decided from their hashes. */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
-import { type Finding, proved, refuted, unknown } from './sentences.ts'
+import { proved, type Ruling, refuted, unknown } from './sentences.ts'
 
 export const TOO_FEW_HASHES = 'fewer than two servers gave a hash of their final state'
 
@@ -8,7 +8,7 @@ export const TOO_FEW_HASHES = 'fewer than two servers gave a hash of their final
  * Checks that members at rest are at the same revision and have equal state digests. Digests are compared only at the
  * same revision and the same finished compaction (etcd: server/storage/mvcc/hash.go).
  */
-export function statesAgree({ stateHashes = [] }: RaftEvidence): Finding {
+export function statesAgree({ stateHashes = [] }: RaftEvidence): Ruling {
   const [first, ...others] = stateHashes
   if (first === undefined || others.length === 0) return unknown(TOO_FEW_HASHES)
   const shows = stateHashes

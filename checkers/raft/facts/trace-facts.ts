@@ -11,7 +11,7 @@ import {
   type Trace,
   type TraceRecord,
 } from '../../../harness/core/raft/message.ts'
-import { type Finding, inTrace, proved, refuted, unknown, witnessed } from './sentences.ts'
+import { inTrace, proved, type Ruling, refuted, unknown, witnessed } from './sentences.ts'
 
 /**
  * Checks that no message from this node, in the given range of terms, arrived with this commit index or a higher one.
@@ -23,7 +23,7 @@ export function commitNeverLeft(
   commit: number,
   terms: { readonly least: number; readonly most: number },
   until: number = Number.POSITIVE_INFINITY,
-): Finding {
+): Ruling {
   if (trace === undefined) return unknown('there is no trace of the messages')
   const announcement = trace.records.find(
     (record) =>
@@ -45,7 +45,7 @@ export function commitNeverLeft(
 }
 
 /** Checks that this node stood for election in a term after `afterTerm`. */
-export function stoodForElection({ trace }: RaftEvidence, candidate: string, afterTerm: number): Finding {
+export function stoodForElection({ trace }: RaftEvidence, candidate: string, afterTerm: number): Ruling {
   if (trace === undefined) return unknown('there is no trace of the messages')
   const asked = requestOf(trace, candidate, afterTerm)
   return asked === undefined
@@ -62,7 +62,7 @@ export function refusedBy(
   candidate: string,
   voters: readonly string[],
   afterTerm: number,
-): Finding {
+): Ruling {
   if (trace === undefined) return unknown('there is no trace of the messages')
   const asked = requestOf(trace, candidate, afterTerm)
   if (asked === undefined) return unknown(`${candidate} did not stand for election after term ${afterTerm}`)
@@ -109,7 +109,7 @@ export function acknowledgedTo(
   followers: readonly string[],
   term: number,
   index: number,
-): Finding {
+): Ruling {
   if (evidence.trace === undefined) return unknown('there is no trace of the messages')
   const records = acknowledgements(evidence.trace, leader, followers, term, index)
   const missing = followers.filter((_, i) => records[i] === undefined)
@@ -150,7 +150,7 @@ export function committedAfterAcknowledgement(
   enough: number,
   entry: { readonly term: number; readonly index: number },
   commit: number,
-): Finding {
+): Ruling {
   if (trace === undefined) return unknown('there is no trace of the messages')
   const times = acknowledgements(trace, leader, followers, entry.term, entry.index)
     .flatMap((record) => record ?? [])
@@ -181,7 +181,7 @@ export function laterTermBegan(
   term: number,
   afterNs: number | undefined,
   moment: string,
-): Finding {
+): Ruling {
   if (trace === undefined) return unknown('there is no trace of the messages')
   if (afterNs === undefined) return unknown(`the moment '${moment}' is not recorded`)
   const first = trace.records.find(

@@ -9,7 +9,7 @@ import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry } from '../../../harness/core/raft/log.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import { finalLog, whyUnreadable } from '../log-view.ts'
-import { type Finding, inLog, proved, unknown, witnessed } from './sentences.ts'
+import { inLog, proved, type Ruling, unknown, witnessed } from './sentences.ts'
 
 type Ending = {
   /** The same producer's next commit or abort marker, which decides the transaction's outcome. */
@@ -74,7 +74,7 @@ export function markersMatchOutcomes(
   history: History,
   records: readonly MarkedRecord[],
   sends: readonly Sent[] = sentIn(history),
-): Finding {
+): Ruling {
   const proofs: Proof[] = []
   for (const { log, value, op } of sends) {
     const record = records.find((each) => each.log === log && each.value === value)
@@ -126,7 +126,7 @@ function wrongMarker(record: MarkedRecord, all: readonly MarkedRecord[]): string
 }
 
 /** Checks that polls which read past a record returned it if and only if its transaction has a commit marker. */
-export function pollsMatchMarkers(history: History, records: readonly MarkedRecord[]): Finding {
+export function pollsMatchMarkers(history: History, records: readonly MarkedRecord[]): Ruling {
   const polled = completions(history).flatMap((op) =>
     stepsOf(op, 'poll')
       .flatMap(([, byLog]) => Object.entries((byLog ?? {}) as { readonly [log: string]: readonly number[][] }))

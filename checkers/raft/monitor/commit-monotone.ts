@@ -5,13 +5,13 @@
  */
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, FindingList, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
 export class CommitMonotone implements Property {
-  readonly findings: Findings = new Findings('commit-monotone')
+  readonly findings: FindingList = new FindingList('commit-monotone')
   readonly #describe: DescribeCommand
   #advances = 0
 

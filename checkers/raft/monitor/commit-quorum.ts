@@ -5,12 +5,12 @@
  */
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import { type ClusterSeen, logWith, shortfallOf, shortfallText } from './cluster-seen.ts'
-import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, FindingList, timeText } from './findings.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
 export class CommitQuorum implements Property {
-  readonly findings: Findings = new Findings('commit-quorum')
+  readonly findings: FindingList = new FindingList('commit-quorum')
   readonly #cluster: ClusterSeen
   readonly #describe: DescribeCommand
   #checkedTo = 0

@@ -15,7 +15,7 @@ import type { ProcessEnd } from '../../../harness/core/process-end.ts'
 import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { ByNode } from './by-node.ts'
-import { entryText, Findings, timeText } from './findings.ts'
+import { entryText, FindingList, timeText } from './findings.ts'
 import { commonIndex, holds } from './log-change.ts'
 import type { FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -41,7 +41,7 @@ const HOW: Readonly<Record<ProcessEnd, string>> = { kill: 'been killed', power: 
 const RUNNING = { ended: undefined }
 
 export class Durability implements Property {
-  readonly findings: Findings = new Findings('durability')
+  readonly findings: FindingList = new FindingList('durability')
   readonly #promised = new ByNode<Promised>()
   #promises = 0
   #restarts = 0

@@ -6,13 +6,13 @@
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import { type ClusterSeen, shortfallOf, shortfallText } from './cluster-seen.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import { Grants } from './grants.ts'
 import type { Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'
 
 export class ElectionQuorum implements Property {
-  readonly findings: Findings = new Findings('election-quorum')
+  readonly findings: FindingList = new FindingList('election-quorum')
   readonly #cluster: ClusterSeen
   readonly #votes = new Grants()
   #elections = 0

@@ -4,14 +4,14 @@
  */
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import type { Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'
 
 type Claim = { readonly node: string; readonly timeUs: number }
 
 export class ElectionSafety implements Property {
-  readonly findings: Findings = new Findings('election-safety')
+  readonly findings: FindingList = new FindingList('election-safety')
   /** For each term, the node that first claimed to lead it. */
   readonly #leaders = new Map<number, Claim>()
 

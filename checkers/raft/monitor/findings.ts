@@ -5,21 +5,21 @@
 
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
-import type { Finding, FindingPlace, MonitorName } from './monitor.ts'
+import type { FindingPlace, MonitorName, RaftFinding } from './monitor.ts'
 
 const KEPT_MAX = 4
 const TEXT_MAX = 100
 
-export class Findings {
+export class FindingList {
   readonly checker: MonitorName
-  readonly #kept: Finding[] = []
+  readonly #kept: RaftFinding[] = []
   #count = 0
 
   constructor(checker: MonitorName) {
     this.checker = checker
   }
 
-  get kept(): readonly Finding[] {
+  get kept(): readonly RaftFinding[] {
     return this.#kept
   }
 

@@ -9,7 +9,7 @@
  */
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, FindingList, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'
@@ -30,7 +30,7 @@ type Elected = { readonly term: number; readonly node: string; readonly log: Log
 const LEADERS_KEPT = 16
 
 export class LeaderCompleteness implements Property {
-  readonly findings: Findings = new Findings('leader-completeness')
+  readonly findings: FindingList = new FindingList('leader-completeness')
   readonly #describeCommand: DescribeCommand
   /** The highest committed entry of each term, in order of rising term and index. */
   readonly #committed: Committed[] = []

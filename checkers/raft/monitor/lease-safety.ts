@@ -13,7 +13,7 @@ import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import { shortfallText } from './cluster-seen.ts'
 import type { Confirmations } from './confirmations.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import type { FindingPlace, Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'
 
@@ -25,7 +25,7 @@ type Speeds = { readonly slowest: number; readonly fastest: number }
 const TRUE_SPEED: Speeds = { slowest: 1, fastest: 1 }
 
 export class LeaseSafety implements Property {
-  readonly findings: Findings = new Findings('lease-safety')
+  readonly findings: FindingList = new FindingList('lease-safety')
   readonly #terms: LeaseTerms | undefined
   readonly #confirmations: Confirmations
   readonly #speeds = new Map<string, Speeds>()

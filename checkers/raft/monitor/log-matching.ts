@@ -5,7 +5,7 @@
  * whole log is checked, since a disk may have lost entries in the middle.
  */
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, FindingList, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import { commonIndex } from './log-change.ts'
 import type { Property } from './monitor.ts'
@@ -25,7 +25,7 @@ type Entry = {
 }
 
 export class LogMatching implements Property {
-  readonly findings: Findings = new Findings('log-matching')
+  readonly findings: FindingList = new FindingList('log-matching')
   readonly #describe: DescribeCommand
   readonly #entries = new IndexTable<Entry>()
   #seen = 0

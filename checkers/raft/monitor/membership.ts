@@ -7,12 +7,12 @@
 import type { RaftDetails, VoterSets } from '../../../harness/contracts/raft-details.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { ClusterSeen } from './cluster-seen.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
-export class Membership implements Property {
-  readonly findings: Findings = new Findings('membership')
+export class MembershipMonitor implements Property {
+  readonly findings: FindingList = new FindingList('membership')
   readonly #cluster: ClusterSeen
   readonly #details: Pick<RaftDetails, 'votersIn'> | undefined
   /** For each node, the last two sets of voters that were compared: the one in its log, and the one that it really uses. */

@@ -11,7 +11,7 @@ import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
-import type { Findings } from './findings.ts'
+import type { FindingList } from './findings.ts'
 import type { NodeSeen } from './node-seen.ts'
 
 /** These monitors report every broken Raft rule at once, although most such cases never lead to an anomaly. */
@@ -43,7 +43,7 @@ export type FindingPlace = {
   readonly index?: number
 }
 
-export type Finding = {
+export type RaftFinding = {
   readonly checker: MonitorName
   /** The name of the anomaly, as listed in docs/generated/checkers.md. */
   readonly anomaly: AnomalyName
@@ -85,7 +85,7 @@ export interface RaftMonitor {
   /** Reports that a node has started. Call it before the node's first step. */
   started(node: string, timeUs: number): void
   /** The first few violations of each property, in order of time. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly RaftFinding[]
   /** The number of all violations, including those that were not kept. */
   readonly foundCount: number
   /** Returns one check result for each Raft property. */
@@ -94,7 +94,7 @@ export interface RaftMonitor {
 
 /** The monitor of one Raft property. It omits the optional methods for events that it does not need. */
 export interface Property {
-  readonly findings: Findings
+  readonly findings: FindingList
   /**
    * Checks a node's new Raft state (`view`) against its previous one (`before`). It is called only if the state has
    * changed, or if the node has just started (`before.isFresh`).

@@ -6,7 +6,7 @@
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import { type ClusterSeen, shortfallOf, shortfallText } from './cluster-seen.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import { Grants } from './grants.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -15,8 +15,8 @@ import type { NodeSeen } from './node-seen.ts'
 type During = { readonly node: string; readonly step: number }
 type Change = During & { readonly from: number; readonly to: number; readonly timeUs: number }
 
-export class PreVote implements Property {
-  readonly findings: Findings = new Findings('pre-vote')
+export class PreVoteMonitor implements Property {
+  readonly findings: FindingList = new FindingList('pre-vote')
   readonly #cluster: ClusterSeen
   readonly #grants = new Grants()
   readonly #highestTerms = new Map<string, number>()

@@ -23,11 +23,11 @@ import { commandText, type DescribeCommand } from './findings.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LeaseSafety } from './lease-safety.ts'
 import { LogMatching } from './log-matching.ts'
-import { Membership } from './membership.ts'
-import type { Finding, Property, RaftMonitor } from './monitor.ts'
+import { MembershipMonitor } from './membership.ts'
+import type { Property, RaftFinding, RaftMonitor } from './monitor.ts'
 import { NodeSeen } from './node-seen.ts'
-import { PreVote } from './pre-vote.ts'
-import { ReadIndex } from './read-index.ts'
+import { PreVoteMonitor } from './pre-vote.ts'
+import { ReadIndexMonitor } from './read-index.ts'
 import { StateMachineSafety } from './state-machine-safety.ts'
 
 export type MonitorOptions = {
@@ -60,10 +60,10 @@ class Composition implements RaftMonitor {
   readonly #monotone: CommitMonotone
   readonly #commits: CommitQuorum
   readonly #elections: ElectionQuorum
-  readonly #reads: ReadIndex
+  readonly #reads: ReadIndexMonitor
   readonly #leases: LeaseSafety
-  readonly #preVotes: PreVote
-  readonly #membership: Membership
+  readonly #preVotes: PreVoteMonitor
+  readonly #membership: MembershipMonitor
   /** All monitors, and those of them that need the system's decoders (RaftDetails). */
   readonly #properties: readonly Property[]
   readonly #detailed: readonly Property[]
@@ -81,9 +81,9 @@ class Composition implements RaftMonitor {
     this.#commits = new CommitQuorum(cluster, describe)
     this.#elections = new ElectionQuorum(cluster)
     this.#leases = new LeaseSafety(details?.lease, this.#confirmations)
-    this.#reads = new ReadIndex(cluster, this.#confirmations, this.#leases)
-    this.#preVotes = new PreVote(cluster)
-    this.#membership = new Membership(cluster, details)
+    this.#reads = new ReadIndexMonitor(cluster, this.#confirmations, this.#leases)
+    this.#preVotes = new PreVoteMonitor(cluster)
+    this.#membership = new MembershipMonitor(cluster, details)
     this.#detailed = [this.#commits, this.#elections, this.#reads, this.#leases, this.#preVotes, this.#membership]
     this.#properties = [
       ...[this.#electionSafety, this.#logMatching, this.#completeness],
@@ -171,7 +171,7 @@ class Composition implements RaftMonitor {
     this.#node(node).isFresh = true
   }
 
-  get findings(): readonly Finding[] {
+  get findings(): readonly RaftFinding[] {
     return this.#properties.flatMap(({ findings }) => findings.kept).sort((a, b) => a.timeUs - b.timeUs)
   }
 
@@ -217,6 +217,6 @@ function rowOf(property: Property, reason: string | undefined): CheckResult {
 }
 
 /** The anomaly rests only on the nodes' internal state, so it names no client operation. */
-function anomalyOf({ anomaly: name, sentence }: Finding): KnownAnomaly {
+function anomalyOf({ anomaly: name, sentence }: RaftFinding): KnownAnomaly {
   return { name, sentence, ops: [], whiteBox: true }
 }

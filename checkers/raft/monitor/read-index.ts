@@ -6,7 +6,7 @@
  */
 import { type ClusterSeen, shortfallText } from './cluster-seen.ts'
 import type { Confirmations } from './confirmations.ts'
-import { Findings, timeText } from './findings.ts'
+import { FindingList, timeText } from './findings.ts'
 import type { LeaseSafety } from './lease-safety.ts'
 import type { FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -23,8 +23,8 @@ type Read = {
   isExcused: boolean
 }
 
-export class ReadIndex implements Property {
-  readonly findings: Findings = new Findings('read-index')
+export class ReadIndexMonitor implements Property {
+  readonly findings: FindingList = new FindingList('read-index')
   readonly #cluster: ClusterSeen
   readonly #confirmations: Confirmations
   readonly #leases: LeaseSafety

@@ -5,7 +5,7 @@
  * covered only by the digest of the state.
  */
 import type { RaftView } from '../../../harness/core/raft/view.ts'
-import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, FindingList, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -14,7 +14,7 @@ type Applied = { readonly term: number; readonly command: unknown; readonly node
 type State = { readonly digest: number; readonly node: string; readonly timeUs: number; readonly term: number }
 
 export class StateMachineSafety implements Property {
-  readonly findings: Findings = new Findings('state-machine-safety')
+  readonly findings: FindingList = new FindingList('state-machine-safety')
   readonly #describe: DescribeCommand
   /** For each index, the first entry that any node applied there, and the first state that any node had there. */
   readonly #applied = new IndexTable<Applied>()

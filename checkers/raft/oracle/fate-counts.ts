@@ -1,5 +1,5 @@
 /** Counts the writes of unknown outcome by the fate that the Raft logs show for them, for the report. */
-import type { Fate } from './settle.ts'
+import type { WriteFate } from './settle.ts'
 
 export type FateCounts = {
   readonly unknownWrites: number
@@ -9,8 +9,8 @@ export type FateCounts = {
   readonly cannotTell: number
 }
 
-export function countFates(fates: ReadonlyMap<number, Fate>): FateCounts {
-  const of = (fate: Fate['fate']) => [...fates.values()].filter((each) => each.fate === fate).length
+export function countFates(fates: ReadonlyMap<number, WriteFate>): FateCounts {
+  const of = (fate: WriteFate['fate']) => [...fates.values()].filter((each) => each.fate === fate).length
   return {
     unknownWrites: fates.size,
     committed: of('committed'),

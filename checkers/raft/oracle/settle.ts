@@ -23,7 +23,7 @@ import { whyUnreadable } from '../log-view.ts'
 import { type CommittedLog, committedLog } from './committed-log.ts'
 import { type Contents, contentOf, contentsOf } from './contents.ts'
 
-export type Fate =
+export type WriteFate =
   | {
       readonly fate: 'committed'
       readonly term: number
@@ -43,7 +43,7 @@ export type Logged = (request: ClientRequest) => LoggedWrite | undefined
  * `history` is the history in which the writes that the logs show never took effect are changed from info to fail.
  * `fates` has the fate of each write of unknown outcome, keyed by the index of its invocation.
  */
-export type Settled = { readonly history: History; readonly fates: ReadonlyMap<number, Fate> }
+export type Settled = { readonly history: History; readonly fates: ReadonlyMap<number, WriteFate> }
 
 export function settle(history: History, evidence: RaftEvidence, logged: Logged): Settled {
   return settleEach(history, logged, () => evidence)
@@ -56,8 +56,8 @@ export function settleEach(
   logOf: (write: LoggedWrite) => RaftEvidence | undefined,
 ): Settled {
   const writers = countWriters(history, logged)
-  const judges = new Map<RaftEvidence, (content: string) => Fate>()
-  const fates = new Map<number, Fate>()
+  const judges = new Map<RaftEvidence, (content: string) => WriteFate>()
+  const fates = new Map<number, WriteFate>()
   for (const { invocation, outcome } of history.operations()) {
     if (outcome !== 'info') continue
     const write = logged(requestOf(history.op(invocation) as ClientOp))
@@ -72,14 +72,14 @@ export function settleEach(
   return { history: withoutWhatFailed(history, fates), fates }
 }
 
-function judgeOf(evidence: RaftEvidence): (content: string) => Fate {
+function judgeOf(evidence: RaftEvidence): (content: string) => WriteFate {
   const contents = contentsOf(evidence.members)
   const committed = committedLog(evidence.members)
   const whyIncomplete = incompleteness(evidence)
   return (content) => fateOf(content, contents, committed, whyIncomplete)
 }
 
-export function isFailure({ fate }: Fate): boolean {
+export function isFailure({ fate }: WriteFate): boolean {
   return fate === 'superseded' || fate === 'never-logged'
 }
 
@@ -92,7 +92,7 @@ function fateOf(
   contents: Contents,
   { entries }: CommittedLog,
   whyIncomplete: string | undefined,
-): Fate {
+): WriteFate {
   const found = contents.get(content) ?? []
   for (const { term, index, request } of found) {
     const proved = entries.get(index)
@@ -141,7 +141,7 @@ function countWriters(history: History, logged: Logged): ReadonlyMap<string, num
  * Returns the history with the superseded and never-logged writes changed to failures. All ops keep their indexes, and
  * a write that never completed gets its failure at the end.
  */
-function withoutWhatFailed(history: History, fates: ReadonlyMap<number, Fate>): History {
+function withoutWhatFailed(history: History, fates: ReadonlyMap<number, WriteFate>): History {
   const failed = new Set([...fates].flatMap(([op, fate]) => (isFailure(fate) ? [op] : [])))
   if (failed.size === 0) return history
   const ends = [...failed].map((invocation) => history.columns.pair[invocation] as number)

@@ -7,7 +7,7 @@ import { type AimSetting, drawChain, possibleCauses } from '../../../nemesis/aim
 import type { Settings } from '../../contracts/options.ts'
 import type { Case } from '../../core/case.ts'
 import { nodeNames } from '../../core/node-names.ts'
-import type { Cause, Chain } from '../../core/plan/aimed.ts'
+import type { Chain, Provocation } from '../../core/plan/aimed.ts'
 import { Random } from '../../core/random.ts'
 import { REGISTER } from '../campaign-loads.ts'
 import { chance, weighted } from './chances.ts'
@@ -22,7 +22,7 @@ export type RandomCases = {
 
 /** Most fault chains of a case begin with the same kind of event, such as an election, so the cluster and its settings are chosen to suit it. */
 type Theme = {
-  readonly cause: Cause
+  readonly cause: Provocation
   readonly nodes: readonly number[]
   /** Each setting gets `value` in `percent` of the cases, if the system has that setting and the user has not set it. */
   readonly settings: readonly (readonly [name: string, value: string, percent: number])[]
@@ -120,7 +120,7 @@ function flooded({ world: { clients: _, ...world }, ...planned }: Case, random: 
   return { ...planned, world, clients, operations, timeNs, deadlineMs: 50 }
 }
 
-function drawChains(theme: Cause, setting: AimSetting, timeNs: number, random: Random): readonly Chain[] {
+function drawChains(theme: Provocation, setting: AimSetting, timeNs: number, random: Random): readonly Chain[] {
   const possible = possibleCauses(setting)
   const chains: Chain[] = []
   const gapMs = random.pick([1, 2, 3]) * setting.paceMs

@@ -5,7 +5,7 @@
 import { Arbitrary, asyncProperty, check, Stream, Value } from 'fast-check'
 import type { Case } from '../../core/case.ts'
 import type { Pass } from './passes.ts'
-import { type Place, START, smallerCases } from './smaller-cases.ts'
+import { type Bookmark, START, smallerCases } from './smaller-cases.ts'
 
 export type ShrinkParts = {
   readonly passes: readonly Pass[]
@@ -14,11 +14,16 @@ export type ShrinkParts = {
   /** Called before each candidate. If it returns false, the search ends with the smallest case so far. */
   readonly shouldContinue?: () => boolean
   /** Called after each candidate has run. */
-  readonly onTry?: (tried: Tried) => void
+  readonly onTry?: (tried: ShrinkStep) => void
 }
 
 /** `smallest` is the smallest failing case so far, which may be the candidate that was just tried. */
-export type Tried = { readonly tries: number; readonly kept: number; readonly pass: string; readonly smallest: Case }
+export type ShrinkStep = {
+  readonly tries: number
+  readonly kept: number
+  readonly pass: string
+  readonly smallest: Case
+}
 
 export type Shrunk = { readonly smallest: Case; readonly tries: number; readonly kept: number }
 
@@ -63,10 +68,10 @@ class SmallerCases extends Arbitrary<Case> {
   }
 
   shrink(planned: Case, place: unknown): Stream<Value<Case>> {
-    return new Stream(this.#candidates(planned, place as Place))
+    return new Stream(this.#candidates(planned, place as Bookmark))
   }
 
-  *#candidates(planned: Case, place: Place): Generator<Value<Case>> {
+  *#candidates(planned: Case, place: Bookmark): Generator<Value<Case>> {
     for (const candidate of smallerCases(planned, this.#parts.passes, place)) {
       if (this.#parts.shouldContinue?.() === false) return
       this.pass = candidate.pass

@@ -10,14 +10,14 @@ import type { Pass } from './passes.ts'
  * The point at which shrinking resumes: the index of the pass, the number and offset of the operations or faults to
  * remove next, and whether this round has found a smaller failing case.
  */
-export type Place = { readonly pass: number; readonly chunk: number; readonly at: number; readonly helped: boolean }
+export type Bookmark = { readonly pass: number; readonly chunk: number; readonly at: number; readonly helped: boolean }
 
-export const START: Place = { pass: 0, chunk: 0, at: 0, helped: false }
+export const START: Bookmark = { pass: 0, chunk: 0, at: 0, helped: false }
 
 /** A smaller case, and the position at which the search continues if that case still fails. */
-export type Smaller = { readonly smaller: Case; readonly pass: string; readonly place: Place }
+export type Smaller = { readonly smaller: Case; readonly pass: string; readonly place: Bookmark }
 
-export function* smallerCases(planned: Case, passes: readonly Pass[], from: Place): Generator<Smaller> {
+export function* smallerCases(planned: Case, passes: readonly Pass[], from: Bookmark): Generator<Smaller> {
   let { helped } = from
   for (let place = from; ; ) {
     for (let number = place.pass; number < passes.length; number++) {
@@ -34,7 +34,7 @@ export function* smallerCases(planned: Case, passes: readonly Pass[], from: Plac
 function* chunksOut(
   planned: Case,
   pass: Extract<Pass, { size: unknown }>,
-  { pass: number, chunk, at }: Place,
+  { pass: number, chunk, at }: Bookmark,
 ): Generator<Smaller> {
   const size = pass.size(planned)
   // Try removing all operations or faults at once, then each half, then each quarter, and so on.
@@ -51,7 +51,7 @@ function* chunksOut(
 function* alternatives(
   planned: Case,
   pass: Extract<Pass, { alternatives: unknown }>,
-  { pass: number }: Place,
+  { pass: number }: Bookmark,
 ): Generator<Smaller> {
   for (const smaller of pass.alternatives(planned)) {
     yield { smaller, pass: pass.name, place: { pass: number, chunk: 0, at: 0, helped: true } }

@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors.ts'
 import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
-import { type Runner, runnerOf, type Subject, searchBranch } from '../../suite/bisect-subject.ts'
+import { type Bisected, type Runner, runnerOf, searchBranch } from '../../suite/bisect-subject.ts'
 import { type Search, searchText } from '../../suite/bisect-text.ts'
 import { releaseBranches } from '../../suite/bisection.ts'
 import type { Cell } from '../../suite/cells.ts'
@@ -51,7 +51,7 @@ export async function bisect(args: readonly string[], options: BisectOptions): P
   }
   const given = { ...rest, ...(set && { settings: parseSettings(set) }) }
   const seeded = seed !== undefined && { firstSeed: integer('seed', seed, 0, SEED_MAX) }
-  const subjects: Subject[] = []
+  const subjects: Bisected[] = []
   for (const subjectName of args.length > 0 ? args : [undefined]) {
     const runners = new Map<string, Runner>()
     for (const each of list) {

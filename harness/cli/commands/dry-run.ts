@@ -21,7 +21,7 @@ import { drawnFamilies } from '../../scenario/check-scenario.ts'
 import { longRunWarnings, retirementOf } from '../../scenario/long-run.ts'
 import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { serviceStepsPlan } from '../../scenario/service-options.ts'
-import { type Moment, type Timeline, timelineOf } from '../../scenario/timeline.ts'
+import { type DryRun, type DryStep, timelineOf } from '../../scenario/timeline.ts'
 import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
 import { retiring } from '../../workloads/retiring.ts'
 import { print, printMessage } from '../terminal/output.ts'
@@ -117,7 +117,7 @@ async function trialsPreview(
   return [{ trials }, texts.join('\n')]
 }
 
-function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks }: Timeline): string {
+function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks }: DryRun): string {
   const { name, seed, timeMs, untilPlansEnd, plans } = scenario
   const time = formatDurationMs(timeMs)
   const steps = plans?.flatMap(({ from = '' }) => serviceStepsPlan(from)?.serviceSteps ?? []) ?? []
@@ -157,7 +157,7 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
   return `${name}, seed ${seed}, ${length}\n\n${settings}${faults}\n${notes.join('\n')}\n`
 }
 
-function rowOf({ atNs, did, text, nodes, place, plan }: Moment): readonly string[] {
+function rowOf({ atNs, did, text, nodes, place, plan }: DryStep): readonly string[] {
   const from = place === undefined ? (plan ?? 'schedule') : placeText(place)
   return [seconds(atNs).padStart(9), did === 'trigger' ? `when ${text}` : text, nodes.join(', '), from]
 }

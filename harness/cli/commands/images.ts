@@ -21,13 +21,13 @@ const PLAIN_INTERVAL_MS = 30_000
 
 const OF_ONE_IMAGE = ['TOOL_MISSING', 'IMAGE_PREPARE_FAILED', 'IMAGE_BUILD_FAILED']
 
-export type BuildOptions = { readonly fresh?: boolean }
+export type BuildFlags = { readonly fresh?: boolean }
 
 /**
  * Builds the missing images, always including the helper images. Without names, it builds the default version of every
  * system. With `fresh`, it also rebuilds existing images and prints which packages changed.
  */
-export async function buildImages(names: readonly string[], { fresh = false }: BuildOptions = {}): Promise<number> {
+export async function buildImages(names: readonly string[], { fresh = false }: BuildFlags = {}): Promise<number> {
   const recipes = recipesToBuild(names)
   const { docker } = await connectEngine()
   await interruptible(

@@ -9,7 +9,7 @@ import { isPluginPath } from '../../plugins/import-plugin.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { ciFiles, GITLAB_JOBS, GITLAB_PIPELINE } from './init/ci-files.ts'
-import { findSubject, type Subject } from './init/find-subject.ts'
+import { type FoundSystem, findSubject } from './init/find-subject.ts'
 import { initTest } from './init/own-test.ts'
 import { findPackageManager, NPM } from './init/package-manager.ts'
 import { type CiProvider, ciProviderOf, findRepository, installProblem } from './init/repository.ts'
@@ -71,7 +71,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
  * A user's own system is not loaded, because it may not work yet. It is assumed to need Docker in CI and to have no leader. A
  * leaderless system gets only the faults that suit any system, as it may be a single node that no partition can cut off.
  */
-function factsOf({ system: name, compose }: Subject): Facts {
+function factsOf({ system: name, compose }: FoundSystem): Facts {
   if (!isPluginPath(name)) {
     const system = systemNamed(name)
     const seconds = Math.max(RUN_S, Math.ceil((system.election?.({}).faultMs ?? 0) / 1_000) + AROUND_FAULT_S)

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import type { Baseline } from '../../suite/baseline-file.ts'
 import { requireSamePlan } from '../../suite/combine.ts'
 import { copyShard } from '../../suite/copy-shard.ts'
-import { type Journal, readJournals } from '../../suite/journal.ts'
+import { readJournals, type SuiteJournal } from '../../suite/journal.ts'
 import { surplusOf } from '../../suite/kept-runs.ts'
 import { removeReports } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -25,11 +25,11 @@ export function merge(folders: readonly string[], options: ResultOptions): numbe
 }
 
 export function publishMerged(
-  [first, ...others]: readonly [Journal, ...Journal[]],
+  [first, ...others]: readonly [SuiteJournal, ...SuiteJournal[]],
   baseline: Baseline | undefined,
   options: ResultOptions,
 ): number {
   const surplus = surplusOf([first, ...others])
-  const copy = (journal: Journal) => copyShard(options.out, journal, surplus, MESSAGES)
+  const copy = (journal: SuiteJournal) => copyShard(options.out, journal, surplus, MESSAGES)
   return publish([copy(first), ...others.map(copy)], baseline, options)
 }

@@ -14,7 +14,7 @@ import { readParsed } from '../../run/store/reader.ts'
 import { withComparison, withOldFailuresPassed } from '../../suite/baseline.ts'
 import { type Baseline, parseBaseline } from '../../suite/baseline-file.ts'
 import { combine } from '../../suite/combine.ts'
-import type { Journal } from '../../suite/journal.ts'
+import type { SuiteJournal } from '../../suite/journal.ts'
 import { baselineFile, RESULT_FILE, resultJson, writeResultFiles } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
 import { openPage } from '../terminal/open-page.ts'
@@ -49,7 +49,7 @@ export function readBaseline({ baseline, failOnNew }: ResultOptions): Baseline |
  * Writes and prints the result, and returns the exit code. A report that cannot be written does not change the code.
  */
 export function publish(
-  [first, ...others]: readonly [Journal, ...Journal[]],
+  [first, ...others]: readonly [SuiteJournal, ...SuiteJournal[]],
   given: Baseline | undefined,
   options: ResultOptions,
   only?: Shard,
@@ -57,7 +57,7 @@ export function publish(
   const { out, json, failOnNew } = options
   const isOwn = [first, ...others].some(({ startedAt }) => startedAt !== undefined && startedAt === given?.startedAt)
   const baseline = given && { ...given, isOwn }
-  const gated = (journal: Journal) => (baseline && failOnNew ? withOldFailuresPassed(journal, baseline) : journal)
+  const gated = (journal: SuiteJournal) => (baseline && failOnNew ? withOldFailuresPassed(journal, baseline) : journal)
   const found = combine([gated(first), ...others.map(gated)], only)
   const result: SuiteResult = {
     ...(baseline ? withComparison(found, baseline, first.plan) : found),

@@ -16,21 +16,21 @@ import { type Shard, seedsText, shardText } from '../../core/results/suite-resul
 import { displayPath } from '../../execute/display-path.ts'
 import { MACHINE_VARIABLE } from '../../execute/version.ts'
 import { excusedBy } from '../../suite/baseline.ts'
-import { appendToJournal, beginJournal, type Heading, readJournals, type SuiteOutline } from '../../suite/journal.ts'
+import { appendToJournal, beginJournal, type Preamble, readJournals, type SuiteOutline } from '../../suite/journal.ts'
 import type { CellRun } from '../../suite/judged-run.ts'
 import { removeReports } from '../../suite/result-files.ts'
 import { type RunTask, removeLatestLinks, runHere, runShard } from '../../suite/run-suite.ts'
 import { type ScheduleOptions, Scheduler } from '../../suite/scheduler.ts'
 import { SEED_COUNT } from '../../suite/seeds.ts'
 import { requiredRuns, shardOf } from '../../suite/shard.ts'
-import { type PlanOptions, planSuite, type ReadySuite } from '../../suite/suite-plan.ts'
+import { planSuite, type ReadySuite, type SuitePlanOptions } from '../../suite/suite-plan.ts'
 import { EXIT } from '../exit-codes.ts'
 import { inJobs } from '../jobs.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { publish, type ResultOptions, readBaseline } from './suite-result.ts'
 
-export type SuiteOptions = PlanOptions &
+export type SuiteOptions = SuitePlanOptions &
   ResultOptions & {
     readonly shard?: string
     readonly jobs?: string
@@ -100,18 +100,18 @@ export function scheduleOf(options: SuiteOptions): Required<Omit<ScheduleOptions
   return { retries, jobs, firstSeed }
 }
 
-export function headingOf(plan: SuiteOutline, shard: Shard, machine: string | undefined): Heading {
+export function headingOf(plan: SuiteOutline, shard: Shard, machine: string | undefined): Preamble {
   const startedAt = new Date().toISOString()
   const time = startedAt.replace(/[-:.]/g, '')
   const id = `shard-${shard.index}-of-${shard.total}-${time}-${randomUUID().slice(0, 6)}`
   return { id, plan, shard, startedAt, ...(machine && { machine }) }
 }
 
-export function commandOf(path: string, options: PlanOptions): string {
+export function commandOf(path: string, options: SuitePlanOptions): string {
   return `ordeal suite ${quoted(path)}${options.time === undefined ? '' : ` --time ${options.time}`}`
 }
 
-export function runnerInJobs(path: string, options: PlanOptions, identity: SuiteOutline['identity']) {
+export function runnerInJobs(path: string, options: SuitePlanOptions, identity: SuiteOutline['identity']) {
   return inJobs<RunTask, CellRun>(entryPoint('harness/cli/commands/suite').href, path, options, identity)
 }
 

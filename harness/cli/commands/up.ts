@@ -14,7 +14,7 @@ import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { EXIT } from '../exit-codes.ts'
 import { openTerminal } from '../terminal/interruptible.ts'
 import { MESSAGES, print, printError } from '../terminal/output.ts'
-import { type Answer, executeLine, HELP } from './up/lines.ts'
+import { executeLine, HELP, type LineAnswer } from './up/lines.ts'
 
 export type UpOptions = ScenarioOptions & { readonly out: string; readonly uses?: string; readonly json?: true }
 
@@ -37,13 +37,13 @@ export async function up({ out, uses, json, ...options }: UpOptions): Promise<nu
   return EXIT.valid
 }
 
-function printAnswer({ text, fields, error }: Answer, isJson = false): void {
+function printAnswer({ text, fields, error }: LineAnswer, isJson = false): void {
   const code = error instanceof HarnessError ? error.code : null
   const outcome = error === undefined ? { ok: true } : { ok: false, code, error: errorForReport(error) }
   print(isJson ? `${JSON.stringify({ ...outcome, ...fields })}\n` : text)
 }
 
-async function howToConnect(servers: Servers): Promise<Answer> {
+async function howToConnect(servers: Servers): Promise<LineAnswer> {
   const { run, network, support } = servers
   const rows = [`${run.system.name} is up`]
   const nodes = []

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream'
 import { EnvironmentError } from '../../core/errors.ts'
 import { runCommand } from '../../runtime/host/command.ts'
 
-export type Target = { readonly context?: string; readonly namespace?: string }
+export type KubeTarget = { readonly context?: string; readonly namespace?: string }
 
 const ANSWER_MS = 30_000
 /** kubectl logs each failed retry before it prints its error. */
@@ -14,7 +14,7 @@ const LOG_LINES = /^[EIW]\d{4} .*\n/gm
 export class Kubectl {
   readonly flags: readonly string[]
 
-  constructor({ context, namespace }: Target) {
+  constructor({ context, namespace }: KubeTarget) {
     this.flags = Object.entries({ context, namespace }).flatMap(([name, value]) => (value ? `--${name}=${value}` : []))
   }
 
@@ -41,7 +41,7 @@ export class Kubectl {
 }
 
 /** Every later call names this context and namespace, since the user may switch to others while the suite runs. */
-export async function currentTarget(given: Target): Promise<Required<Target>> {
+export async function currentTarget(given: KubeTarget): Promise<Required<KubeTarget>> {
   const view = await new Kubectl(given).run(['config', 'view', '--minify', '--output=jsonpath={.contexts[0]}'])
   const { name, context } = JSON.parse(view)
   return { context: name, namespace: given.namespace || context.namespace || 'default' }

@@ -9,7 +9,7 @@ import { integer } from '../../core/option-values.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { COMMAND_VARIABLE, ordealCommand } from '../../execute/pasteable.ts'
 import { excusedBy } from '../../suite/baseline.ts'
-import { type Journal, readJournals } from '../../suite/journal.ts'
+import { readJournals, type SuiteJournal } from '../../suite/journal.ts'
 import { surplusOf } from '../../suite/kept-runs.ts'
 import { removeReports } from '../../suite/result-files.ts'
 import { SHARDS_MAX, UNSHARDED } from '../../suite/shard.ts'
@@ -22,7 +22,7 @@ import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { archiveOf } from './archive.ts'
-import { currentTarget, Kubectl, type Target } from './kubectl.ts'
+import { currentTarget, Kubectl, type KubeTarget } from './kubectl.ts'
 import { localImages } from './local-images.ts'
 import type { PodNeeds } from './manifests.ts'
 import { Pods } from './pods.ts'
@@ -30,7 +30,7 @@ import { Shards } from './shards.ts'
 import { SuiteFiles } from './suite-files.ts'
 
 export type KubernetesOptions = SuiteOptions &
-  Target & {
+  KubeTarget & {
     readonly shards?: string
     readonly privileged?: boolean
     readonly sendImages?: boolean
@@ -101,7 +101,7 @@ export async function onKubernetes(given: string, options: KubernetesOptions): P
 }
 
 /** The merged result does not link to the folders that the shards kept beyond the suite's limits. */
-function removeSurplus(journals: readonly Journal[]): void {
+function removeSurplus(journals: readonly SuiteJournal[]): void {
   const surplus = surplusOf(journals)
   for (const { directory, attempts } of journals)
     for (const run of attempts)

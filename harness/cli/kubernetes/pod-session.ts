@@ -11,7 +11,7 @@ import { storeError } from '../../run/store/store-error.ts'
 import { packageRoot } from '../../runtime/host/package-root.ts'
 import type { JournalEntry, SuiteOutline } from '../../suite/journal.ts'
 import type { ScheduleOptions } from '../../suite/scheduler.ts'
-import type { PlanOptions } from '../../suite/suite-plan.ts'
+import type { SuitePlanOptions } from '../../suite/suite-plan.ts'
 import type { Kubectl } from './kubectl.ts'
 import { type Pod, podLost } from './pods.ts'
 import { isInside } from './suite-files.ts'
@@ -21,7 +21,7 @@ export type PodOrder = {
   readonly folder: string
   readonly directory: string
   readonly path: string
-  readonly options: PlanOptions
+  readonly options: SuitePlanOptions
   readonly identity: SuiteOutline['identity']
   readonly variables: NodeJS.ProcessEnv
   readonly schedule: ScheduleOptions

@@ -1,6 +1,6 @@
 /** Turns rows of the table of options into flags. */
 import { type Command, Option } from 'commander'
-import type { Place, Row } from '../../core/option-kinds.ts'
+import type { OptionRow, Place } from '../../core/option-kinds.ts'
 import { dashed, type OptionName, rowsIn } from '../../core/option-rows.ts'
 import { OPTIONS } from '../../core/options.ts'
 import { collect } from './collect.ts'
@@ -12,7 +12,7 @@ export function addTableOptions(command: Command, place: Place): void {
 
 /** Returns the flag of one option. A command that borrows it may give its own help. */
 export function flag(name: OptionName, help = OPTIONS[name].help): Option {
-  const { form, placeholder }: Row['kind'] = OPTIONS[name].kind
+  const { form, placeholder }: OptionRow['kind'] = OPTIONS[name].kind
   const flags = form === 'switch' ? `--${dashed(name)}` : `--${dashed(name)} <${placeholder}>`
   if (form === 'list' || form === 'files' || form === 'mapping')
     return new Option(flags, `${help}; repeatable`).argParser(collect)

@@ -6,7 +6,7 @@ import { HarnessError } from '../../core/errors.ts'
 import { FAMILY_VERBS } from '../../core/faults/built-in.generated.ts'
 import { dependsOnLeader, type Fault } from '../../core/faults/fault.ts'
 import type { FaultAction } from '../../core/plan/step.ts'
-import { type Action, type NodeChoice, type Place, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
+import { type Action, type FileLine, type NodeChoice, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Random } from '../../core/random.ts'
 import { type Roles, roleNames } from '../../core/roles.ts'
@@ -27,7 +27,7 @@ import {
 } from './node-choice.ts'
 import { ACTIVE_MAX, type Scope } from './scope.ts'
 import { type StepLog, seconds } from './step-log.ts'
-import { type Bell, Group } from './waiting.ts'
+import { type Bell, TaskGroup } from './waiting.ts'
 import type { WriteWatch } from './write-watch.ts'
 
 const FLAP_MIN_NS = 1_000_000
@@ -57,7 +57,7 @@ export type Due = { readonly step: PlanStep; readonly scope: Scope; readonly due
 
 type ScopedContext = ChoiceContext & { readonly names: Scope }
 
-export type Chosen = {
+export type ChosenSides = {
   readonly sides: readonly (readonly string[])[]
   readonly leader: string | undefined
   readonly waitedNs: number
@@ -97,7 +97,7 @@ export function* choose(
   { step, scope }: Due,
   spared: readonly string[] = [],
   action: Action = step.action,
-): Task<Chosen> {
+): Task<ChosenSides> {
   const { host, bell, isOver } = stage
   const { withinNs = WITHIN_NS } = step
   const hasSides = (step.action.do === 'cut' && choices.length > 1) || 'hasSides' in step.action
@@ -136,7 +136,7 @@ export function* inject(
   action: FaultAction,
   due: Due,
   text?: string,
-  chosen?: Chosen,
+  chosen?: ChosenSides,
 ): Task<ActiveFault | undefined> {
   const { host, faults } = stage
   const type =
@@ -213,7 +213,7 @@ function requireEarlier({ faults }: Stage, { type, comesAfter }: FaultFamily, hi
 }
 
 /** A step's record lists its nodes without their sides, so the text of a one-way cut names the senders and the receivers. */
-function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: Chosen['sides']): string {
+function cutText(action: Action & { readonly do: 'cut' }, [from = [], to = []]: ChosenSides['sides']): string {
   const [asked, resolved] = [actionText(action), `${from.join(', ')} -> ${to.join(', ')}`]
   return action.isOneWay && !`${asked} `.includes(` ${resolved} `) ? `${asked}, that is ${resolved}` : asked
 }
@@ -222,9 +222,9 @@ function drawFault(
   { host, instances, roles }: Stage,
   family: FaultFamily,
   action: FaultAction,
-  [from = [], to = []]: Chosen['sides'],
+  [from = [], to = []]: ChosenSides['sides'],
   random: Random,
-  place: Place | undefined,
+  place: FileLine | undefined,
 ): Fault {
   if (action.do === 'cut') {
     const { isOneWay: oneWay, passesHandshakes, delayUs, port } = action
@@ -265,7 +265,7 @@ function tryFamily(ask: () => unknown): void {
 
 /** Keeps the faults of one step in force, or flaps them, until their time is over, and then heals them. */
 export function* holdFaults(stage: Stage, [first, ...others]: readonly ActiveFault[], forNs: number): Task {
-  const beside = new Group(stage.host)
+  const beside = new TaskGroup(stage.host)
   for (const fault of others) beside.spawn(holdFault(stage, fault, forNs))
   if (first !== undefined) yield* holdFault(stage, first, forNs)
   if (others.length > 0) yield* beside.join()
@@ -294,7 +294,7 @@ export function* heal(stage: Stage, what: NodeChoice, due: Due): Task<readonly s
       `'${actionText(step.action)}' found no fault on such a node`,
       'A fault may take away its role. Name the fault with `as`, and heal that name.',
     )
-  const healing = new Group(host)
+  const healing = new TaskGroup(host)
   for (const fault of own)
     if (meant.has(fault)) healing.spawn(faults.heal(fault, { origin: scope.originOf(step), plannedNs: dueNs, isOver }))
   yield* healing.join()

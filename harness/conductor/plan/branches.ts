@@ -2,7 +2,7 @@ import type { StepOutcome } from '../../core/plan/step.ts'
 import type { Task } from '../ask.ts'
 import type { Stage } from './actions.ts'
 import type { Scope } from './scope.ts'
-import { Group } from './waiting.ts'
+import { TaskGroup } from './waiting.ts'
 
 /** A step's task returns undefined if the step failed. */
 export type Done = Task<StepOutcome | undefined>
@@ -12,13 +12,13 @@ export class Branches {
   hasFailed = false
   readonly #stage: Stage
   readonly #scope: Scope
-  readonly #group: Group
+  readonly #group: TaskGroup
   readonly #nodes = new Set<string>()
 
   constructor(stage: Stage, scope: Scope) {
     this.#stage = stage
     this.#scope = scope
-    this.#group = new Group(stage.host)
+    this.#group = new TaskGroup(stage.host)
   }
 
   spawn(branch: Scope, task: Done): void {

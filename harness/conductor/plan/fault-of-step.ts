@@ -3,7 +3,7 @@
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { EVERY_TARGET, type Fault, FOLLOWERS, type Target } from '../../core/faults/fault.ts'
 import { completeParameters } from '../../core/plan/parameters.ts'
-import type { Place } from '../../core/plan/step.ts'
+import type { FileLine } from '../../core/plan/step.ts'
 import type { Random } from '../../core/random.ts'
 import { type Roles, roleNames } from '../../core/roles.ts'
 import { Mistake } from './mistake.ts'
@@ -40,7 +40,7 @@ export function faultOf(
   aim: Pick<Fault, 'target' | 'role'>,
   given: Fault['parameters'],
   random: Random,
-  place?: Place,
+  place?: FileLine,
 ): Fault {
   const drawn = family.plan(random, aim.target)
   return { ...drawn, ...aim, parameters: completeParameters(family, given, drawn.parameters, place) }

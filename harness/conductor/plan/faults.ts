@@ -19,7 +19,7 @@ import {
 } from '../fault-steps.ts'
 import type { Origin } from './scope.ts'
 import type { StepLog } from './step-log.ts'
-import { type Bell, Group } from './waiting.ts'
+import { type Bell, TaskGroup } from './waiting.ts'
 
 /** A fault that a step asks for, with its nodes and parameters resolved. */
 export type Injection = {
@@ -64,7 +64,7 @@ export class PlanFaults {
   readonly #host: Host
   readonly #log: StepLog
   readonly #bell: Bell
-  readonly #measurements: Group
+  readonly #measurements: TaskGroup
   readonly #active = new Set<ActiveFault>()
   #count = 0
   /** Counts the started and finished actions on the cluster, to detect a change while a fault is being verified. */
@@ -75,7 +75,7 @@ export class PlanFaults {
     this.#host = host
     this.#log = log
     this.#bell = bell
-    this.#measurements = new Group(host)
+    this.#measurements = new TaskGroup(host)
   }
 
   /** The faults in force, in the order in which they began. */
@@ -156,7 +156,7 @@ export class PlanFaults {
     const { family, applied, origin, text } = fault
     const hasEnded = (): boolean => isOver() || fault.isHealDue === true || this.#host.nowNs() >= endNs
     const flaps: Flaps = { count: 1, confirmed: 0 }
-    const measuring = new Group(this.#host)
+    const measuring = new TaskGroup(this.#host)
     let isOnTime = true
     yield* this.#bell.until(() => fault.state !== 'measuring')
     flaps.confirmed += Number(fault.isConfirmed)
@@ -301,7 +301,7 @@ export class PlanFaults {
     flaps.lastMeasured = measured.map((measurement) => measurement?.detail ?? null)
   }
 
-  *#endFlaps(fault: ActiveFault, measuring: Group, flaps: Flaps): Task {
+  *#endFlaps(fault: ActiveFault, measuring: TaskGroup, flaps: Flaps): Task {
     yield* measuring.join()
     fault.countFlaps?.(flaps)
   }

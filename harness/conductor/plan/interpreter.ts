@@ -32,7 +32,7 @@ import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
 import { seconds } from './step-log.ts'
 import { checkMessageNodes, type EventSource, type Fired } from './triggers.ts'
-import { Group } from './waiting.ts'
+import { TaskGroup } from './waiting.ts'
 
 /** A dry run executes only this many rounds of a loop whose real number of rounds is not known in advance. */
 const ROUNDS_REHEARSED = 2
@@ -56,9 +56,9 @@ const EXECUTORS: { readonly [Verb in NodeAction['do']]: Executor<NodeAction<Verb
 
 export class Interpreter {
   /** The steps that run in the background and that the end of the plans waits for. */
-  readonly background: Group
+  readonly background: TaskGroup
   /** The steps that repeat until the run ends, and whatever they start. */
-  readonly endless: Group
+  readonly endless: TaskGroup
   hasEndlessStep = false
   readonly #stage: Stage
   readonly #events: EventSource
@@ -71,15 +71,15 @@ export class Interpreter {
   constructor(stage: Stage, events: EventSource) {
     this.#stage = stage
     this.#events = events
-    this.background = new Group(stage.host)
-    this.endless = new Group(stage.host)
+    this.background = new TaskGroup(stage.host)
+    this.endless = new TaskGroup(stage.host)
   }
 
   /** Executes a list of steps or a script in sequence, and returns the outcome of its last step. */
   *body(body: Body, scope: Scope): Done {
     let outcome: StepOutcome | undefined = this.#outcome(scope.get(IT) ?? [])
     if (typeof body === 'function') return yield* this.#runScript(body, scope, outcome)
-    const lasting = new Group(this.#stage.host)
+    const lasting = new TaskGroup(this.#stage.host)
     for (const [i, step] of body.entries()) {
       // A step with a fixed time (`at`) does not wait for the duration (`for`) of the previous step's fault to pass.
       outcome = yield* this.step(step, scope, body[i + 1]?.atNs === undefined ? undefined : lasting)
@@ -90,7 +90,7 @@ export class Interpreter {
   }
 
   /** Executes a step. If `lasting` is given, this returns once the fault is injected, and a task in that group heals it later. */
-  *step(given: PlanStep, scope: Scope, lasting?: Group): Done {
+  *step(given: PlanStep, scope: Scope, lasting?: TaskGroup): Done {
     const step = given.atNs === undefined ? given : { ...given, atNs: given.atNs + (scope.plan.startNs ?? 0) }
     const isEndless = step.times === 'forever'
     if (step.isBackground !== true && !isEndless)
@@ -131,7 +131,7 @@ export class Interpreter {
     }
   }
 
-  *#schedule(step: PlanStep, scope: Scope, lasting?: Group): Done {
+  *#schedule(step: PlanStep, scope: Scope, lasting?: TaskGroup): Done {
     const { host } = this.#stage
     const { atNs, afterNs = 0, when } = step
     const reachedNs = host.nowNs()
@@ -186,7 +186,7 @@ export class Interpreter {
    * Runs the step each time its triggering event occurs. Executions may overlap, so that a new leader is hit on time while the
    * old one is still paused. File operations come too fast for that, so the next is intercepted only after the step has ended.
    */
-  *#react(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: Group): Done {
+  *#react(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: TaskGroup): Done {
     const { host, bell, isOver, hasLeader } = this.#stage
     const { atNs = 0, afterNs = 0, times, duringNs } = step
     if (trigger.on === 'new-leader' && !hasLeader) throw noLeaders()
@@ -266,7 +266,7 @@ export class Interpreter {
     return event
   }
 
-  *#act(due: Due, lasting?: Group): Done {
+  *#act(due: Due, lasting?: TaskGroup): Done {
     const stage = this.#stage
     const { step, scope, dueNs } = due
     const { action } = step

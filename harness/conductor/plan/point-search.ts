@@ -32,7 +32,7 @@ const ROUNDS_MAX = 3
 const RUN_ENDED = 'the run ended first'
 const NO_WORK = `no work got through for ${seconds(PROGRESS_LIMIT_NS)}`
 
-export type SearchParts = {
+export type PointSearchParts = {
   readonly stage: Stage
   readonly interpreter: Interpreter
   readonly log: StepLog
@@ -45,7 +45,7 @@ export type SearchParts = {
 type Point = { -readonly [field in keyof TriedPoint]: TriedPoint[field] }
 
 export class PointSearch {
-  readonly #parts: SearchParts
+  readonly #parts: PointSearchParts
   readonly #points: Point[] = []
   #doing: string | undefined = 'observing the links'
   /** Requests sent before this time no longer count as backlog, because they have already been waited for. */
@@ -53,7 +53,7 @@ export class PointSearch {
   /** Why the testing of crashes stopped early. It is reported for every crash that was not tried. */
   #obstacle: string | undefined
 
-  constructor(parts: SearchParts) {
+  constructor(parts: PointSearchParts) {
     this.#parts = parts
   }
 

@@ -1,5 +1,5 @@
 /** The state that belongs to one sequence of steps. Steps that run side by side each have a scope of their own. */
-import { type FaultPlan, IT, type Place, type PlanStep } from '../../core/plan/step.ts'
+import { type FaultPlan, type FileLine, IT, type PlanStep } from '../../core/plan/step.ts'
 import type { FileTrap } from './file-traps.ts'
 import type { Names } from './node-choice.ts'
 
@@ -9,7 +9,7 @@ type Named = { readonly nodes: readonly string[]; readonly faults: readonly numb
 /** Says which step a log entry or a reported problem is about. */
 export type Origin = {
   readonly plan: string
-  readonly place: Place | undefined
+  readonly place: FileLine | undefined
   readonly toleranceNs: number | undefined
   readonly isAimed?: true
   readonly moment?: string | undefined

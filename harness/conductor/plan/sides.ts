@@ -5,7 +5,7 @@ import { listed } from '../../core/listed.ts'
 import type { FaultAction } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
-import { type Chosen, choose, type Due, inject, isUnknowable, type Stage } from './actions.ts'
+import { type ChosenSides, choose, type Due, inject, isUnknowable, type Stage } from './actions.ts'
 import { clientFaultOf } from './client-side.ts'
 import type { ActiveFault } from './faults.ts'
 import { instanceFaultOf } from './instances.ts'
@@ -41,7 +41,7 @@ export function* injectAll(stage: Stage, action: FaultAction, due: Due): Task<re
   return yield* separate(stage, chosen, action, due)
 }
 
-function* separate(stage: Stage, chosen: Chosen, { flapNs }: FaultAction, due: Due): Task<readonly ActiveFault[]> {
+function* separate(stage: Stage, chosen: ChosenSides, { flapNs }: FaultAction, due: Due): Task<readonly ActiveFault[]> {
   const { sides } = chosen
   const unnamed = stage.host.nodes.filter((node) => !sides.flat().includes(node))
   const note = unnamed.length === 0 ? '' : `, while all still reach ${listed(unnamed)}`

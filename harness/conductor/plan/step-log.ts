@@ -8,7 +8,7 @@ import type { StepRecord } from '../../core/results/step-record.ts'
 import { type CheckResult, concluded } from '../../core/verdict.ts'
 import type { Origin } from './scope.ts'
 
-export type Doubt = {
+export type StepDoubt = {
   readonly origin: Origin
   readonly sentence: string
   readonly hint?: string | undefined
@@ -24,7 +24,7 @@ export function seconds(timeNs: number): string {
   return `${Number((timeNs / 1e9).toFixed(3))} s`
 }
 
-export function doubtText({ origin: { plan, place }, sentence }: Doubt): string {
+export function doubtText({ origin: { plan, place }, sentence }: StepDoubt): string {
   return `${place === undefined ? `plan '${plan}'` : placeText(place)}: ${sentence}`
 }
 
@@ -35,7 +35,7 @@ export class StepLog {
   readonly #hits = new Map<string, number>()
   readonly #steps = new Map<number, StepRecord>()
   #order = 0
-  readonly #doubts: Doubt[] = []
+  readonly #doubts: StepDoubt[] = []
   readonly #toleranceNs: number | undefined
 
   /** `toleranceNs` is how late a step may begin. If given, it overrides the limits that plans and steps set themselves. */
@@ -47,7 +47,7 @@ export class StepLog {
     return [...this.#steps].sort(([a], [b]) => a - b).map(([, step]) => step)
   }
 
-  get doubts(): readonly Doubt[] {
+  get doubts(): readonly StepDoubt[] {
     return this.#doubts
   }
 

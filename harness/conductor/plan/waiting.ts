@@ -34,7 +34,7 @@ export class Bell {
 }
 
 /** A set of tasks that run side by side. */
-export class Group {
+export class TaskGroup {
   readonly #host: Host
   readonly #bell: Bell
   #running = 0

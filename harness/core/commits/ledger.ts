@@ -3,21 +3,21 @@
  * agree on which reads are due.
  */
 import type { Statement } from '../isolation.ts'
-import type { Call, Write } from './missing-writes.ts'
+import type { TxnCall, TxnWrite } from './missing-writes.ts'
 
-export type Transaction = Call & { readonly statements: readonly Statement[] }
-export type Read = Call & { readonly value: Statement[2] }
+export type LedgerTxn = TxnCall & { readonly statements: readonly Statement[] }
+export type TxnRead = TxnCall & { readonly value: Statement[2] }
 
 /** The positions of a node's first and last successful transaction after the last heal. */
 export type ServingSpan = { readonly first: number; readonly last: number }
 
 export class CommitLedger {
   /** The writes of each key, whatever their outcome. */
-  readonly writes = new Map<number, Write[]>()
+  readonly writes = new Map<number, TxnWrite[]>()
   readonly spans = new Map<string, ServingSpan>()
-  readonly #reads = new Map<number, Read[]>()
+  readonly #reads = new Map<number, TxnRead[]>()
 
-  constructor(transactions: Iterable<Transaction>, healedAt: number) {
+  constructor(transactions: Iterable<LedgerTxn>, healedAt: number) {
     for (const { statements, node, start, end, outcome } of transactions) {
       const isServed = outcome === 'ok' && start > healedAt
       if (isServed) this.spans.set(node, servedAt(end, this.spans.get(node)))
@@ -29,7 +29,7 @@ export class CommitLedger {
   }
 
   /** Returns the reads of a key that began after the last heal and after its last write, oldest first. */
-  lastReads(key: number): readonly Read[] {
+  lastReads(key: number): readonly TxnRead[] {
     const written = (this.writes.get(key) ?? []).reduce((last, { end }) => Math.max(last, end), -1)
     return (this.#reads.get(key) ?? []).filter(({ start }) => start > written).sort((a, b) => a.start - b.start)
   }

@@ -3,17 +3,17 @@ import { implies } from 'isolation-ts'
 import { guaranteeNamed, type Statement } from '../isolation.ts'
 
 /** `start` and `end` are positions in the order of the run's events. */
-export type Call = {
+export type TxnCall = {
   readonly node: string
   readonly start: number
   readonly end: number
   readonly outcome: 'ok' | 'fail' | 'info'
 }
 
-export type Write = Call & { readonly f: Exclude<Statement[0], 'r'>; readonly value: number }
+export type TxnWrite = TxnCall & { readonly f: Exclude<Statement[0], 'r'>; readonly value: number }
 
 /** Says whether `other` may have been unaware of `write`, and replaced it in a lost update that the isolation level allows. */
-export type MayErase = (other: Write, write: Write) => boolean
+export type MayErase = (other: TxnWrite, write: TxnWrite) => boolean
 
 /** Two writers can miss each other if they ran at the same time, or if one of them used a late replica. */
 export function lostUpdatesAt(isolation = 'serializable', isLate = (_node: string) => false): MayErase {
@@ -22,12 +22,12 @@ export function lostUpdatesAt(isolation = 'serializable', isLate = (_node: strin
 }
 
 /** A transaction with an unknown outcome may take effect at any later time. */
-function precedes(a: Call, b: Call): boolean {
+function precedes(a: TxnCall, b: TxnCall): boolean {
   return a.outcome !== 'info' && a.end < b.start
 }
 
 /** Returns true if the value accounts for every committed write. */
-export function showsAll(writes: readonly Write[], value: Statement[2], mayErase: MayErase): boolean {
+export function showsAll(writes: readonly TxnWrite[], value: Statement[2], mayErase: MayErase): boolean {
   if (writes[0]?.f !== 'inc') return missingWrites(writes, value, mayErase)?.length === 0
   const committed = writes.filter(isCommitted)
   if (Number(value) === total(committed)) return true
@@ -43,51 +43,55 @@ export function showsAll(writes: readonly Write[], value: Statement[2], mayErase
  * A counter can prove a loss without showing which write is lost, so an empty list does not imply `showsAll`.
  */
 export function missingWrites(
-  writes: readonly Write[],
+  writes: readonly TxnWrite[],
   value: Statement[2],
   mayErase: MayErase,
-): readonly Write[] | undefined {
+): readonly TxnWrite[] | undefined {
   const committed = writes.filter(isCommitted)
   if (value === null) return committed
   if (writes[0]?.f === 'inc') return missingIncrements(writes, Number(value), mayErase)
   const values = new Set([value].flat())
   const shown = writes.filter((write) => values.has(write.value))
   if (shown.length < values.size) return undefined
-  const replaces = (other: Write, write: Write) =>
+  const replaces = (other: TxnWrite, write: TxnWrite) =>
     (write.f === 'w' && !precedes(other, write)) || mayErase(other, write)
   return committed.filter((write) => !values.has(write.value) && !shown.some((other) => replaces(other, write)))
 }
 
-function missingIncrements(writes: readonly Write[], sum: number, mayErase: MayErase): readonly Write[] | undefined {
+function missingIncrements(
+  writes: readonly TxnWrite[],
+  sum: number,
+  mayErase: MayErase,
+): readonly TxnWrite[] | undefined {
   const possible = writes.filter(({ outcome }) => outcome !== 'fail')
   if (sum !== 0 && !someAddUpTo(possible, sum)) return undefined
   // By chance, one increment too many can give the same sum as several lost ones. The simpler explanation wins.
   const excess = sum - total(writes.filter(isCommitted))
   if (writes.some(({ value }) => value === excess) && !possible.some(({ value }) => value === -excess)) return undefined
-  const othersThan = (write: Write) => possible.filter((other) => other !== write)
+  const othersThan = (write: TxnWrite) => possible.filter((other) => other !== write)
   return dueIncrements(writes, mayErase).filter(
     (write) => sum !== write.value && !someAddUpTo(othersThan(write), sum - write.value),
   )
 }
 
-function dueIncrements(writes: readonly Write[], mayErase: MayErase): readonly Write[] {
+function dueIncrements(writes: readonly TxnWrite[], mayErase: MayErase): readonly TxnWrite[] {
   return writes.filter(
     (write) => isCommitted(write) && !writes.some((other) => other.outcome !== 'fail' && mayErase(other, write)),
   )
 }
 
 /** Decides whether one or more of the increments have this sum. Bit `zero + n` of `sums` says that some of them add up to n. */
-function someAddUpTo(increments: readonly Write[], sum: number): boolean {
+function someAddUpTo(increments: readonly TxnWrite[], sum: number): boolean {
   const zero = -total(increments.filter(({ value }) => value < 0))
   let sums = 0n
   for (const { value } of increments) sums |= (sums | (1n << BigInt(zero))) << BigInt(value)
   return zero + sum >= 0 && ((sums >> BigInt(zero + sum)) & 1n) === 1n
 }
 
-export function isCommitted({ outcome }: Call): boolean {
+export function isCommitted({ outcome }: TxnCall): boolean {
   return outcome === 'ok'
 }
 
-export function total(increments: readonly Write[]): number {
+export function total(increments: readonly TxnWrite[]): number {
   return increments.reduce((sum, { value }) => sum + value, 0)
 }

@@ -34,18 +34,18 @@ export function beyondRaft(families: Iterable<string>, own?: OwnFamilies): strin
   return `${subject} beyond the promises of Raft and similar protocols, which assume that a node keeps what it has synced.`
 }
 
-export type Outcome = { readonly holds: boolean; readonly detail: string }
+export type MishapOutcome = { readonly holds: boolean; readonly detail: string }
 
 /** Remembers whether a wipe, restore or the like worked on each node, to verify it later. A restarted server soon erases the evidence. */
 export class Outcomes {
-  readonly #found = new Map<string, Outcome>()
+  readonly #found = new Map<string, MishapOutcome>()
 
-  note(fault: number, node: string, outcome: Outcome): void {
+  note(fault: number, node: string, outcome: MishapOutcome): void {
     this.#found.set(`${fault} ${node}`, outcome)
   }
 
   measure({ fault, nodes }: MishapCheck): { readonly holds: boolean; readonly detail: { [node: string]: string } } {
-    const of = (node: string): Outcome =>
+    const of = (node: string): MishapOutcome =>
       this.#found.get(`${fault} ${node}`) ?? { holds: false, detail: 'nothing was done' }
     return {
       holds: nodes.every((node) => of(node).holds),

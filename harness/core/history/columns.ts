@@ -22,7 +22,7 @@ const COPIED_BYTES_MAX = 1 << 20
 const RESERVED_MAX = 1 << 27
 
 /** A typed array that grows by 50 % when it is full. */
-export class Column<Numbers extends NumberArray> {
+export class TypedColumn<Numbers extends NumberArray> {
   #numbers: NumberArray
   #length = 0
   #make: NumberArrayConstructor<NumberArray>
@@ -94,7 +94,7 @@ const BLOCK = 64
 
 /** Maps integers that mostly lie close together, such as processes or revisions, to 32-bit integers. Each takes about five bytes. */
 export class IntegerMap {
-  readonly #numbers = new Column(Int32Array)
+  readonly #numbers = new TypedColumn(Int32Array)
   /** For each block of consecutive integers that is in use, its start in the column. */
   readonly #starts = new Map<number, number>()
   readonly #unset: number

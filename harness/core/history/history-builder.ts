@@ -6,7 +6,7 @@
 
 import { UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
-import { Column, IntegerMap, NameTable } from './columns.ts'
+import { IntegerMap, NameTable, TypedColumn } from './columns.ts'
 import { History, NEMESIS, NO_NAME, NO_PAIR } from './history.ts'
 import type { ClientOp, Op, OpError, OpType } from './op.ts'
 
@@ -17,13 +17,13 @@ const IDLE = -1
 const ENDED = -2
 
 export class HistoryBuilder {
-  readonly #time = new Column(Float64Array)
-  readonly #process = new Column(Int32Array)
-  readonly #type = new Column(Uint8Array)
-  readonly #f = new Column(Int32Array)
-  readonly #key = new Column(Int32Array)
-  readonly #node = new Column(Int32Array)
-  readonly #pair = new Column(Int32Array)
+  readonly #time = new TypedColumn(Float64Array)
+  readonly #process = new TypedColumn(Int32Array)
+  readonly #type = new TypedColumn(Uint8Array)
+  readonly #f = new TypedColumn(Int32Array)
+  readonly #key = new TypedColumn(Int32Array)
+  readonly #node = new TypedColumn(Int32Array)
+  readonly #pair = new TypedColumn(Int32Array)
   readonly #value: Json[] = []
   readonly #error = new Map<number, OpError>()
   readonly #functions = new NameTable()

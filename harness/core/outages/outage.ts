@@ -28,7 +28,7 @@ export type Outage = Period & {
 }
 
 /** The writes or the reads of the whole cluster, or of one topic or queue. */
-export type Scope = Pick<Outage, 'of' | 'key'>
+export type OutageScope = Pick<Outage, 'of' | 'key'>
 
 /** What the workload has declared about its service. */
 export type OutageRules = {
@@ -42,7 +42,7 @@ export type OutageRules = {
     }
   }
   /** The workload has a probe for each of these, whether or not the run sent it. */
-  readonly probed: readonly Scope[]
+  readonly probed: readonly OutageScope[]
   /** If true, the first requests may have to wait until their topics or queues are created. */
   readonly hasSetUp: boolean
 }
@@ -92,7 +92,7 @@ export const LONG_OUTAGE = 'long-outage'
 /** Unless the run has a limit, an outage longer than this gets a warning if a connected majority was alive. */
 export const LONG_NS = 5e9
 
-export function isProbed({ of, key }: Scope, { rules }: Conditions): boolean {
+export function isProbed({ of, key }: OutageScope, { rules }: Conditions): boolean {
   return rules?.probed.some((each) => each.of === of && (key === undefined || each.key === key)) === true
 }
 

@@ -38,25 +38,25 @@ export function showsOutages(functions: readonly string[]): boolean {
   return !functions.includes('leads') && !functions.includes(READ_LEFTOVERS)
 }
 
-export type Call = { readonly f: string; readonly value: Json }
+export type OpCall = { readonly f: string; readonly value: Json }
 type Declared = Pick<OutageRules, 'functions'>
 
 /** Classifies a request as a read or a write. Returns undefined if it only prepares or maintains. */
-export function outageKindOf(call: Call, rules?: Declared): Outage['of'] | undefined {
+export function outageKindOf(call: OpCall, rules?: Declared): Outage['of'] | undefined {
   const declared = rules?.functions[call.f]?.service
   if (declared !== undefined) return declared === 'none' ? undefined : declared
   if (NO_SERVICE.test(call.f)) return undefined
   return READS.test(call.f) || TAKES.test(call.f) || isReadOnlyTransaction(call) ? 'read' : 'write'
 }
 
-function isReadOnlyTransaction({ f, value }: Call): boolean {
+function isReadOnlyTransaction({ f, value }: OpCall): boolean {
   if ((f !== TRANSACTION && f !== 'txn') || !Array.isArray(value)) return false
   const kinds = value.map((step) => Array.isArray(step) && step[0])
   return f === TRANSACTION ? kinds.every((kind) => kind === 'r') : kinds.includes('poll') && !kinds.includes('send')
 }
 
 /** Returns true for the answer of a write that changed nothing. A store with a full disk can still refuse a compare-and-set. */
-export function changedNothing({ f, value }: Call, rules?: Declared): boolean {
+export function changedNothing({ f, value }: OpCall, rules?: Declared): boolean {
   const unchanged = rules?.functions[f]?.unchanged
   return unchanged !== undefined && matches(value, unchanged)
 }

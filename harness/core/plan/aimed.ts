@@ -12,12 +12,12 @@ export const AIMED = 'aimed'
  * What provokes a rare event at which a fault can be aimed. `restart` means that a killed node starts, and `return`
  * that a node catches up after an absence. `load` means client traffic alone, with no earlier fault.
  */
-export type Cause = 'election' | 'restart' | 'return' | 'members' | 'transfer' | 'load'
+export type Provocation = 'election' | 'restart' | 'return' | 'members' | 'transfer' | 'load'
 
 export type Moment = {
   /** The event's name in reports and stored cases, such as 'snapshot installed'. */
   readonly name: string
-  readonly cause: Cause
+  readonly cause: Provocation
   readonly trigger: Trigger
 }
 

@@ -1,13 +1,13 @@
 /** Finds the source file and line of a step of a TypeScript plan. */
-import type { Place } from './step.ts'
+import type { FileLine } from './step.ts'
 
 /** Returns the file and line from which the running function `callee` was called, relative to the working folder if it lies there. */
-export function callerOf(callee: (...given: never[]) => unknown): Place | undefined {
+export function callerOf(callee: (...given: never[]) => unknown): FileLine | undefined {
   return lazyCallerOf(callee)()
 }
 
 /** Works like `callerOf`, but formats the stack only when the place is needed, because that is the slow part. */
-export function lazyCallerOf(callee: (...given: never[]) => unknown): () => Place | undefined {
+export function lazyCallerOf(callee: (...given: never[]) => unknown): () => FileLine | undefined {
   const trace: { stack?: string } = {}
   const { stackTraceLimit } = Error
   // A script makes thousands of steps, and each frame costs time. The second frame is needed if a built-in function made the call.
@@ -17,7 +17,7 @@ export function lazyCallerOf(callee: (...given: never[]) => unknown): () => Plac
   return () => firstPlaceIn(String(trace.stack))
 }
 
-export function firstPlaceIn(stack: string): Place | undefined {
+export function firstPlaceIn(stack: string): FileLine | undefined {
   // A frame is 'at NAME (FILE:LINE:COLUMN)' or 'at FILE:LINE:COLUMN'. Those of built-in functions, such as map, have no line.
   const [, named, bare, line] = /^ *at (?:[^(/\n]* \((.+)|(.+)):(\d+):\d+\)?$/m.exec(stack) ?? []
   const where = named ?? bare

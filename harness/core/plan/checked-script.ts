@@ -1,6 +1,6 @@
 /** Detects a call such as `t.kill(...)` without `yield*`. It only creates a generator, so the step would be skipped silently. */
 import { planMistake } from './mistake.ts'
-import { type Place, type PlanStep, STEPS_MAX, type StepAnswer, type StepCommand, type StepOutcome } from './step.ts'
+import { type FileLine, type PlanStep, STEPS_MAX, type StepAnswer, type StepCommand, type StepOutcome } from './step.ts'
 import { actionText } from './text.ts'
 
 /** The result of a call such as `t.kill(...)`. `yield*` executes its step, and gives the nodes that the step hit. */
@@ -33,7 +33,7 @@ export function take(value: object): PlanStep | undefined {
 /** Runs the script that `start` returns. Throws UsageError PLAN_MISTAKE if a call such as `t.kill(...)` lacked its `yield*`. */
 export function* checkedScript<Command, Result, Answer>(
   start: () => Generator<Command, Result, Answer>,
-  place?: Place,
+  place?: FileLine,
 ): Generator<Command, Result, Answer> {
   const pending = new Set<Verb>()
   const script = collecting(pending, start)

@@ -1,10 +1,10 @@
 /** The error for a mistake in a plan. */
 import { type ErrorFacts, UsageError } from '../errors.ts'
-import type { Place } from './step.ts'
+import type { FileLine } from './step.ts'
 import { placeText } from './text.ts'
 
 export function planMistake(
-  place: Place | undefined,
+  place: FileLine | undefined,
   message: string,
   hint = 'docs/reference/plans.md describes the steps of a plan.',
   facts: ErrorFacts = {},

@@ -9,7 +9,7 @@ import { Random } from '../random.ts'
 import { declaredParameters, type Parameter } from './declaration.ts'
 import { LASTING_KEYS, TIMING_KEYS } from './grammar.ts'
 import { parseQuantity, quantityText, shortName, type Unit, unitOf } from './quantity.ts'
-import type { Place } from './step.ts'
+import type { FileLine } from './step.ts'
 import { Written } from './written.ts'
 
 export type Parameters = Fault['parameters']
@@ -113,7 +113,12 @@ function convertParameter(family: Planner, key: string, written: Written): reado
  * Merges a fault's parameters. The values given in the plan step override the fault type's defaults, which override the
  * random values in `drawn`. Throws UsageError PLAN_MISTAKE for a parameter that the fault type does not have.
  */
-export function completeParameters(family: Planner, given: Parameters, drawn: Parameters, place?: Place): Parameters {
+export function completeParameters(
+  family: Planner,
+  given: Parameters,
+  drawn: Parameters,
+  place?: FileLine,
+): Parameters {
   const written = new Written(given, () => place)
   const own = readParameters(
     family,

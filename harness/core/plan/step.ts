@@ -114,11 +114,11 @@ export type FaultAction = Extract<Action, { readonly do: 'fault' | 'cut' }>
 export type Body = readonly PlanStep[] | ((event: StepOutcome) => PlanScript)
 
 /** `line` counts from 1. It is absent for a plan that was given as a value. */
-export type Place = { readonly file: string; readonly line?: number }
+export type FileLine = { readonly file: string; readonly line?: number }
 
 export type PlanStep = {
   readonly action: Action
-  readonly place?: Place
+  readonly place?: FileLine
   /** The step begins no earlier than this time since the start of the run. Events before it do not fire its trigger. */
   readonly atNs?: number
   readonly when?: Trigger

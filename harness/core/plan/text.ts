@@ -2,13 +2,13 @@
 import type { Json } from '../json.ts'
 import { listed } from '../listed.ts'
 import { durationText, quantityText, shortName } from './quantity.ts'
-import type { Action, NodeChoice, Place, Trigger } from './step.ts'
+import type { Action, FileLine, NodeChoice, Trigger } from './step.ts'
 
 /** The `file` of a plan that has none. Its `line` is then the number of a step. */
 export const INLINE = 'inline plan'
 
 /** Formats a location in a plan file, such as 'x.yaml:3'. */
-export function placeText({ file, line }: Place): string {
+export function placeText({ file, line }: FileLine): string {
   if (line === undefined) return file
   return file === INLINE ? `step ${line} of the plan` : `${file}:${line}`
 }

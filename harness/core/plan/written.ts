@@ -6,11 +6,11 @@ import type { ErrorFacts, UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 import { nearestName } from '../nearest.ts'
 import { planMistake } from './mistake.ts'
-import type { Place } from './step.ts'
+import type { FileLine } from './step.ts'
 
 /** The keys and list indexes that lead from the top of a plan to a value. */
 export type Path = readonly (string | number)[]
-export type PlaceOf = (path: Path) => Place | undefined
+export type PlaceOf = (path: Path) => FileLine | undefined
 
 /** These limits end the reading of a value that contains itself, or that contains one part very many times. */
 const DEPTH_MAX = 64
@@ -30,7 +30,7 @@ export class Written {
     if (++this.#plan.values > VALUES_MAX) throw this.mistake('the plan is too large', 'Repeat steps with `times`.')
   }
 
-  get place(): Place | undefined {
+  get place(): FileLine | undefined {
     return this.#plan.placeOf(this.#path)
   }
 

@@ -4,7 +4,7 @@
  */
 
 /** Counts the operations that were invoked in a time window, and how many of them ended ok. */
-export type Served = { readonly ok: number; readonly all: number }
+export type OkShare = { readonly ok: number; readonly all: number }
 
 /**
  * The availability during one fault, from its first step until it was healed. Times are in ns since the run's
@@ -17,7 +17,7 @@ export type FaultAvailability = {
   readonly fromNs: number
   /** The time at which the fault was healed, or the run's end if it never was. */
   readonly toNs: number
-  readonly byFunction: { readonly [f: string]: Served }
+  readonly byFunction: { readonly [f: string]: OkShare }
   /** The unclipped length of the longest cluster, topic or queue outage that overlaps the fault, or 0. See also `RunRecord.service`. */
   readonly longestGapNs: number
   /**

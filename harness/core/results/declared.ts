@@ -72,7 +72,7 @@ export type DeclaredFamily = {
 }
 
 /** The settings that the servers ran with, for a system that accepts the user's own configuration files. */
-export type InForce = {
+export type AppliedSettings = {
   /** The run's settings, except those that were not applied or that a setting in the system's native syntax has replaced. */
   readonly applied: { readonly [setting: string]: string }
   /** The settings to name in the report's title: the unsafe ones first, then the user's configuration files and other choices. */
@@ -88,7 +88,7 @@ export type Declared = {
   readonly meanings: { readonly [assignment: string]: string }
   /** The promises that apply to these settings. They are absent if the system is unknown. */
   readonly promises?: readonly PromiseRow[]
-  readonly inForce?: InForce
+  readonly inForce?: AppliedSettings
   /** The timeouts that ordeal shortened, such as 'request.timeout.ms from 30 s to 1 s'. */
   readonly shortened?: readonly string[]
   /** In the test of a service, how to fix each mistake on this broker. */

@@ -13,7 +13,7 @@ export type DownNode = {
   readonly lines: readonly string[]
 }
 
-export type DiskRecord = {
+export type DiskSummary = {
   /** What each power loss dropped on each node, oldest first. A fault that flaps has several entries for a node. */
   readonly powerLosses: readonly PowerLossOfNode[]
   readonly exits: readonly DiskExit[]

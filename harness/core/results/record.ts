@@ -19,7 +19,7 @@ import type { ClosingRecord } from './closing.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { CrashPointsRecord, ServiceLink } from './crash-points.ts'
 import type { Declared } from './declared.ts'
-import type { DiskRecord } from './disk-record.ts'
+import type { DiskSummary } from './disk-record.ts'
 import type { ExitRecord } from './exits.ts'
 import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
@@ -135,7 +135,7 @@ export type RunRecord = {
   /** Sentences on what ordeal could not observe at the end of the run. They do not change the verdict. */
   readonly notChecked?: readonly string[]
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
-  readonly disks?: DiskRecord
+  readonly disks?: DiskSummary
   /**
    * The wall clock time at time 0 of the history (ISO 8601, UTC), which relates server logs to the history. Only runs
    * in containers have it.

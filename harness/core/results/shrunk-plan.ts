@@ -3,7 +3,7 @@
 export type PlanSize = { readonly faults: number; readonly timeNs: number }
 
 /** A hit is a run that showed the anomaly. */
-export type Tally = { readonly hits: number; readonly tries: number }
+export type HitCount = { readonly hits: number; readonly tries: number }
 
 export type ShrunkPlan = {
   /** The folder of the run that was shrunk. */
@@ -20,9 +20,9 @@ export type ShrunkPlan = {
   readonly command: string
   readonly isSimulated: boolean
   /** How often the shrunk plan was run in total, and how many of those runs showed the anomaly. */
-  readonly runs: Tally
+  readonly runs: HitCount
   /** The runs of the plan that were made after the search had chosen it. Only they are an unbiased sample. */
-  readonly freshRuns: Tally
+  readonly freshRuns: HitCount
 }
 
 export type ShrinkResult = ShrunkPlan & {

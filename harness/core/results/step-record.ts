@@ -1,11 +1,11 @@
 /** The record of what the plans of a run did, with the planned and the real time of each step. */
 import type { Json } from '../json.ts'
-import type { Place } from '../plan/step.ts'
+import type { FileLine } from '../plan/step.ts'
 
 /** One injection, heal or trigger. A step with `for` has two records, and a step that repeats has some for each round. */
 export type StepRecord = {
   readonly plan: string
-  readonly place?: Place
+  readonly place?: FileLine
   readonly did: 'inject' | 'heal' | 'trigger'
   /** A short description, such as 'kill leader', 'heal partition' or 'a new leader'. */
   readonly text: string

@@ -16,7 +16,7 @@ export type Status = (typeof STATUSES)[number]
 
 /** The outcomes that reports show. `known` is a run that passed although it hit a known bug. */
 export const OUTCOMES = ['failed', 'unknown', 'incomplete', 'known', 'passed'] as const
-export type Outcome = (typeof OUTCOMES)[number]
+export type RunOutcome = (typeof OUTCOMES)[number]
 
 /** Maps each anomaly that a test in a suite tolerates to a reason or a link. */
 export type KnownAnomalies = { readonly [anomaly: string]: string }
@@ -122,7 +122,7 @@ export type CellResult = {
   readonly notRun: readonly NotRun[]
 }
 
-export type Change = {
+export type CellChange = {
   readonly cell: string
   readonly change:
     | 'new failure'
@@ -159,7 +159,7 @@ export type SuiteResult = {
    */
   readonly notes: readonly string[]
   /** The changes since the baseline result, if there is a baseline. */
-  readonly changes?: readonly Change[]
+  readonly changes?: readonly CellChange[]
   /** If set, `--fail-on-new` wrote this result in the place of its baseline, so its new failures excuse nothing. */
   readonly replacedBaseline?: true
 }
@@ -169,7 +169,7 @@ export function worstStatus(statuses: readonly Status[]): Status {
   return STATUSES.find((status) => statuses.includes(status)) ?? 'incomplete'
 }
 
-export function outcomeOfRun({ status, found }: JudgedRun): Exclude<Outcome, 'incomplete'> {
+export function outcomeOfRun({ status, found }: JudgedRun): Exclude<RunOutcome, 'incomplete'> {
   return status === 'passed' && found !== undefined ? 'known' : status
 }
 

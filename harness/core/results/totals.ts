@@ -1,6 +1,6 @@
 /** The totals with which every result opens. They come from the `totals` that the checkers declare. */
 import { doubtsOf, isFinding } from '../doubts/doubt.ts'
-import type { CheckResult, Damage } from '../verdict.ts'
+import type { CheckResult, DamageKind } from '../verdict.ts'
 import { earlierTotals, sum } from './earlier-totals.ts'
 import type { RunRecord } from './record.ts'
 
@@ -23,7 +23,7 @@ export type Totals = {
 }
 
 /** Each of these anomalies proves one case of its damage, even if its checker counts nothing. */
-export const PROOFS: { readonly [damage in Damage]: readonly string[] } = {
+export const PROOFS: { readonly [damage in DamageKind]: readonly string[] } = {
   lost: ['lost-write', 'lost', 'lost-sent', 'lost-message', 'lost-element', 'lost-input', 'missed'],
   duplicated: ['duplicate', 'duplicate-message', 'duplicate-element', 'duplicate-effect', 'write-committed-twice'],
   stale: ['stale-read'],

@@ -5,12 +5,12 @@
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import {
-  type Finding,
   fact,
   fromLogs,
   inLog,
   inTrace,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -63,7 +63,7 @@ function factsWith(
   ]
 }
 
-function readAfterWrite({ written, asked }: Situation): Finding {
+function readAfterWrite({ written, asked }: Situation): Ruling {
   const proofs = [
     { op: written.index, shows: `the write ends ${written.type}` },
     { op: asked.index, shows: 'the read begins' },
@@ -74,7 +74,7 @@ function readAfterWrite({ written, asked }: Situation): Finding {
   return proved(`the read began ${ms} ms after ${written.node} had acknowledged the write`, proofs)
 }
 
-function oldLeaderGotRead(situation: Situation): Finding {
+function oldLeaderGotRead(situation: Situation): Ruling {
   const { role, term, records, asked, answered } = situation
   const readIdNotIn = records.flatMap(({ timeNs, message }) => (timeNs < asked.time ? (message.readId ?? []) : []))
   const heartbeat = heartbeatDuringRead(situation, { sinceNs: asked.time, readIdNotIn })
@@ -85,7 +85,7 @@ function oldLeaderGotRead(situation: Situation): Finding {
   return unknown(`${role('L')} neither answered the read nor asked for a quorum: it may have stepped down or stopped`)
 }
 
-function notStale({ written, answered }: Situation): Finding {
+function notStale({ written, answered }: Situation): Ruling {
   const { index: op, node, error } = answered
   if (answered.type !== 'ok') return proved(`${node} returned no value`, [{ op, shows: error?.code ?? answered.type }])
   if (written.type !== 'ok') return unknown('the write has no revision to compare with')
@@ -100,7 +100,7 @@ function notStale({ written, answered }: Situation): Finding {
   )
 }
 
-function lateMessages(situation: Situation): Finding {
+function lateMessages(situation: Situation): Ruling {
   const { role, records, asked, answered } = situation
   const [L, F, G] = [role('L'), role('F'), role('G')]
   const find = (pattern: MessagePattern) => records.find((record) => matchesPattern(pattern, record))
@@ -127,7 +127,7 @@ function lateMessages(situation: Situation): Finding {
  * Checks in the follower's log that the leader proposed its own removal in its own term. The script requests only one
  * membership change, so the first one at or after `index` is that removal.
  */
-function removal({ role, term }: Situation, raft: RaftEvidence, index: number): Finding {
+function removal({ role, term }: Situation, raft: RaftEvidence, index: number): Ruling {
   return fromLogs(raft, [role('F')], ([log]) => {
     const entry = log?.events.find(
       (event) => event.type === 'entry' && event.kind === 'membership' && event.index >= index,

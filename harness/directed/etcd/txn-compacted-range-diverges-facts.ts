@@ -3,7 +3,7 @@
  * nodes must return the same value and have the same state.
  */
 import { acknowledged, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { statesAgree } from '../../../checkers/raft/facts/state-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -20,7 +20,7 @@ export function facts(notes: ScriptNotes, { history, raft }: ScriptEvidence): re
 }
 
 /** Checks that the transaction has a completion in the history. Any outcome counts, including an error. */
-function answered(notes: ScriptNotes, history: History): Finding {
+function answered(notes: ScriptNotes, history: History): Ruling {
   const completion = operationOf(notes, history, 'write')?.completion
   if (completion === undefined) return unknown('the transaction was not answered')
   const shows = completion.error?.message ?? JSON.stringify(completion.value)
@@ -30,7 +30,7 @@ function answered(notes: ScriptNotes, history: History): Finding {
 /**
  * Checks that all nodes return the same value. The reads are linearizable and sequential, with no write between them.
  */
-function readsAgree(notes: ScriptNotes, history: History): Finding {
+function readsAgree(notes: ScriptNotes, history: History): Ruling {
   const reads = named(notes, 'read-').map((name) => operationOf(notes, history, name)?.completion)
   const proofs = reads.flatMap((read) =>
     read === undefined ? [] : [{ op: read.index, shows: `${read.node ?? '?'} sees ${JSON.stringify(read.value)}` }],

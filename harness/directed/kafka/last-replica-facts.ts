@@ -5,7 +5,7 @@
 import { acknowledgedBefore } from '../../../checkers/raft/facts/client-facts.ts'
 import { inCopy, lastWrite, notInCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
-import { type Finding, fact, fromCopy, inLog, proved, refuted } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, fromCopy, inLog, proved, type Ruling, refuted } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -65,7 +65,7 @@ function whileLeading({ node, events }: MemberLog, leader: string): MemberLog {
 }
 
 /** `otherwise` is the default value of a setting for which the metadata log has no record. */
-function hasValue(log: MemberLog, key: string, wanted: string, sentence: string, otherwise?: string): Finding {
+function hasValue(log: MemberLog, key: string, wanted: string, sentence: string, otherwise?: string): Ruling {
   const last = lastWrite(log, key)
   const value = last?.value.split(',').sort().join() ?? otherwise
   const shows = `${key}: ${value || 'none'}`

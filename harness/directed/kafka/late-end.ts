@@ -4,7 +4,7 @@
  * docs/findings/kafka-late-end.md has the results.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { DirectedScenario, Script, ScriptContext, ScriptEvidence } from '../../contracts/script.ts'
 import { now } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -78,7 +78,7 @@ function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): read
   return [fact('reached', 'end-was-late', endWasLate(notes, evidence, form)), ...guaranteeFacts(evidence)]
 }
 
-function endWasLate(notes: ScriptNotes, { history }: ScriptEvidence, form: string): Finding {
+function endWasLate(notes: ScriptNotes, { history }: ScriptEvidence, form: string): Ruling {
   const ended = operationOf(notes, history, 'first-end')
   const next = operationOf(notes, history, form === 'control' ? 'first-send' : 'second-send')?.invocation
   const healedNs = momentOf(notes, 'healed')

@@ -19,7 +19,7 @@ export function send(value: number): ClientRequest {
   return { f: 'send', key: SCRIPT_KEY, value }
 }
 
-export type Leadership = { readonly leader: string; readonly epoch: number; readonly operation: number }
+export type PartitionLead = { readonly leader: string; readonly epoch: number; readonly operation: number }
 
 /**
  * Asks the nodes in `asked` in turn, until one reports a leader among them whose epoch is at least `minEpoch`.
@@ -30,7 +30,7 @@ export function* leadership(
   asked: readonly string[],
   minEpoch: number,
   deadlineMs: number,
-): Step<Leadership> {
+): Step<PartitionLead> {
   const endNs = (yield* now()) + deadlineMs * 1e6
   for (let tries = 0; tries < TRIES_MAX && (yield* now()) < endNs; tries++) {
     const { operation, completion } = yield* invoke(asked[tries % asked.length] ?? '', LEADER, CALL_MS)

@@ -20,11 +20,11 @@ import {
 import { exactlyOnce, finalLogsAgree, overwrittenOn, survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import {
   all,
-  type Finding,
   fact,
   fromLogs,
   inLog,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -129,7 +129,7 @@ export function committedLaterFacts(notes: ScriptNotes, evidence: ScriptEvidence
   ]
 }
 
-export function shownAtTheEnd(notes: ScriptNotes, history: History): Finding {
+export function shownAtTheEnd(notes: ScriptNotes, history: History): Ruling {
   const findings = named(notes, 'final-').map((name) => showsIt(notes, history, name))
   return findings.length === 0 ? unknown('no last poll is recorded') : all('every node shows it in the end', findings)
 }
@@ -146,7 +146,7 @@ function ledBy(notes: ScriptNotes, history: History, nodes: readonly string[], n
   return { leader, epoch, proof: { op: completion.index, shows } }
 }
 
-function anotherLeads(notes: ScriptNotes, history: History, nodes: readonly string[]): Finding {
+function anotherLeads(notes: ScriptNotes, history: History, nodes: readonly string[]): Ruling {
   const before = ledBy(notes, history, nodes, 'leads-before')
   const after = ledBy(notes, history, nodes, 'leads-after')
   if (before === undefined || after === undefined) return unknown('who led before and after is not recorded')
@@ -162,7 +162,7 @@ function leadsNext(
   nodes: readonly string[],
   node: string,
   { term }: EntryId,
-): Finding {
+): Ruling {
   const after = ledBy(notes, history, nodes, 'leads-after')
   if (after === undefined) return unknown('who led afterwards is not recorded')
   const sentence = `${after.leader} led in epoch ${after.epoch}`
@@ -172,7 +172,7 @@ function leadsNext(
 }
 
 /** Checks that the first controller after the entry's term was this node. A new controller names itself in its first record. */
-function electedNext(raft: RaftEvidence, node: string, id: EntryId): Finding {
+function electedNext(raft: RaftEvidence, node: string, id: EntryId): Ruling {
   return fromLogs(raft, [node], ([log]) => {
     const next = log?.events.find((event) => event.type === 'entry' && event.term > id.term)
     if (next?.type !== 'entry') return refuted(`${node} has no entry of a term after ${id.term}`)
@@ -199,7 +199,7 @@ function polledBy(notes: ScriptNotes, history: History, name: string): Polled | 
 }
 
 /** Checks that the poll labelled `name` returned the test record at its acknowledged offset, or else at its offset in the log file. */
-export function showsIt(notes: ScriptNotes, history: History, name: string): Finding {
+export function showsIt(notes: ScriptNotes, history: History, name: string): Ruling {
   const sent = operationOf(notes, history, 'write')?.completion
   const offset = sent?.type === 'ok' && Array.isArray(sent.value) ? sent.value[0] : notes.numbers['i']
   const value = writtenValue(notes, history)
@@ -211,7 +211,7 @@ export function showsIt(notes: ScriptNotes, history: History, name: string): Fin
     : witnessed(`${name} does not show ${value} at offset ${offset}`, polled.proofs)
 }
 
-function hiddenFrom(notes: ScriptNotes, history: History, names: readonly string[]): Finding {
+function hiddenFrom(notes: ScriptNotes, history: History, names: readonly string[]): Ruling {
   const value = writtenValue(notes, history)
   return all(
     `none of these polls shows the record: ${names.join(', ')}`,

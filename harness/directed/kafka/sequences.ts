@@ -2,7 +2,7 @@
 
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { NodeState, SequenceStep } from '../../core/sequence.ts'
+import type { NodeBadge, SequenceStep } from '../../core/sequence.ts'
 import { begins, castOf, crashes, each, inTheEnd } from '../sequence-steps.ts'
 import { showsIt } from './record-facts.ts'
 
@@ -17,7 +17,7 @@ function kafkaCast(notes: ScriptNotes, evidence: ScriptEvidence, form: string) {
     isMetadata,
     F1: cast.role('F1'),
     F2: cast.role('F2'),
-    leads: (and: string, states: { readonly [node: string]: NodeState }): SequenceStep =>
+    leads: (and: string, states: { readonly [node: string]: NodeBadge }): SequenceStep =>
       isMetadata
         ? { sentence: `${cast.L} leads the metadata log as the active controller, and ${and}.`, states }
         : begins(`${cast.L} leads the partition, and ${and}. ${NOT_RAFT}`, states),

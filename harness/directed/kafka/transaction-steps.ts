@@ -1,6 +1,6 @@
 /** Steps shared by the scenarios on Kafka's transactions. These scenarios run on one node, and address each client by a name. */
 
-import { type Finding, fact, fromLogs } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, fromLogs, type Ruling } from '../../../checkers/raft/facts/sentences.ts'
 import {
   type MarkedRecord,
   markedRecords,
@@ -138,7 +138,7 @@ function* repeat(
 }
 
 /** Calls `judge` with the transactional records that the broker's segment files hold at the end of the scenario. */
-export function fromSegments(evidence: ScriptEvidence, judge: (records: readonly MarkedRecord[]) => Finding): Finding {
+export function fromSegments(evidence: ScriptEvidence, judge: (records: readonly MarkedRecord[]) => Ruling): Ruling {
   const [a, b] = LOGS.map((log) => logIn(evidence, log)) as [RaftEvidence, RaftEvidence]
   const nodes = a.members.map(({ node }) => node)
   return fromLogs(a, nodes, (ofA) => fromLogs(b, nodes, (ofB) => judge([...ofA, ...ofB].flatMap(markedRecords))))

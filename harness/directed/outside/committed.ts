@@ -5,9 +5,9 @@ import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { listed } from '../../core/listed.ts'
 import type { FactName } from './facts.ts'
-import { lead, likelyLeader, opening, type Roles } from './leader.ts'
+import { type BareMajority, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, search } from './markers.ts'
-import { type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** This delay stretches the time from an election to the new leader's first commit. Elections of 150 ms still tolerate it. */
 const DELAY_MS = 30
@@ -128,14 +128,14 @@ function* beginAll(node: string, requests: readonly ClientRequest[], pauseMs: nu
   return operations
 }
 
-function* sayCommitted(store: Store, { leader, followers }: Roles, sentence: string): Step<void> {
+function* sayCommitted(store: Store, { leader, followers }: BareMajority, sentence: string): Step<void> {
   store.mark([leader, ...followers], undefined)
   const { found, blind } = yield* search(store, leader, followers)
   yield* store.say(sentence, ['write-acknowledged'], blind === undefined ? { found } : {})
 }
 
 /** Reads right after the election, and again after the new leader's first commit. That distinguishes a missing read barrier from a lost write. */
-function* askNextLeader(store: Store, among: Nodes, fact: FactName): Step<void> {
+function* askNextLeader(store: Store, among: NodeNames, fact: FactName): Step<void> {
   const first = yield* earliestRead(store, among)
   // The race is over, and the delay can choke a store that sends one message at a time. A simulated seed keeps its history.
   if (!store.abilities?.isSimulated) yield* store.delay([], 0)
@@ -149,7 +149,7 @@ function* askNextLeader(store: Store, among: Nodes, fact: FactName): Step<void> 
 }
 
 /** Keeps sending concurrent reads to all these nodes, and returns the first read that succeeds. */
-function* earliestRead(store: Store, among: Nodes): Step<number> {
+function* earliestRead(store: Store, among: NodeNames): Step<number> {
   const open = new Map<number, string>()
   const beganNs = yield* steps.now()
   const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }

@@ -8,10 +8,10 @@ import {
 } from '../../../checkers/raft/facts/client-facts.ts'
 import { areFresh, areWhole, shown } from '../../../checkers/raft/facts/read-facts.ts'
 import {
-  type Finding,
   fact,
   inLog,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -35,12 +35,12 @@ type Given = {
   readonly found: readonly FoundValue[]
 }
 
-type Rule = readonly [kind: FactKind, judge: (given: Given) => Finding]
+type Rule = readonly [kind: FactKind, judge: (given: Given) => Ruling]
 
-const fresh = ({ history, own }: Given): Finding => withSymptom('stale', areFresh(history, own))
+const fresh = ({ history, own }: Given): Ruling => withSymptom('stale', areFresh(history, own))
 /** These reads follow a later commit. If one misses the write, the closing reads decide whether that is lost or the read was stale. */
-const survives = ({ history, own }: Given): Finding => withSymptom('old-value', areFresh(history, own))
-const whole = ({ history, own }: Given): Finding => areWhole(history, own)
+const survives = ({ history, own }: Given): Ruling => withSymptom('old-value', areFresh(history, own))
+const whole = ({ history, own }: Given): Ruling => areWhole(history, own)
 
 const RULES = {
   'leader-confirmed': [
@@ -105,15 +105,15 @@ function notedFor(name: string, notes: ScriptNotes, history: History): readonly 
   return named(notes, `${name}#`).flatMap((each) => operationOf(notes, history, each) ?? [])
 }
 
-function withSymptom(symptom: 'stale' | 'old-value', finding: Finding): Finding {
+function withSymptom(symptom: 'stale' | 'old-value', finding: Ruling): Ruling {
   return finding.status === 'refuted' ? { ...finding, symptom } : finding
 }
 
-function succeeded([only]: readonly NotedOperation[], sentence: string): Finding {
+function succeeded([only]: readonly NotedOperation[], sentence: string): Ruling {
   return only?.completion?.type === 'ok' ? proved(sentence, [shown(only)]) : refuted('the write was not acknowledged')
 }
 
-function onlyMinorityHolds({ found, notes }: Given): Finding {
+function onlyMinorityHolds({ found, notes }: Given): Ruling {
   const holders = holdersOf(NEW, found)
   const proofs = found.filter(({ value }) => value === NEW).map((at) => inLog(at.node, at, `${NEW} as ${at.encoding}`))
   const isPlaced = holders.length > 0 && holders.every((node) => Object.values(notes.roles).includes(node))
@@ -123,27 +123,27 @@ function onlyMinorityHolds({ found, notes }: Given): Finding {
   )
 }
 
-function showsWrite({ own: [read] }: Given): Finding {
+function showsWrite({ own: [read] }: Given): Ruling {
   if (read?.completion?.type !== 'ok') return unknown('no read succeeded')
   const [seen, where] = [seenBy(read.completion), `a read at ${read.invocation.node}`]
   if (seen === NEW) return proved(`${where} returned the write`, [shown(read)])
   return witnessed(`${where} returned ${seen} instead of ${NEW}`, [shown(read)])
 }
 
-function notAcknowledged({ write, timeNs }: Given): Finding {
+function notAcknowledged({ write, timeNs }: Given): Ruling {
   return write.completion?.type === 'ok' && write.completion.time <= timeNs
     ? witnessed(`${write.invocation.node} acknowledged the write while it could not reach a majority`, [shown(write)])
     : proved('the write was not acknowledged while its leader was cut off', [shown(write)])
 }
 
-function isInvisible({ own }: Given): Finding {
+function isInvisible({ own }: Given): Ruling {
   const read = own.find(({ completion }) => seenBy(completion) === NEW)
   return read === undefined
     ? proved('no read returned the write while its leader was cut off', own.map(shown))
     : witnessed(`a read at ${read.invocation.node} returned the write, which only a minority had`, [shown(read)])
 }
 
-function staysRolledBack(given: Given): Finding {
+function staysRolledBack(given: Given): Ruling {
   const read = given.own.find(({ completion }) => seenBy(completion) === NEW)
   if (read === undefined) return survives(given)
   return witnessed(`a read at ${read.invocation.node} returned ${NEW}, although that write had been rolled back`, [
@@ -152,7 +152,7 @@ function staysRolledBack(given: Given): Finding {
 }
 
 /** Compares reads under the old and the next leader. The test write may replicate in between, so it may appear but must not vanish. */
-function leadersAgree({ own }: Given): Finding {
+function leadersAgree({ own }: Given): Ruling {
   const [first, second] = own.map(({ completion }) => seenBy(completion))
   if (first === undefined || second === undefined) return unknown('a read did not succeed')
   const sentence = `a read returned ${first} under the old leader, and ${second} under the next`
@@ -161,7 +161,7 @@ function leadersAgree({ own }: Given): Finding {
   return (first === NEW && second === OLD ? witnessed : proved)(sentence, own.map(shown))
 }
 
-function answerIsTrue({ notes, history, write }: Given): Finding {
+function answerIsTrue({ notes, history, write }: Given): Ruling {
   const { completion } = write
   const after = (read: NotedOperation) => completion?.type === 'ok' && read.invocation.index > completion.index
   const reads = notedFor('leaders-agree', notes, history).filter(after)
@@ -170,7 +170,7 @@ function answerIsTrue({ notes, history, write }: Given): Finding {
     : proved('the write was not acknowledged before the reads', [shown(write)])
 }
 
-function failureIsFinal({ write }: Given): Finding {
+function failureIsFinal({ write }: Given): Ruling {
   const { type, error } = write.completion ?? {}
   return type === 'fail'
     ? witnessed(
@@ -185,7 +185,7 @@ function failureIsFinal({ write }: Given): Finding {
       )
 }
 
-function appliesOnce({ own: [read] }: Given): Finding {
+function appliesOnce({ own: [read] }: Given): Ruling {
   if (read?.completion?.type !== 'ok') return unknown('no read succeeded')
   const [seen, where] = [seenBy(read.completion), `a read at ${read.invocation.node}`]
   if (seen === LATER) return proved(`${where} returned the later value`, [shown(read)])
@@ -195,7 +195,7 @@ function appliesOnce({ own: [read] }: Given): Finding {
 }
 
 /** The write may appear late, because its leader can send it again. But it must stay once a client has learnt of it. */
-function staysOnceShown({ own, write }: Given): Finding {
+function staysOnceShown({ own, write }: Given): Ruling {
   const signs = [write, ...own.filter(({ completion }) => seenBy(completion) === NEW)]
   for (const read of own.filter((each) => !signs.includes(each))) {
     const sign = signs.find(({ completion }) => completion?.type === 'ok' && completion.index < read.invocation.index)

@@ -10,7 +10,7 @@ import { listed } from '../../core/listed.ts'
 import { opening } from './leader.ts'
 import { LATER, NEW } from './markers.ts'
 import { outOfReach, succeeds } from './races.ts'
-import { ANSWER_MS, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { ANSWER_MS, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** The write needs about this long to reach the leader's kernel. The pause must end before a follower campaigns. */
 const FORWARDING_MS = 40
@@ -49,6 +49,6 @@ export function* lostAnswer(store: Store): Step<void> {
 }
 
 /** A stale read would look like a value that has returned, so this reads at a node that shows a newer commit. */
-function* readAfterCommit(among: Nodes): Step<Served> {
+function* readAfterCommit(among: NodeNames): Step<Served> {
   return yield* steps.firstToServe([yield* visibleCommit(among, PATIENCE_MS)], read(), ANSWER_MS)
 }

@@ -6,7 +6,7 @@ import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { listed } from '../../core/listed.ts'
 import { holdersOf, JOINED } from './markers.ts'
-import { ANSWER_MS, msSince, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { ANSWER_MS, msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const JOINING_MS = 15_000
 const ELECTION_MS = 30_000
@@ -38,7 +38,7 @@ export function* awaitMembers(store: Store): Step<void> {
 }
 
 /** Returns the members whose files have the write, if others still lack it after `ms`. */
-function* soleHolders({ members }: Store, ms: number): Step<Nodes> {
+function* soleHolders({ members }: Store, ms: number): Step<NodeNames> {
   for (const beganNs = yield* steps.now(); ; yield* steps.sleep(POLL_MS)) {
     const holders = holdersOf(JOINED, (yield* steps.find([JOINED], members)).found ?? [])
     if (holders.length === 0 || holders.length === members.length) return []
@@ -58,7 +58,7 @@ function* readBack(store: Store, writer: string): Step<void> {
   throw new UsageError('CLIENT_DOES_NOT_WORK', `before any fault, ${seen}, but no node returned that value`, { hint })
 }
 
-function* showsWrite(nodes: Nodes): Step<boolean> {
+function* showsWrite(nodes: NodeNames): Step<boolean> {
   try {
     const { completion } = yield* steps.firstToServe([yield* visibleCommit(nodes, ELECTION_MS)], read(KEY), ELECTION_MS)
     return steps.plainValue(completion.value) === JOINED

@@ -4,14 +4,14 @@ import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { listed } from '../../core/listed.ts'
 import { DECOY, OLD } from './markers.ts'
-import { type Nodes, PATIENCE_MS, type Store, write } from './store.ts'
+import { type NodeNames, PATIENCE_MS, type Store, write } from './store.ts'
 
 const GUESSES = 15
 const GUESS_PAUSE_MS = 200
 const ELECTIONS_MAX = 3
 
 /** The leader reaches only `followers`, with which it has a bare majority. The `others` are isolated. */
-export type Roles = { readonly leader: string; readonly followers: Nodes; readonly others: Nodes }
+export type BareMajority = { readonly leader: string; readonly followers: NodeNames; readonly others: NodeNames }
 
 export function noLeader(evidence: string, isHopeless = true): NotReached {
   return new NotReached(
@@ -22,7 +22,7 @@ export function noLeader(evidence: string, isHopeless = true): NotReached {
 }
 
 /** The first steps of a black-box scenario: confirm the leader, and commit the baseline value `OLD`. */
-export function* opening(store: Store, guess?: string): Step<Roles> {
+export function* opening(store: Store, guess?: string): Step<BareMajority> {
   const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)))
   const { leader, followers, others } = roles
   store.tell.role('L', leader)
@@ -34,7 +34,7 @@ export function* opening(store: Store, guess?: string): Step<Roles> {
 }
 
 /** Forces the election of `leader` by partitions. Listing the current leader in `first` keeps it in the majority, saving an election. */
-export function* lead(store: Store, leader: string, first: Nodes = []): Step<Roles> {
+export function* lead(store: Store, leader: string, first: NodeNames = []): Step<BareMajority> {
   const members = [...new Set([...first, ...store.members])]
   for (let elections = 0; elections < ELECTIONS_MAX; elections++) {
     const { followers, links } = yield* steps.elect(leader, members, PATIENCE_MS)
@@ -82,7 +82,7 @@ function* onlyWriter(store: Store): Step<string> {
 }
 
 /** Sends a write to every node, and returns the nodes that acknowledged theirs. */
-function* writeToEach(store: Store): Step<Nodes> {
+function* writeToEach(store: Store): Step<NodeNames> {
   const served: string[] = []
   for (const node of store.members) {
     const { type } = yield* steps.finish(yield* steps.begin(node, store.filler(), 2_000, ANY_CLIENT))
@@ -94,7 +94,7 @@ function* writeToEach(store: Store): Step<Nodes> {
 /** Partitions the network and sends the client requests at the same moment, because a leader without a majority soon steps down. */
 export function* cutAndSend(
   store: Store,
-  groups: readonly Nodes[],
+  groups: readonly NodeNames[],
   calls: readonly ScriptCall[],
 ): Step<readonly number[]> {
   const operations = yield* steps.cutAndBegin(

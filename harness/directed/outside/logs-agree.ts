@@ -1,15 +1,7 @@
 /** Checks a black-box scenario's conclusions about where a write went against the system's logs, if ordeal can parse them. */
 import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
 import { isWrite } from '../../../checkers/raft/facts/is-write.ts'
-import {
-  type Finding,
-  fact,
-  fromLogs,
-  inLog,
-  proved,
-  refuted,
-  unknown,
-} from '../../../checkers/raft/facts/sentences.ts'
+import { fact, fromLogs, inLog, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { type Fact, LOGS_FACT } from '../../core/fact.ts'
 import { listed } from '../../core/listed.ts'
@@ -30,7 +22,7 @@ export function logsAgree({ roles, moments }: ScriptNotes, { raft, logged }: Scr
   const own = raft.members.find(({ node }) => node === leader)
   const entry = own?.events.find((event): event is LogEntry => event.type === 'entry' && isWrite(event, wanted))
   if (own === undefined || entry === undefined) return []
-  const finding = fromLogs(raft, nodes, (logs): Finding => {
+  const finding = fromLogs(raft, nodes, (logs): Ruling => {
     const proofs = [inLog(own.node, entry.place, `the entry (${entry.term}, ${entry.index})`)]
     const winner = logs.find((log) => 2 * votesFor(log, entry.term, logs) > logs.length)?.node
     if (winner === undefined) return unknown('the logs lack the votes')

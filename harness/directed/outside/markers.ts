@@ -3,7 +3,7 @@ import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import type { FoundValue } from '../../core/found-value.ts'
 import { listed } from '../../core/listed.ts'
-import type { Nodes, Store } from './store.ts'
+import type { NodeNames, Store } from './store.ts'
 
 /** The marker values fit a signed 32-bit integer. `OLD` is committed first, and the write of `NEW` is the one under test. */
 export const OLD = 1_470_258_369
@@ -17,13 +17,13 @@ export const JOINED = 1_384_927_156
 export const TAIL = 1_655_443_297
 
 /** The result of searching the nodes' files. If the search is inconclusive, `blind` gives the reason. */
-export type Search = { readonly found: readonly FoundValue[]; readonly blind?: string }
+export type FileSearch = { readonly found: readonly FoundValue[]; readonly blind?: string }
 
 /**
  * Searches the nodes' files for the written values, for the report's next diagram. It is conclusive only if the committed value `OLD` is
  * found on the followers that acknowledged it. No client sent it to them, so files with it are Raft logs, not request logs.
  */
-export function* search(store: Store, leader: string, followers: Nodes): Step<Search> {
+export function* search(store: Store, leader: string, followers: NodeNames): Step<FileSearch> {
   const { found: all, seen = '' } = yield* steps.find([OLD, NEW, DECOY])
   if (all === undefined) return { found: [], blind: seen }
   const old = all.filter(({ value }) => value === OLD)
@@ -59,7 +59,7 @@ export function* search(store: Store, leader: string, followers: Nodes): Step<Se
   return { found }
 }
 
-export function holdersOf(marker: number, found: readonly FoundValue[]): Nodes {
+export function holdersOf(marker: number, found: readonly FoundValue[]): NodeNames {
   return [...new Set(found.filter(({ value }) => value === marker).map(({ node }) => node))]
 }
 

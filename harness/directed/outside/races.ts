@@ -6,7 +6,7 @@ import * as steps from '../../contracts/steps.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
 import { holdersOf } from './markers.ts'
-import { msSince, type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const SAMPLES_MAX = 4
 /** Another election is measured only while those so far took less than this. */
@@ -93,7 +93,7 @@ export function* warmClients(store: Store, node: string): Step<void> {
 export function* keeps(
   store: Store,
   fact: FactName,
-  among: Nodes,
+  among: NodeNames,
   keys: readonly string[],
   value: number,
 ): Step<boolean> {

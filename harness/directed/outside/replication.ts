@@ -3,7 +3,7 @@ import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { listed } from '../../core/listed.ts'
-import { cutAndSend, lead, likelyLeader, opening, type Roles } from './leader.ts'
+import { type BareMajority, cutAndSend, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, TAIL } from './markers.ts'
 import { electionTimeout, growTail, holds, keeps, outOfReach, succeeds, warmClients } from './races.ts'
 import { ANSWER_MS, msSince, read, type Store, write } from './store.ts'
@@ -79,7 +79,7 @@ export function* lateReplies(store: Store): Step<void> {
 }
 
 /** A short cut makes TCP hold an AppendEntries back. A leader with several connections overtakes it, and its kernel then delivers it. */
-function* survivesLateAppend(store: Store, { leader, followers }: Roles): Step<boolean> {
+function* survivesLateAppend(store: Store, { leader, followers }: BareMajority): Step<boolean> {
   const rest = store.without(leader)
   yield* store.burst(leader, store.filler)
   yield* store.link()
@@ -103,7 +103,7 @@ function* survivesLateAppend(store: Store, { leader, followers }: Roles): Step<b
 }
 
 /** The paused leader resumes with writes waiting, and sends them to a follower of its successor. */
-function* survivesOldLeader(store: Store, { leader, others }: Roles): Step<boolean> {
+function* survivesOldLeader(store: Store, { leader, others }: BareMajority): Step<boolean> {
   const pair = [leader, ...others]
   yield* store.put(yield* store.commit(store.without(leader)), write(NEW, 'later'))
   yield* store.link(pair)

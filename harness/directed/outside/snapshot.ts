@@ -8,7 +8,7 @@ import { listed } from '../../core/listed.ts'
 import type { FactName } from './facts.ts'
 import { lead, likelyLeader, opening } from './leader.ts'
 import { NEW } from './markers.ts'
-import { ANSWER_MS, type Nodes, type Store, write } from './store.ts'
+import { ANSWER_MS, type NodeNames, type Store, write } from './store.ts'
 
 const ENTRIES = 300
 const ABSENCE_MS = 2_000
@@ -66,7 +66,7 @@ export function* afterSnapshot(store: Store): Step<void> {
 }
 
 /** Returns false if a read shows an obvious violation. The script must then end, since a later failing step would hide the violation. */
-function* readAll(store: Store, among: Nodes, has: Collections): Step<boolean> {
+function* readAll(store: Store, among: NodeNames, has: Collections): Step<boolean> {
   const node = yield* store.commit(among)
   let isRight = true
   for (const [key, fact] of [

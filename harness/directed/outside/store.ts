@@ -6,7 +6,7 @@ import * as steps from '../../contracts/steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
 import type { Json } from '../../core/json.ts'
 import type { Scene } from '../../core/script-notes.ts'
-import type { Holding, NodeState } from '../../core/sequence.ts'
+import type { Holding, NodeBadge } from '../../core/sequence.ts'
 import type { FactName } from './facts.ts'
 
 /** How long to wait for the cluster. It allows for several split votes with an election timeout of 10 s. */
@@ -25,7 +25,7 @@ const ACTIONS = {
   resume: steps.resume,
 }
 
-export type Nodes = readonly string[]
+export type NodeNames = readonly string[]
 
 export function read(key: string = steps.SCRIPT_KEY): ClientRequest {
   return { f: 'read', key, value: null }
@@ -40,16 +40,16 @@ export function* msSince(timeNs: number): Step<number> {
 }
 
 export class Store {
-  readonly members: Nodes
-  readonly bystanders: Nodes
+  readonly members: NodeNames
+  readonly bystanders: NodeNames
   readonly abilities: ClusterAbilities | undefined
   readonly tell: ScriptContext['tell']
   /** The leader, for as long as the script can be sure of it. */
   leader: string | undefined
-  links: readonly Nodes[]
+  links: readonly NodeNames[]
   /** Counts the writes that were sent to find the leader, so that each has a new value. */
   probes = 0
-  readonly #stopped = new Map<string, NodeState>()
+  readonly #stopped = new Map<string, NodeBadge>()
   readonly #write: Record<string, Holding> = {}
   /** The names of the client operations whose results the next step of the report will show. */
   readonly #noted: string[] = []
@@ -70,7 +70,7 @@ export class Store {
     return Math.floor(this.members.length / 2) + 1
   }
 
-  without(...nodes: Nodes): Nodes {
+  without(...nodes: NodeNames): NodeNames {
     return this.members.filter((member) => !nodes.includes(member))
   }
 
@@ -103,38 +103,38 @@ export class Store {
     this.#noted.push(name)
   }
 
-  mark(nodes: Nodes, state: Holding | undefined): void {
+  mark(nodes: NodeNames, state: Holding | undefined): void {
     for (const node of nodes)
       if (state === undefined) delete this.#write[node]
       else this.#write[node] = state
   }
 
   /** Partitions the nodes into these groups. Call it before a kill, as a partition cannot be verified on a dead compose service. */
-  *link(...groups: readonly Nodes[]): Step<void> {
+  *link(...groups: readonly NodeNames[]): Step<void> {
     yield* steps.cut(steps.onlyLinks(this.members, groups))
     this.links = groups
     this.leader = undefined
   }
 
   /** Delays the packets that reach the nodes, if this host can. The delay only widens a race, so no check depends on it. */
-  *delay(nodes: Nodes, ms: number): Step<void> {
+  *delay(nodes: NodeNames, ms: number): Step<void> {
     if (this.abilities?.canDelay !== true) return
     yield* steps.delay(Object.fromEntries(nodes.map((node) => [node, this.without(node)])), ms)
   }
 
-  *stop(how: 'kill' | 'powerOff' | 'pause', nodes: Nodes): Step<void> {
+  *stop(how: 'kill' | 'powerOff' | 'pause', nodes: NodeNames): Step<void> {
     yield* ACTIONS[how](...nodes)
     for (const node of nodes) this.#stopped.set(node, how === 'pause' ? 'paused' : 'crashed')
     this.leader = undefined
   }
 
-  *wake(how: 'start' | 'resume', nodes: Nodes): Step<void> {
+  *wake(how: 'start' | 'resume', nodes: NodeNames): Step<void> {
     yield* ACTIONS[how](...nodes)
     for (const node of nodes) this.#stopped.delete(node)
   }
 
   /** Returns a node that has just acknowledged a write or, if reads are weak, whose reads show it. */
-  *commit(among: Nodes): Step<string> {
+  *commit(among: NodeNames): Step<string> {
     if (this.abilities?.hasWeakReads) return yield* visibleCommit(among, PATIENCE_MS)
     return (yield* steps.commit(among, PATIENCE_MS)).node
   }
@@ -148,7 +148,7 @@ export class Store {
   }
 
   /** Reads a register, records the read as evidence for the named check, and returns the value. */
-  *get(fact: FactName, among: Nodes, key?: string): Step<Json> {
+  *get(fact: FactName, among: NodeNames, key?: string): Step<Json> {
     const readers = this.abilities?.hasWeakReads ? [...new Set([yield* this.commit(among), ...among])] : among
     const { operation, completion }: Served = yield* steps.firstToServe(readers, read(key), PATIENCE_MS)
     this.note(fact, operation)
@@ -168,7 +168,7 @@ export class Store {
    * Commits at least `entries` writes, and returns their number. They take at least `ms`, so that a periodic snapshot overlaps
    * some. A store that refuses concurrent writes gets them one at a time.
    */
-  *fill(among: Nodes, entries: number, ms = 0, request: () => ClientRequest = this.filler): Step<number> {
+  *fill(among: NodeNames, entries: number, ms = 0, request: () => ClientRequest = this.filler): Step<number> {
     let [node, done, failuresInARow, collisions, tookMs] = [yield* this.commit(among), 0, 0, 0, 0]
     let lastError = ''
     const [beganNs, open] = [yield* steps.now(), [] as number[]]

@@ -3,9 +3,9 @@ import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { listed } from '../../core/listed.ts'
-import { cutAndSend, lead, likelyLeader, noLeader, opening, type Roles } from './leader.ts'
+import { type BareMajority, cutAndSend, lead, likelyLeader, noLeader, opening } from './leader.ts'
 import { DECOY, holdersOf, NEW, OLD, search } from './markers.ts'
-import { type Nodes, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** Most isolated leaders fail a write within this time. That error is awaited, since a client may wrongly report it as a definite failure. */
 const GIVE_UP_MS = 3_000
@@ -24,7 +24,7 @@ type Stranding = {
 }
 
 /** Writes to a leader cut off in a minority, with all other nodes isolated. Returns the minority, or undefined on a violation. */
-function* strand(store: Store, { leader, followers }: Roles, how: Stranding): Step<Nodes | undefined> {
+function* strand(store: Store, { leader, followers }: BareMajority, how: Stranding): Step<NodeNames | undefined> {
   const minority = [leader, ...followers].slice(0, how.holders ?? 1)
   const follower = followers.at(-1) as string
   const [written = 0, decoy = 0] = yield* cutAndSend(
@@ -76,7 +76,7 @@ function* appendTail(store: Store, leader: string): Step<void> {
 }
 
 /** Kills all nodes and restarts only these, so that no client, queue or socket can resend the write. Only the logs still have it. */
-function* restartOnly(store: Store, nodes: Nodes): Step<void> {
+function* restartOnly(store: Store, nodes: NodeNames): Step<void> {
   yield* store.stop('kill', store.members)
   yield* store.say('The client has given up, and all nodes are killed. So nothing can send the write again.')
   yield* store.link(store.members)

@@ -4,7 +4,7 @@
  */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { inCopy, laterTermFollows, notInCopy } from '../../../checkers/raft/facts/copy-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -35,7 +35,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fa
 }
 
 /** Checks that the message is delivered. The first consumer normally crashes on it, but acks it if it comes alone or near the deadline. */
-function deliveredInTheEnd(notes: ScriptNotes, history: History): Finding {
+function deliveredInTheEnd(notes: ScriptNotes, history: History): Ruling {
   const message = operationOf(notes, history, 'write')?.invocation.value
   const read = operationOf(notes, history, 'read')?.completion?.value ?? {}
   const { deliveries = [] } = read as { readonly deliveries?: readonly (readonly unknown[])[] }
@@ -45,7 +45,7 @@ function deliveredInTheEnd(notes: ScriptNotes, history: History): Finding {
 }
 
 /** Checks that the partition was in force before the message was published. */
-function cutOffBefore(notes: ScriptNotes, history: History): Finding {
+function cutOffBefore(notes: ScriptNotes, history: History): Ruling {
   const write = operationOf(notes, history, 'write')?.invocation
   const cutNs = notes.moments.find(({ name }) => name === 'F2 cut off')?.timeNs
   if (write === undefined || cutNs === undefined) return unknown('the cut or the message is not recorded')
@@ -55,7 +55,7 @@ function cutOffBefore(notes: ScriptNotes, history: History): Finding {
 }
 
 /** Checks that the nodes reported a higher term at the end than before the crash. */
-function laterTerm({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Finding {
+function laterTerm({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Ruling {
   if (L === undefined || W === undefined || T === undefined || T2 === undefined)
     return unknown('who led before and at the end is not recorded')
   const sentence = `${L} led in term ${T}, ${W} in term ${T2}`

@@ -7,7 +7,7 @@ import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts
 import { commitNotStored, notInCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { finalLogsAgree } from '../../../checkers/raft/facts/fate-facts.ts'
 import { receivedBy } from '../../../checkers/raft/facts/holding-facts.ts'
-import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { all, fact, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -53,7 +53,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string
  * Checks that some publishes reached the leader while it had no majority, and that none was confirmed. Their log
  * entries were then on no majority.
  */
-function leftAlone(notes: ScriptNotes, history: History): Finding {
+function leftAlone(notes: ScriptNotes, history: History): Ruling {
   const completions = named(notes, 'alone-').flatMap((name) => operationOf(notes, history, name)?.completion ?? [])
   if (completions.length === 0) return unknown('no publisher is recorded')
   const proofs = completions.map(({ index, type }) => ({ op: index, shows: `ends ${type}` }))
@@ -68,7 +68,7 @@ function leftAlone(notes: ScriptNotes, history: History): Finding {
 }
 
 /** Checks that the nodes reported a different leader, in a higher term, after the crash. */
-function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Finding {
+function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Ruling {
   if (L === undefined || W === undefined || T === undefined || T2 === undefined)
     return unknown('who led before and after is not recorded')
   const sentence = `${L} led in term ${T}, ${W} in term ${T2}`
@@ -76,7 +76,7 @@ function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Fin
 }
 
 /** Checks that the deposed leader caught up with the new one, according to the status that the nodes reported. */
-function catchesUp({ roles, numbers }: ScriptNotes): Finding {
+function catchesUp({ roles, numbers }: ScriptNotes): Ruling {
   const caughtUp = numbers['caught up']
   if (caughtUp === undefined) return unknown('whether it caught up is not recorded')
   return caughtUp === 1

@@ -4,10 +4,10 @@ import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { entryWith, inCopy } from '../../../checkers/raft/facts/copy-facts.ts'
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import {
-  type Finding,
   fromLogs,
   inLog,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -32,7 +32,7 @@ export function entryKept(
   nodes: readonly string[],
   id: EntryId,
   write: LoggedWrite | undefined,
-): Finding {
+): Ruling {
   return fromLogs(raft, nodes, (logs) => {
     // If no member's log has the message, it is lost for good. Otherwise a member that lacks it may just be lagging.
     if (logs.every((log) => entryWith(log, write) === undefined))
@@ -56,7 +56,7 @@ function insteadOf({ node, events }: MemberLog, { index }: EntryId): readonly Pr
  * Checks that the nodes' Ra files do not show the entry as applied. Ra stores only its latest applied index, so this
  * misses an entry that was applied earlier and then overwritten.
  */
-export function notApplied(files: RaftEvidence, nodes: readonly string[], id: EntryId, when: string): Finding {
+export function notApplied(files: RaftEvidence, nodes: readonly string[], id: EntryId, when: string): Ruling {
   const finding = neverCommitted(files, nodes, id)
   return finding.status === 'proved'
     ? proved(`${when}, the files of ${nodes.join(', ')} do not show the entry ${idText(id)} as applied`)
@@ -64,7 +64,7 @@ export function notApplied(files: RaftEvidence, nodes: readonly string[], id: En
 }
 
 /** A message counts as never delivered only if a drain emptied the queue. Returns `finding` in that case, and otherwise unknown. */
-export function onceDrained(history: History, finding: Finding): Finding {
+export function onceDrained(history: History, finding: Ruling): Ruling {
   return receipts(history).some(({ f, value }) => f === 'drain' && leftNothing(value))
     ? finding
     : unknown(`${finding.sentence}, but no drain found the queue empty`, finding.proofs)
@@ -82,7 +82,7 @@ export function receiptProof({ index, node, value }: ClientOp) {
 }
 
 /** Checks that the message under test was received by one of the consume or drain operations labelled `names`. */
-export function received(notes: ScriptNotes, history: History, names: readonly string[], what: string): Finding {
+export function received(notes: ScriptNotes, history: History, names: readonly string[], what: string): Ruling {
   const message = operationOf(notes, history, 'write')?.invocation.value
   if (message === undefined) return unknown('the message is not recorded')
   const completions = names.flatMap((name) => {
@@ -97,14 +97,14 @@ export function received(notes: ScriptNotes, history: History, names: readonly s
 }
 
 /** Checks that the message under test was confirmed, and that one of the operations labelled `names` received it. */
-export function delivered(notes: ScriptNotes, history: History, names: readonly string[], what: string): Finding {
+export function delivered(notes: ScriptNotes, history: History, names: readonly string[], what: string): Ruling {
   return operationOf(notes, history, 'write')?.completion?.type === 'ok'
     ? received(notes, history, names, what)
     : unknown('the message was not confirmed')
 }
 
 /** Checks that every confirmed message in the history was delivered to some consumer. */
-export function allDelivered(history: History): Finding {
+export function allDelivered(history: History): Ruling {
   const messages = new Set(receipts(history).flatMap(({ value }) => messagesIn(value)))
   const confirms = [...history.ops()].filter((op) => isClientOp(op) && op.type === 'ok' && op.f === 'publish')
   if (confirms.length === 0) return unknown('no message was confirmed')

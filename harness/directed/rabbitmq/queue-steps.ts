@@ -48,10 +48,10 @@ export function* registered(nodes: readonly string[]): Step<void> {
   yield* awaitInLogs('registered', SCRIPT_KEY, nodes, 'every member in names.dets', areRegistered, 20_000)
 }
 
-export type Members = { readonly L: string; readonly F1: string; readonly F2: string; readonly term: number }
+export type QueueMembers = { readonly L: string; readonly F1: string; readonly F2: string; readonly term: number }
 
 /** Declares the queue and waits until its members may be killed. It notes the leader as L, its term as T, and the followers. */
-export function* openQueue({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Step<Members> {
+export function* openQueue({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Step<QueueMembers> {
   yield* succeed(nodes[0] ?? '', DECLARE, 10_000)
   yield* registered(nodes)
   const { node: L, term } = yield* leaderAmong(nodes, 0, 15_000)

@@ -8,11 +8,11 @@ import { exactlyOnce, finalLogsAgree, overwrittenOn } from '../../../checkers/ra
 import { neverHeldBy } from '../../../checkers/raft/facts/holding-facts.ts'
 import {
   all,
-  type Finding,
   fact,
   fromLogs,
   inLog,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -74,7 +74,7 @@ function heldByLeader(notes: ScriptNotes, evidence: ScriptEvidence): Fact {
 }
 
 /** Only the log copy from before the heal can show that the old leader applied the entry, which is overwritten afterwards. */
-function neverApplied(notes: ScriptNotes, evidence: ScriptEvidence): Finding {
+function neverApplied(notes: ScriptNotes, evidence: ScriptEvidence): Ruling {
   const { id, nodes, role } = subjectOf(notes, evidence)
   // The old leader was cut off and could receive no entries, so the copy of its log is as reliable as that of a stopped node.
   const cutOff = { ...logIn(evidence, SCRIPT_KEY, 'new leader'), atRest: true }
@@ -88,7 +88,7 @@ function neverApplied(notes: ScriptNotes, evidence: ScriptEvidence): Finding {
   )
 }
 
-function neverDelivered(notes: ScriptNotes, { history }: ScriptEvidence): Finding {
+function neverDelivered(notes: ScriptNotes, { history }: ScriptEvidence): Ruling {
   const message = operationOf(notes, history, 'write')?.invocation.value
   const completions = receipts(history)
   if (message === undefined || completions.length === 0) return unknown('no consumer is recorded')
@@ -99,7 +99,7 @@ function neverDelivered(notes: ScriptNotes, { history }: ScriptEvidence): Findin
 }
 
 /** Checks that a message that was confirmed or delivered is in every log, in an entry of a later term. */
-function onlyAsNewEntry(notes: ScriptNotes, evidence: ScriptEvidence): Finding {
+function onlyAsNewEntry(notes: ScriptNotes, evidence: ScriptEvidence): Ruling {
   const { id, write, nodes } = subjectOf(notes, evidence)
   const isConfirmed = operationOf(notes, evidence.history, 'write')?.completion?.type === 'ok'
   const unseen = neverDelivered(notes, evidence)

@@ -14,10 +14,10 @@ import {
   closingInStep,
   confirmed,
   laterTermAt,
-  type Members,
   noteEntry,
   openChannel,
   openQueue,
+  type QueueMembers,
   READY,
   writeOf,
 } from './queue-steps.ts'
@@ -97,8 +97,8 @@ function* committedLater(context: ScriptContext): Script {
 /** Cuts the network, and begins a publish that reaches the leader's log and no other. */
 function* leftWithLeader(
   context: ScriptContext,
-  grudgeOf: (members: Members) => Grudge,
-): Step<Members & { readonly operation: number }> {
+  grudgeOf: (members: QueueMembers) => Grudge,
+): Step<QueueMembers & { readonly operation: number }> {
   const { nodes, tell } = context
   yield* ready(nodes, 60_000)
   const members = yield* openQueue(context)

@@ -4,7 +4,7 @@
  */
 import { acknowledgedBefore } from '../../../checkers/raft/facts/client-facts.ts'
 import { entryWith } from '../../../checkers/raft/facts/copy-facts.ts'
-import { all, type Finding, fact, fromCopy, inLog, proved, refuted } from '../../../checkers/raft/facts/sentences.ts'
+import { all, fact, fromCopy, inLog, proved, type Ruling, refuted } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import type { Fact } from '../../core/fact.ts'
@@ -24,7 +24,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string
   const messages = [...history.ops()].flatMap((op) =>
     isClientOp(op) && op.f === 'publish' && op.type === 'ok' && op.time <= killedNs ? [op.value as number] : [],
   )
-  const atKill = (judge: (logs: readonly MemberLog[]) => Finding) =>
+  const atKill = (judge: (logs: readonly MemberLog[]) => Ruling) =>
     fromCopy(logIn(evidence, SCRIPT_KEY, 'killed all'), nodes, judge)
   const isControl = form === 'control'
   return [
@@ -44,7 +44,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string
   ]
 }
 
-function onMajority(logs: readonly MemberLog[], messages: readonly number[]): Finding {
+function onMajority(logs: readonly MemberLog[], messages: readonly number[]): Ruling {
   return all(
     `each of the ${messages.length} confirmed messages was in the files of a majority`,
     messages.map((message) => {
@@ -60,7 +60,7 @@ function onMajority(logs: readonly MemberLog[], messages: readonly number[]): Fi
 }
 
 /** Checks that the queue was registered in the file names.dets on every node (if `wanted`), or else on none. */
-function registrations(logs: readonly MemberLog[], wanted: boolean, ageMs: number): Finding {
+function registrations(logs: readonly MemberLog[], wanted: boolean, ageMs: number): Ruling {
   const proofs = logs.flatMap((log) => {
     const identity = registrationOf(log)
     return identity === undefined ? [] : [inLog(log.node, identity.place, `the member is ${identity.member}`)]

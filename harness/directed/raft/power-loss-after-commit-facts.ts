@@ -6,14 +6,14 @@ import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../chec
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'
 import { holdingInTerm } from '../../../checkers/raft/facts/holding.ts'
 import { heldBy, lackedBy } from '../../../checkers/raft/facts/holding-facts.ts'
-import { type Finding, fact, fromLogs, proved, witnessed } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, fromLogs, proved, type Ruling, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { acknowledgedTo } from '../../../checkers/raft/facts/trace-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { idText } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import { type Subject, subjectOf } from '../evidence-of.ts'
+import { subjectOf, type TestedEntry } from '../evidence-of.ts'
 
 export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history, raft } = evidence
@@ -33,7 +33,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fa
 }
 
 /** Only the network trace can show that the follower had the entry, since the power loss may have erased it from its log. */
-function confirmed(raft: RaftEvidence, { id, role }: Subject): Finding {
+function confirmed(raft: RaftEvidence, { id, role }: TestedEntry): Ruling {
   const [L, F] = [role('L'), role('F')]
   const finding = acknowledgedTo(raft, L, [F], id.term, id.index)
   return finding.status === 'proved'
@@ -41,7 +41,7 @@ function confirmed(raft: RaftEvidence, { id, role }: Subject): Finding {
     : finding
 }
 
-function keptOnDisk(raft: RaftEvidence, { id, write, role }: Subject): Finding {
+function keptOnDisk(raft: RaftEvidence, { id, write, role }: TestedEntry): Ruling {
   const F = role('F')
   return fromLogs(raft, [F], (logs) =>
     logs.some((log) => holdingInTerm(raft, log, id).entry === undefined)

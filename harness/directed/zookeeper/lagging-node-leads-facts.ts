@@ -3,7 +3,7 @@
  * led, and in the end every node must return the write.
  */
 import { named, operationOf, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
@@ -28,7 +28,7 @@ export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly
   ]
 }
 
-function missedTheWrite(notes: ScriptNotes, history: History): Finding {
+function missedTheWrite(notes: ScriptNotes, history: History): Ruling {
   const { invocation, completion } = operationOf(notes, history, 'write') ?? {}
   const [killedNs, startedNs] = [momentOf(notes, 'killed A and B'), momentOf(notes, 'starting A')]
   if (invocation === undefined || completion === undefined || killedNs === undefined || startedNs === undefined)
@@ -40,7 +40,7 @@ function missedTheWrite(notes: ScriptNotes, history: History): Finding {
     : refuted(`the write was not acknowledged ${when}`, proofs)
 }
 
-function laggingNodeLed({ roles: { A, B, W } }: ScriptNotes): Finding {
+function laggingNodeLed({ roles: { A, B, W } }: ScriptNotes): Ruling {
   if (W === undefined) return unknown('the new leader is not recorded')
   return W === A ? proved(`${A} led when ${B} had returned`) : refuted(`${W} led when ${B} had returned, not ${A}`)
 }

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { campaignName } from '../../campaign/case-record.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import { passes } from '../../campaign/shrink/passes.ts'
-import { type Shrunk, shrinkCase, type Tried } from '../../campaign/shrink/shrink-case.ts'
+import { type ShrinkStep, type Shrunk, shrinkCase } from '../../campaign/shrink/shrink-case.ts'
 import type { Case } from '../../core/case.ts'
 import { type FoundAnomaly, showsSame } from '../../core/results/case-result.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
@@ -25,7 +25,7 @@ export async function searchSmallest(
   anomaly: FoundAnomaly,
   untilMs: number,
   signal: AbortSignal,
-  onTry: (tried: Tried) => void,
+  onTry: (tried: ShrinkStep) => void,
 ): Promise<Shrunk | undefined> {
   const parts = partsOf(planned)
   const { system } = parts

@@ -3,7 +3,7 @@ import { linesText, notesOnReading } from '../../../checkers/files/workload.ts'
 import { shortenedFinding } from '../../../checkers/history-file.ts'
 import { ordersOf } from '../../../checkers/linearizability/orders.ts'
 import { meaningOf } from '../../../checkers/meanings.ts'
-import type { CheckedFile, Finding } from '../../../reports/checked-file.ts'
+import type { CheckedFile, ShownAnomaly } from '../../../reports/checked-file.ts'
 import { findingsIn, otherReasons } from '../../../reports/doubt-sentences.ts'
 import { asSentence, listed } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
@@ -97,7 +97,7 @@ function parsed(source: HistorySource) {
   }
 }
 
-function findingsOf(record: RunRecord, history: History, nameOf: (index: number) => string): readonly Finding[] {
+function findingsOf(record: RunRecord, history: History, nameOf: (index: number) => string): readonly ShownAnomaly[] {
   const { origin } = history.columns
   return distinctAnomalies(record).map(({ checkers, anomaly }) => {
     const { name, sentence, headline, ops } = anomaly

@@ -3,11 +3,11 @@ import { type Anomaly, type Guarantee, type History, type Initial, MalformedHist
 import { initialIn, REFUSAL_END, shortened } from '../../../checkers/history-file.ts'
 import { adviceFor, withoutOutsideValues } from '../../../checkers/isolation/advice.ts'
 import { anomalyName } from '../../../checkers/isolation/anomalies.ts'
-import { type Judgement, type Survey, surveyTransactions } from '../../../checkers/isolation/judge.ts'
+import { type LevelJudgement, type Survey, surveyTransactions } from '../../../checkers/isolation/judge.ts'
 import { levelNotes } from '../../../checkers/isolation/level-names.ts'
 import { OUTCOMES, outcomeCounts } from '../../../checkers/isolation/outcomes.ts'
 import { judgeRecorded, type RecordedFile } from '../../../checkers/isolation/recorded-orders.ts'
-import type { CheckedFile, Finding } from '../../../reports/checked-file.ts'
+import type { CheckedFile, ShownAnomaly } from '../../../reports/checked-file.ts'
 import { capitalized } from '../../../reports/format.ts'
 import { anomalyText, type DrawnTransaction, levelText, relationText } from '../../../reports/isolation-sentences.ts'
 import { clipped } from '../../../reports/visible.ts'
@@ -130,7 +130,7 @@ function initialValues({ initial: text }: CheckOptions): Initial | undefined {
   })
 }
 
-function isSurvey(judgement: Judgement): judgement is Survey {
+function isSurvey(judgement: LevelJudgement): judgement is Survey {
   return 'broken' in judgement
 }
 
@@ -146,7 +146,7 @@ function levelList({ kept, broken, undecided, reason }: Survey): readonly string
   ]
 }
 
-function strongestLevels({ verdict, reason, strongestKept, undecided }: Judgement): readonly string[] {
+function strongestLevels({ verdict, reason, strongestKept, undecided }: LevelJudgement): readonly string[] {
   const levels = [
     `Strongest levels kept: ${strongestKept.join(', ') || (undecided.length === 0 ? 'none' : 'none of those decided')}.`,
     ...(undecided.length === 0 ? [] : [`Not decided: ${undecided.join(', ')}.`]),
@@ -168,7 +168,7 @@ function allowanceOf(history: History, anomaly: Anomaly): readonly string[] {
   return [`${nameOf(history, unsure.from)} may have aborted, which would explain why no read shows its other appends.`]
 }
 
-function findingOf(file: TransactionFile, anomaly: Anomaly, verdict: Verdict, level: string | null): Finding {
+function findingOf(file: TransactionFile, anomaly: Anomaly, verdict: Verdict, level: string | null): ShownAnomaly {
   const { history } = file
   const { cycle, keys, isMinimal, sentence: conclusion } = anomaly
   const all = [...new Set([...anomaly.transactions, ...cycle.map(({ from }) => from)])].map((index) => {

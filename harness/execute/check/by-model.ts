@@ -10,7 +10,7 @@ import {
   shortenedFinding,
 } from '../../../checkers/history-file.ts'
 import { LINEARIZABILITY_ANOMALIES } from '../../../checkers/linearizability/declared.ts'
-import { type CheckedFile, type Finding, nameAt, type Order } from '../../../reports/checked-file.ts'
+import { type CheckedFile, type LegalOrder, nameAt, type ShownAnomaly } from '../../../reports/checked-file.ts'
 import { counted } from '../../../reports/format.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { UsageError } from '../../core/errors.ts'
@@ -76,7 +76,7 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
 function totalsIn(
   { operations }: Parameters<typeof countsOf>[0],
   checked: CheckedHistory,
-  findings: readonly Finding[],
+  findings: readonly ShownAnomaly[],
 ): Totals {
   const byFunction: Record<string, { ok: number; fail: 0; info: 0 }> = Object.create(null)
   for (const {
@@ -111,7 +111,7 @@ function doubtOf(checked: CheckedHistory & { readonly verdict: 'undecided' }): D
   )
 }
 
-function findingOf(named: RegisterAnomaly | undefined, violation: Violation): Finding {
+function findingOf(named: RegisterAnomaly | undefined, violation: Violation): ShownAnomaly {
   const { failed, deepest, deepestState, proof } = violation
   const because = proof && `Because ${proof.sentence}`
   const misfit = nameOf(failed)
@@ -146,7 +146,7 @@ function findingOf(named: RegisterAnomaly | undefined, violation: Violation): Fi
   }
 }
 
-function ordersOf(checked: CheckedHistory): readonly Order[] {
+function ordersOf(checked: CheckedHistory): readonly LegalOrder[] {
   if (checked.verdict === 'undecided') return []
   if (checked.verdict === 'linearizable') return [{ operations: checked.order.map(nameOf) }]
   const failed = { operation: nameOf(checked.failed), state: checked.deepestState }

@@ -3,7 +3,7 @@ import { type FileOperations, type NemesisEvent, nemesisInText } from '../../../
 import { transactionName } from '../../../checkers/isolation/jepsen-keys.ts'
 import { nameAt, type Reading } from '../../../reports/checked-file.ts'
 import { value } from '../../../reports/format.ts'
-import type { FileContents, FileFault, FileOperation } from '../../../reports/html/file/drawn-file.ts'
+import type { DrawnOperation, FileContents, FileFault } from '../../../reports/html/file/drawn-file.ts'
 import { keysIn, statementsIn, statementsText } from '../../../reports/html/timeline/pack.ts'
 import { clipped } from '../../../reports/visible.ts'
 import { UsageError } from '../../core/errors.ts'
@@ -44,7 +44,7 @@ function located({ invocation: { key }, asked, answered = null }: Paired, readin
   return { key: asked[0], asked: asked[1], answered: Array.isArray(answered) ? answered[1] : null }
 }
 
-function operationOf(paired: Paired, { lacksSessions }: FileOperations, reading: Reading): FileOperation {
+function operationOf(paired: Paired, { lacksSessions }: FileOperations, reading: Reading): DrawnOperation {
   const { invocation, completion, ended } = paired
   const { line, column, process, f } = invocation
   const { key, asked, answered } = located(paired, reading)

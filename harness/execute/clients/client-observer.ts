@@ -7,8 +7,8 @@ import { formatDurationMs } from '../../core/duration.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'
 import { CLIENT_CHECKER, CLIENT_LOGS, type ClientState } from '../../core/results/client-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
-import type { Observation, ObservedRun, ObserverOfClients } from '../../observers/run-observer.ts'
-import { KeptClient, type Trial } from './kept-client.ts'
+import type { Observed, ObservedRun, ObserverOfClients } from '../../observers/run-observer.ts'
+import { type FunctionTrial, KeptClient } from './kept-client.ts'
 
 /** The run waits for twice the limit and this much more, since the control may need time to work itself. */
 const EXTRA_WAIT_MS = 10_000
@@ -28,7 +28,7 @@ const CRASHED = {
 type Finding = {
   readonly name: string
   readonly state: ClientState
-  readonly trial: Trial | undefined
+  readonly trial: FunctionTrial | undefined
   readonly unanswered: number
 }
 
@@ -97,7 +97,7 @@ export class ClientObserver implements ObserverOfClients {
     return this.#findings?.some(isBroken) === true
   }
 
-  async finish(): Promise<Observation> {
+  async finish(): Promise<Observed> {
     const { processes, crashes, replacements } = this.log
     const fields = processes === 0 ? {} : { clientPrograms: { crashes: crashes.length, replacements } }
     const results = this.#findings === undefined ? [] : [this.#judge(this.#findings)]
@@ -170,7 +170,7 @@ function crashText(how: string): string {
   return stderr.length === 0 ? `${ending}` : `${ending}, and its last line on stderr was: ${stderr.at(-1)}`
 }
 
-function failureText({ f, requests, lastError, isEmpty }: Trial): string {
+function failureText({ f, requests, lastError, isEmpty }: FunctionTrial): string {
   if (isEmpty)
     return `received nothing in its ${requests} '${f}' requests after the recovery, and last answered ok with null`
   const error = lastError ? `. Its last error was: ${hideSecrets(lastError).replace(/\.$/, '')}` : ''

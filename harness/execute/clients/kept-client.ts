@@ -21,7 +21,7 @@ export type Keeping = {
 }
 
 /** Each function is followed by itself, since a client that can no longer send may still read. */
-export type Trial = {
+export type FunctionTrial = {
   readonly f: string
   state: 'worked' | 'waiting' | 'recovered' | 'stuck'
   /** The client got this many requests after the recovery. */
@@ -41,7 +41,7 @@ export class KeptClient implements AsyncClient {
   unanswered = 0
   readonly #client: AsyncClient
   readonly #keeping: Keeping
-  readonly #trials = new Map<string, Trial>()
+  readonly #trials = new Map<string, FunctionTrial>()
   #control: AsyncClient | undefined
   readonly #closing: Promise<void>[] = []
   #isControlBusy = false
@@ -53,7 +53,7 @@ export class KeptClient implements AsyncClient {
   }
 
   /** The function that is stuck, or else one that has not succeeded since the recovery. */
-  get failing(): Trial | undefined {
+  get failing(): FunctionTrial | undefined {
     const trials = [...this.#trials.values()]
     // A workload may call a function only at its start. If that call worked, the function is trusted once the limit has passed.
     const isEarly = (this.#keeping.sinceRecoveryMs() ?? 0) < this.#keeping.limitMs
@@ -109,7 +109,7 @@ export class KeptClient implements AsyncClient {
     this.#control = undefined
   }
 
-  #note(trial: Trial, completion: Completion, isAfterRecovery: boolean): void {
+  #note(trial: FunctionTrial, completion: Completion, isAfterRecovery: boolean): void {
     const { type, error } = completion
     if (error?.code === CLIENT_DIED) this.#hasCrashed = true
     if (trial.state !== 'waiting') return
@@ -128,7 +128,7 @@ export class KeptClient implements AsyncClient {
    * The history gets an unknown outcome, because the answer belongs to another session than the client's. A dequeue or pop keeps
    * its outcome, since the element that it took would otherwise be missing.
    */
-  async #askControl(trial: Trial, request: ClientRequest, deadlineMs: number): Promise<Completion> {
+  async #askControl(trial: FunctionTrial, request: ClientRequest, deadlineMs: number): Promise<Completion> {
     this.#control ??= this.#keeping.openControl()
     this.#isControlBusy = true
     const answer = await this.#control.invoke(request, deadlineMs)

@@ -9,8 +9,8 @@ import { processOf } from '../../runtime/docker/labels.ts'
 import {
   type FoundCluster,
   findSettledClusters,
-  type Place,
-  type Standing,
+  type LocalHost,
+  type Ownership,
   standingOf,
 } from '../../runtime/docker/reaping/found-clusters.ts'
 import type { Observer } from '../observer.ts'
@@ -33,7 +33,7 @@ const TAKEN_MS = 60_000
 export type Choice = { readonly chosen: readonly FoundCluster[]; readonly skipped: readonly string[] }
 
 /** Chooses the clusters that dead processes of this machine left behind. */
-export function chooseOwn(clusters: readonly FoundCluster[], place: Place): Choice {
+export function chooseOwn(clusters: readonly FoundCluster[], place: LocalHost): Choice {
   return choose(clusters, (cluster) => {
     const standing = standingOf(cluster, place)
     if (standing.state === 'left behind' && standing.isOwn) return undefined
@@ -45,7 +45,7 @@ export function chooseOwn(clusters: readonly FoundCluster[], place: Place): Choi
 export async function chooseOlder(
   docker: Docker,
   first: readonly FoundCluster[],
-  place: Place,
+  place: LocalHost,
   least: { readonly typed: string; readonly ms: number },
   observer: Observer,
 ): Promise<Choice> {
@@ -76,7 +76,7 @@ function choose(clusters: readonly FoundCluster[], whySkip: (cluster: FoundClust
   }
 }
 
-function whyNot(cluster: FoundCluster, { state }: Standing): string {
+function whyNot(cluster: FoundCluster, { state }: Ownership): string {
   if (state === 'in use') return `in use by ${makerOf(cluster)}`
   const command = `To remove it: ordeal clean ${cluster.run}`
   if (state === 'left behind') return `left behind by ${makerOf(cluster)}. ${command}`

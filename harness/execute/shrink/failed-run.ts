@@ -24,7 +24,7 @@ import { writtenPlan } from '../../run/written-plan.ts'
 import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { isPlanEdited, prepareStoredRun } from '../../scenario/prepare-stored-run.ts'
 import { type OpenedRun, recorded } from '../stored-folder.ts'
-import { type ClusterShape, stepsOf } from './roles.ts'
+import { type RoleContext, stepsOf } from './roles.ts'
 import type { Witnesses } from './suspects.ts'
 import { compareSize, nodesOf, type Timeline, timelineOf } from './timeline.ts'
 
@@ -86,7 +86,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   }
 }
 
-function shapeOf({ scenario, families }: PreparedRun): ClusterShape {
+function shapeOf({ scenario, families }: PreparedRun): RoleContext {
   const nodes = nodesOfScenario(scenario)
   return {
     nodes,

@@ -16,11 +16,11 @@
  * The tries are assumed to be independent, which holds as far as each has a fresh cluster.
  */
 
-import type { Tally } from '../../core/results/shrunk-plan.ts'
+import type { HitCount } from '../../core/results/shrunk-plan.ts'
 
-export type Decision = 'accepted' | 'rejected' | 'open'
+export type RateDecision = 'accepted' | 'rejected' | 'open'
 
-export const NO_TRIES: Tally = { hits: 0, tries: 0 }
+export const NO_TRIES: HitCount = { hits: 0, tries: 0 }
 
 /** The highest reproduction rate that is ever required of a shrunk plan, whatever the original's rate is. */
 export const RELIABLE = 0.95
@@ -34,7 +34,7 @@ function worse(rate: number): number {
   return Math.max(rate / 4, (rate * rate) / 1.5)
 }
 
-export function decide({ hits, tries }: Tally, rate: number): Decision {
+export function decide({ hits, tries }: HitCount, rate: number): RateDecision {
   const low = worse(rate)
   const evidence = hits * Math.log(rate / low) + (tries - hits) * Math.log((1 - rate) / (1 - low))
   if (evidence <= REJECT_FROM) return 'rejected'
@@ -42,15 +42,15 @@ export function decide({ hits, tries }: Tally, rate: number): Decision {
 }
 
 /** Estimates the rate with Jeffreys' prior, which keeps a few tries from giving 0 or 1. */
-export function rateOf({ hits, tries }: Tally): number {
+export function rateOf({ hits, tries }: HitCount): number {
   return Math.min(RELIABLE, (hits + 0.5) / (tries + 1))
 }
 
 /** Sorts by reproduction rate, lowest first. A tally with too few reproductions to rule out luck ranks below all others. */
-export function compareEvidence(a: Tally, b: Tally): number {
+export function compareEvidence(a: HitCount, b: HitCount): number {
   return Math.min(a.hits, HITS_MIN) - Math.min(b.hits, HITS_MIN) || rateOf(a) - rateOf(b)
 }
 
-export function withTry({ hits, tries }: Tally, isHit: boolean): Tally {
+export function withTry({ hits, tries }: HitCount, isHit: boolean): HitCount {
   return { hits: hits + Number(isHit), tries: tries + 1 }
 }

@@ -5,7 +5,7 @@
 import type { FaultAction, NodeChoice, PlanStep } from '../../core/plan/step.ts'
 import { endOf, namesIn, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
 
-export type ClusterShape = {
+export type RoleContext = {
   readonly nodes: readonly string[]
   /** Returns the fixed role of a node, such as 'worker', in a cluster that has several kinds of node. */
   readonly kindOf: (node: string) => string | undefined
@@ -16,7 +16,7 @@ export type ClusterShape = {
 /** A node that a plan step chose by its role. The plan gives the node an alias only if it is referred to again. */
 type Chosen = { readonly node: string; readonly fault: TimedFault; readonly choice: NodeChoice; name?: string }
 
-export function stepsOf({ faults, isByRole }: Timeline, cluster: ClusterShape): readonly PlanStep[] {
+export function stepsOf({ faults, isByRole }: Timeline, cluster: RoleContext): readonly PlanStep[] {
   if (!isByRole) return sideBySide(faults.map((fault) => stepOf(fault, fault.action)))
   const roles = new Roles(cluster)
   // The nodes of all faults are chosen first, because a step needs an alias (`as`) only if a later step refers to its node.
@@ -34,11 +34,11 @@ function stepOf({ atNs, forNs }: TimedFault, action: FaultAction): PlanStep {
 }
 
 class Roles {
-  readonly #cluster: ClusterShape
+  readonly #cluster: RoleContext
   readonly #chosen = new Map<string, Chosen>()
   #names = 0
 
-  constructor(cluster: ClusterShape) {
+  constructor(cluster: RoleContext) {
     this.#cluster = cluster
   }
 

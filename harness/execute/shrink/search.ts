@@ -8,10 +8,10 @@
  * 4. It runs the result afresh. The tries that chose it overestimate its rate, because some candidates are lucky. If the
  *    fresh tries reject it, the search resumes from the previous timeline.
  */
-import type { Tally } from '../../core/results/shrunk-plan.ts'
+import type { HitCount } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'
 import { runPasses } from './passes.ts'
-import { compareEvidence, type Decision, decide, NO_TRIES, RELIABLE, rateOf, withTry } from './rate-test.ts'
+import { compareEvidence, decide, NO_TRIES, type RateDecision, RELIABLE, rateOf, withTry } from './rate-test.ts'
 import { guesses, untilAnomaly, type Witnesses, withSuspicion } from './suspects.ts'
 import { compareSize, type Timeline } from './timeline.ts'
 
@@ -31,9 +31,9 @@ export type SearchParts = {
 export type Found = {
   readonly timeline: Timeline
   /** How many times this fault schedule was run in all, and how many of those runs showed the anomaly. */
-  readonly tally: Tally
+  readonly tally: HitCount
   /** The confirmation runs, which were made after the search had chosen this fault schedule. */
-  readonly fresh: Tally
+  readonly fresh: HitCount
 }
 
 export type SearchResult = {
@@ -114,7 +114,7 @@ class Search {
   async #measureOriginal(): Promise<void> {
     const forms = [this.#portable, this.#original].map((timeline) => this.#triesOf(timeline))
     const better = () => forms.reduce((a, b) => (rateOf(b.tally) > rateOf(a.tally) ? b : a))
-    const isKnown = ({ hits, tries }: Tally) =>
+    const isKnown = ({ hits, tries }: HitCount) =>
       this.#parts.isExact ? tries > 0 : hits >= ORIGINAL_HITS || (hits === 0 && tries >= ORIGINAL_MISSES)
     while (!isKnown(better().tally) && (await this.#try(better())) !== undefined);
     const shown = forms.filter(({ tally }) => tally.hits > 0).toSorted((a, b) => rateOf(b.tally) - rateOf(a.tally))[0]
@@ -176,7 +176,7 @@ class Search {
     return false
   }
 
-  #decide(tally: Tally): Decision {
+  #decide(tally: HitCount): RateDecision {
     if (!this.#parts.isExact) return decide(tally, this.#rate)
     return tally.tries === 0 ? 'open' : tally.hits > 0 ? 'accepted' : 'rejected'
   }

@@ -12,7 +12,7 @@ import type { Observer } from '../observer.ts'
 import type { FailedRun } from './failed-run.ts'
 import { search } from './search.ts'
 import { ShrunkFolder } from './shrunk-folder.ts'
-import { type Example, Tries } from './tries.ts'
+import { type ExampleRun, ShrinkTries } from './tries.ts'
 
 export type ShrinkRunOptions = {
   readonly out: string
@@ -37,7 +37,7 @@ export async function shrinkRun(
   )
   let shrunk: ShrunkPlan | undefined
   try {
-    const tries = new Tries(failed, scratch, options.budgetMs, observer)
+    const tries = new ShrinkTries(failed, scratch, options.budgetMs, observer)
     const folder = new ShrunkFolder(failed, options.out, observer)
     const { isCutShort } = await search(failed.timeline, failed.witnesses, {
       isExact: failed.isSimulated,
@@ -45,7 +45,7 @@ export async function shrinkRun(
       shows: (timeline) => tries.shows(timeline),
       hasTimeFor: (timelines) => tries.hasTimeFor(timelines),
       onResult(found) {
-        shrunk = folder.keep(found, tries.exampleOf(found.timeline) as Example)
+        shrunk = folder.keep(found, tries.exampleOf(found.timeline) as ExampleRun)
         options.onKept?.(shrunk)
       },
     })

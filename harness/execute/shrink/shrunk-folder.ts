@@ -20,14 +20,14 @@ import { writeRunReports } from '../write-reports.ts'
 import type { FailedRun } from './failed-run.ts'
 import type { Found } from './search.ts'
 import { sizeOf } from './timeline.ts'
-import type { Example } from './tries.ts'
+import type { ExampleRun } from './tries.ts'
 
 export class ShrunkFolder {
   readonly #failed: FailedRun
   readonly #out: string
   readonly #observer: Observer
   #store: RunStore | undefined
-  #example: Example | undefined
+  #example: ExampleRun | undefined
 
   /** The folder is created below `out` when the first result arrives. */
   constructor(failed: FailedRun, out: string, observer: Observer) {
@@ -36,7 +36,7 @@ export class ShrunkFolder {
     this.#observer = observer
   }
 
-  keep({ timeline, tally, fresh }: Found, example: Example): ShrunkPlan {
+  keep({ timeline, tally, fresh }: Found, example: ExampleRun): ShrunkPlan {
     const { scenario } = example.record
     this.#store ??= RunStore.create(this.#out, scenario, new Date())
     this.#store.close()
@@ -66,7 +66,7 @@ export class ShrunkFolder {
     return shrunk
   }
 
-  #copy(example: Example, directory: string, replay: string): void {
+  #copy(example: ExampleRun, directory: string, replay: string): void {
     try {
       for (const name of readdirSync(directory))
         if (name !== SHRUNK_FILE) rmSync(join(directory, name), { recursive: true })

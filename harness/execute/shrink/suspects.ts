@@ -3,10 +3,10 @@ import { tightened } from './edits.ts'
 import { endOf, inOrder, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
 
 /** The time and node of one operation that shows the anomaly. */
-export type Moment = { readonly timeNs: number; readonly node?: string }
+export type Symptom = { readonly timeNs: number; readonly node?: string }
 
 /** Each witness lists the operations of one occurrence of the anomaly. */
-export type Witnesses = readonly (readonly Moment[])[]
+export type Witnesses = readonly (readonly Symptom[])[]
 
 /** A fault that is this far from an operation is half as suspect as one that was in force during it. */
 const NEAR_NS = 1e9
@@ -21,7 +21,7 @@ export function withSuspicion(timeline: Timeline, witnesses: Witnesses): Timelin
   const suspicionOf = (fault: TimedFault) => {
     const nodes = nodesOf(fault.action)
     const hitsLeader = nodes.includes(fault.led?.leader ?? '')
-    const nearness = ({ timeNs, node = '' }: Moment) => {
+    const nearness = ({ timeNs, node = '' }: Symptom) => {
       const distanceNs = Math.max(0, fault.atNs - timeNs, timeNs - endOf(fault))
       return (hitsLeader || nodes.includes(node) ? 2 : 1) / (1 + distanceNs / NEAR_NS)
     }

@@ -14,9 +14,9 @@ import { sizeOf, type Timeline } from './timeline.ts'
 /** A cluster may fail to start once by chance. After this many failures in a row, more tries would only waste the budget. */
 const FAILURES_MAX = 3
 
-export type Example = Pick<FinishedRun, 'directory' | 'record'>
+export type ExampleRun = Pick<FinishedRun, 'directory' | 'record'>
 
-export class Tries {
+export class ShrinkTries {
   /** The number of tries that reached a verdict. */
   count = 0
   /** The error that stopped the tries before the time budget was used up. */
@@ -26,7 +26,7 @@ export class Tries {
   readonly #observer: Observer
   readonly #endMs: number
   readonly #timeUp: AbortSignal
-  readonly #examples = new Map<string, Example>()
+  readonly #examples = new Map<string, ExampleRun>()
   /** The time that each try took beyond its main phase: to start the cluster, to let it recover, and to check. */
   readonly #overheadsMs: number[] = []
 
@@ -44,7 +44,7 @@ export class Tries {
   }
 
   /** Returns the first run in which this fault schedule reproduced the anomaly. The folders of its other runs are deleted. */
-  exampleOf(timeline: Timeline): Example | undefined {
+  exampleOf(timeline: Timeline): ExampleRun | undefined {
     return this.#examples.get(this.keyOf(timeline))
   }
 

@@ -8,7 +8,7 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { nodesCutBy } from '../../contracts/nodes-cut.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { HarnessError } from '../../core/errors.ts'
-import type { DiskExit, DiskRecord, DownNode } from '../../core/results/disk-record.ts'
+import type { DiskExit, DiskSummary, DownNode } from '../../core/results/disk-record.ts'
 import { AFTERMATH_NS } from '../../core/results/exits.ts'
 import type { StuckNode } from '../../core/results/liveness.ts'
 
@@ -64,7 +64,7 @@ export class DiskSupervisor {
   }
 
   /** Ends the supervision. Returns undefined if no fault acted on a disk. The log lines of dead nodes are added to the record later. */
-  async finish(): Promise<DiskRecord | undefined> {
+  async finish(): Promise<DiskSummary | undefined> {
     this.stop()
     await this.#reviving
     if (!this.#isUsed) return undefined

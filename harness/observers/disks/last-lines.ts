@@ -3,13 +3,13 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { EXCERPT_BYTES, logExcerpt } from '../../core/log-excerpt.ts'
-import type { DiskRecord } from '../../core/results/disk-record.ts'
+import type { DiskSummary } from '../../core/results/disk-record.ts'
 
 const STEP_BYTES = 2 ** 16
 const ENGINE_STAMP = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d) /m
 
 /** Gives each node that is down the last lines of `folder`/NODE/server.log. A node whose log was not saved gets none. */
-export function withLastLines(disks: DiskRecord, folder: string): DiskRecord {
+export function withLastLines(disks: DiskSummary, folder: string): DiskSummary {
   const down = disks.down.map((each) => ({ ...each, lines: linesOfLife(folder, each.node) }))
   return { ...disks, down }
 }

@@ -1,4 +1,4 @@
-import type { Load } from '../../conductor/script-load.ts'
+import type { LoadProgram } from '../../conductor/script-load.ts'
 import type { RunFacts } from '../../contracts/checker.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
@@ -52,7 +52,7 @@ export function checksOf({ scenario, system, spec }: Attempted): AttemptChecks {
 }
 
 /** Returns what is needed to run the scenario's background workload, or undefined if it has none. */
-export function loadOf({ system, spec }: Attempted, seed: number): Load | undefined {
+export function loadOf({ system, spec }: Attempted, seed: number): LoadProgram | undefined {
   const background = backgroundOf(spec, system, seed)
   if (background === undefined) return undefined
   const { scenario: run } = background

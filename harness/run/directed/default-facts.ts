@@ -3,7 +3,7 @@
  * missing kind, so that the scenario passes only if it tested something and the checkers accept the history.
  */
 import { overallVerdict } from '../../../checkers/compose.ts'
-import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown, witnessed } from '../../../checkers/raft/facts/sentences.ts'
 import { stats } from '../../../checkers/stats.ts'
 import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
@@ -58,14 +58,14 @@ export function confirmedFamilies(history: History): ReadonlySet<string> {
   return families
 }
 
-function faultInForce(families: ReadonlySet<string>): Finding {
+function faultInForce(families: ReadonlySet<string>): Ruling {
   return families.size === 0
     ? refuted("the script put no fault in force; a form that needs none must say by: 'clients'")
     : proved(`measurements confirmed these faults: ${[...families].join(', ')}`)
 }
 
 /** Checks that clients changed data and read it afterwards. Without both, any system would pass. */
-function clientsServed(history: History, results: readonly CheckResult[], functions: OpSchema): Finding {
+function clientsServed(history: History, results: readonly CheckResult[], functions: OpSchema): Ruling {
   const counted =
     results.find(({ checker }) => checker === stats.name) ??
     stats.check(history, { schema: {}, requestedFaults: [], expectsFinalPhase: true }, DEFAULT_BUDGET)
@@ -84,7 +84,7 @@ function clientsServed(history: History, results: readonly CheckResult[], functi
   return proved(`${served === 1 ? '1 operation' : `${served} operations`} succeeded while the script ran`)
 }
 
-function historyIsValid(results: readonly CheckResult[]): Finding {
+function historyIsValid(results: readonly CheckResult[]): Ruling {
   const verdict = overallVerdict(results)
   const names = results.flatMap((result) => (result.verdict === verdict ? [result.checker] : [])).join(', ')
   if (verdict === 'valid') return proved(`these checkers found no violation: ${names}`)

@@ -9,7 +9,7 @@ import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { LogEntry, RaftLogEvent } from '../../core/raft/log.ts'
 import { type EntryId, isSameId } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { LogPoint, RecordedStep, Sequence, SequenceStep, StepEntry, StepLog } from '../../core/sequence.ts'
+import type { LogPoint, NodeLogView, RecordedStep, Sequence, SequenceStep, StepEntry } from '../../core/sequence.ts'
 import { answersOf } from './step-answers.ts'
 
 export type SequenceParts = {
@@ -30,7 +30,7 @@ export function sequenceOf(stated: readonly SequenceStep[], parts: SequenceParts
   const subject = { term, index }
   const indexes = indexesOf(members, subject)
   const logAt = logReader(parts, indexes)
-  let logs: readonly StepLog[] = members.map(({ node }) => ({ node, commit: 0, entries: [], overwritten: [] }))
+  let logs: readonly NodeLogView[] = members.map(({ node }) => ({ node, commit: 0, entries: [], overwritten: [] }))
   const steps = stated.map((step): RecordedStep => {
     const cited = facts.filter(({ name }) => step.facts?.includes(name))
     const changed = new Map(Object.entries(step.logs ?? {}).map(([node, point]) => [node, logAt(node, point)]))
@@ -69,7 +69,7 @@ export function sequenceOfScenes({ notes, evidence, facts }: SequenceParts): Seq
   const steps = notes.moments.flatMap(({ sentence = '', scene }): readonly RecordedStep[] => {
     if (scene === undefined) return []
     const cited = facts.filter(({ name }) => scene.facts.includes(name))
-    const logs = scene.nodes.map((node): StepLog => {
+    const logs = scene.nodes.map((node): NodeLogView => {
       const [state, write] = [scene.states[node], scene.write[node]]
       return { node, ...(state && { state }), commit: 0, overwritten: [], ...(write && { write }) }
     })
@@ -107,7 +107,7 @@ function indexesOf(members: readonly MemberLog[], { term, index }: EntryId): rea
   return [...new Set([index, index + 1, next])]
 }
 
-type Shown = Pick<StepLog, 'commit' | 'entries'>
+type Shown = Pick<NodeLogView, 'commit' | 'entries'>
 
 function logReader(parts: SequenceParts, indexes: readonly number[]): (node: string, point: LogPoint) => Shown {
   const { raft } = parts.evidence

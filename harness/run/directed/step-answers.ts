@@ -7,12 +7,12 @@ import type { ClientOp } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import { listed } from '../../core/listed.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { StepAnswer } from '../../core/sequence.ts'
+import type { ClientAnswer } from '../../core/sequence.ts'
 
 const NOTHING = 'returned nothing'
 
 /** Operations that differ only in their node share one sentence. */
-export function answersOf(names: readonly string[], notes: ScriptNotes, history: History): readonly StepAnswer[] {
+export function answersOf(names: readonly string[], notes: ScriptNotes, history: History): readonly ClientAnswer[] {
   const answered = names
     .flatMap((name) => (name.endsWith('-') ? named(notes, name) : [name]))
     .flatMap((name) => operationOf(notes, history, name) ?? [])

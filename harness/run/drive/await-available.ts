@@ -3,7 +3,7 @@
  * get longer, since a restart would only throw their work away.
  */
 import type { Standing } from '../../conductor/ask.ts'
-import type { Recovery } from '../../contracts/cluster.ts'
+import type { RecoveryChecks } from '../../contracts/cluster.ts'
 
 const INTERVAL_MS = 250
 /**
@@ -17,7 +17,7 @@ const QUESTION_MS = 5_000
  * start of the run. `givenMs` is the user's limit, which is never extended.
  */
 export async function awaitAvailable(
-  recovery: Recovery,
+  recovery: RecoveryChecks,
   nowNs: () => number,
   sleep: (timeMs: number) => Promise<unknown>,
   givenMs?: number,

@@ -6,7 +6,7 @@ import type { Probe, Probing } from '../../conductor/protocol.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
 import type { ClientOp, RunPhase } from '../../core/history/op.ts'
 import { schemaProblem } from '../../core/history/op-schema.ts'
-import { LONG_NS, type OutageRules, type Scope } from '../../core/outages/outage.ts'
+import { LONG_NS, type OutageRules, type OutageScope } from '../../core/outages/outage.ts'
 import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
 import { isPlainRead, SEEDED } from '../../core/outages/steering.ts'
 import { FIRST_PROBE, isProbe } from '../../core/probes.ts'
@@ -27,7 +27,7 @@ const DEADLINE_MS = 1_000
 const PATIENT_ONE_IN = 11
 
 /** The state of one of the workload's probes, such as the write to one topic. */
-type Target = Scope & {
+type Target = OutageScope & {
   /** Probes begin with the workload's own requests, because a queue may not exist before. */
   isInUse: boolean
   /** The time of the last success or of the last round of probes, whichever is later. */
@@ -92,7 +92,7 @@ export class Prober implements Probing {
     this.#intervalNs = isReal && this.#limitNs >= 1e9 ? REAL_INTERVAL_NS : INTERVAL_NS
     const fresh = { isInUse: false, lastNs: 0, silentNs: 0, isRecovered: false, isRefused: false, rounds: 0 }
     this.#targets = probesOf(subject, FIRST_PROBE).map((request, i) => {
-      const scope = this.#rules.probed[i] as Scope
+      const scope = this.#rules.probed[i] as OutageScope
       const takesMessages = scope.of === 'read' && scope.key !== undefined && !isPlainRead(request, SEEDED)
       return { ...scope, ...fresh, takesMessages, untried: [] }
     })

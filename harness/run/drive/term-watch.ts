@@ -6,7 +6,7 @@ import { ANY_CLIENT } from '../../contracts/script.ts'
 import { messageOf } from '../../core/errors.ts'
 import { isStatus, STATUS, type TermSpan, type Terms } from '../../core/raft/terms.ts'
 import { nodesWithClients, type Roles } from '../../core/roles.ts'
-import type { Observation, RunObserver } from '../../observers/run-observer.ts'
+import type { Observed, RunObserver } from '../../observers/run-observer.ts'
 import { Clients } from './clients.ts'
 
 const PAUSE_MS = 50
@@ -47,7 +47,7 @@ class TermWatch implements RunObserver {
     this.#polling = Promise.all(this.#members.map((node) => this.#poll(node)))
   }
 
-  async finish(): Promise<Observation> {
+  async finish(): Promise<Observed> {
     this.stop()
     await this.#polling
     const terms: Terms = this.terms

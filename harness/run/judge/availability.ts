@@ -8,7 +8,7 @@ import { type Conditions, type Outage, type OutageSummary, overlapNs } from '../
 import { isSuccess, outageKindAsked, showsOutages } from '../../core/outages/requests.ts'
 import { isOwnCode } from '../../core/own-code.ts'
 import { isProbe } from '../../core/probes.ts'
-import type { ErrorClass, FaultAvailability, Served } from '../../core/results/availability.ts'
+import type { ErrorClass, FaultAvailability, OkShare } from '../../core/results/availability.ts'
 import type { FaultSummary, RunRecord } from '../../core/results/record.ts'
 
 const OK = OP_TYPES.indexOf('ok')
@@ -94,7 +94,7 @@ function firstAt({ columns: { time } }: History, atNs: number): number {
   return lowerBound(time, atNs)
 }
 
-function served({ columns }: History, from: number, to: number): { readonly [f: string]: Served } {
+function served({ columns }: History, from: number, to: number): { readonly [f: string]: OkShare } {
   const { process, type, pair, f, functions } = columns
   const counts = new Map<string, { ok: number; all: number }>()
   for (let index = from; index < to; index++) {

@@ -10,7 +10,7 @@
  */
 import type Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
-import { KeptExec, type Request } from './kept-exec.ts'
+import { type ExecRequest, KeptExec } from './kept-exec.ts'
 
 /** nft has no echo command, so the output of a `describe` command marks the end of each answer. */
 const MARK = { command: 'describe ip ttl', answer: /^payload expression, datatype integer/ }
@@ -84,7 +84,7 @@ export class HelperChannel {
     return lines.slice(0, -1)
   }
 
-  async #ask(request: Request): Promise<readonly string[]> {
+  async #ask(request: ExecRequest): Promise<readonly string[]> {
     try {
       return await this.#exec.ask(request)
     } catch (cause) {

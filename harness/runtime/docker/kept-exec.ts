@@ -14,7 +14,7 @@ import { type LogFrame, logFrames } from './logs/log-frames.ts'
 
 export type Line = { readonly channel: LogFrame['channel']; readonly text: string }
 
-export type Request = {
+export type ExecRequest = {
   /** The line to send. It must be safe to repeat, because it is sent again if the program ends before it answers. */
   readonly line: string
   /** The name of the request in an error message. */
@@ -31,7 +31,7 @@ const RESTART_MS = 10_000
 const RETRY_MS = 50
 const CLOSE_MS = 2_000
 
-type Waiting = { readonly request: Request; readonly lines: string[]; end(lines: string[] | Error): void }
+type Waiting = { readonly request: ExecRequest; readonly lines: string[]; end(lines: string[] | Error): void }
 
 export class KeptExec {
   readonly #container: Docker.Container
@@ -57,7 +57,7 @@ export class KeptExec {
   }
 
   /** Resolves with the lines of the answer. The program is started first if it does not run. */
-  ask(request: Request): Promise<readonly string[]> {
+  ask(request: ExecRequest): Promise<readonly string[]> {
     const answer = this.#ask(request).finally(() => this.#asked.delete(answer))
     this.#asked.add(answer)
     return answer
@@ -71,7 +71,7 @@ export class KeptExec {
     this.#session?.then((session) => session.stop()).catch(() => {}) // A start that failed has left nothing to stop.
   }
 
-  async #ask(request: Request): Promise<readonly string[]> {
+  async #ask(request: ExecRequest): Promise<readonly string[]> {
     // While a container restarts, Docker may accept any number of execs that end at once, so retries are limited by time and not by count.
     for (const endMs = performance.now() + RESTART_MS; ; await later(RETRY_MS)) {
       this.#session ??= this.#start()
@@ -149,7 +149,7 @@ export class ExecSession {
   }
 
   /** Resolves with the answer, or with the reason why the program ended without one. */
-  send(request: Request): Promise<string[] | Error> {
+  send(request: ExecRequest): Promise<string[] | Error> {
     if (this.#ended !== undefined) return Promise.resolve(this.#ended)
     return new Promise((resolve) => {
       const timer = setTimeout(() => {

@@ -5,7 +5,7 @@
 import { connect } from 'node:net'
 import { within } from '../../contracts/within.ts'
 import type { ServerAddress } from '../../core/server-address.ts'
-import { type Probe, routeTo } from '../route-table.ts'
+import { type RouteProbe, routeTo } from '../route-table.ts'
 
 const WHILE_DOWN_MS = 50
 /** A server does not see the tunnel's probes, so they continue while it is up. */
@@ -65,7 +65,7 @@ export class TargetWatch {
   }
 }
 
-function directProbe({ host, port }: ServerAddress): Probe {
+function directProbe({ host, port }: ServerAddress): RouteProbe {
   const { promise, resolve } = Promise.withResolvers<string | undefined>()
   const socket = connect({ host, port }, () => resolve(undefined)).unref()
   socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code)).on('close', () => resolve('ECONNABORTED'))

@@ -16,7 +16,7 @@ const RENEWALS_PER_TTL = 3
 
 type Lock = { readonly token: number; readonly untilMs: number; readonly renewalMs: number }
 
-export class Holder {
+export class LockHolder {
   readonly #node: string
   readonly #open: () => AsyncClient
   /**

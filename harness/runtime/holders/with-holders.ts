@@ -5,14 +5,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
-import { Holder } from './holder.ts'
+import { LockHolder } from './holder.ts'
 
 /**
  * Wraps the cluster so that clients call the lock holders, and the leader is whichever node holds the lock. Each of
  * `nodes` gets a holder.
  */
 export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): AsyncCluster {
-  const start = (node: string) => new Holder(node, () => cluster.open(node))
+  const start = (node: string) => new LockHolder(node, () => cluster.open(node))
   const holders = new Map(nodes.map((node) => [node, start(node)]))
 
   function follow(step: PortStep): void {
@@ -39,7 +39,7 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
       },
     },
     open: (node) => ({
-      invoke: (request, deadlineMs) => (holders.get(node) as Holder).invoke(request, deadlineMs),
+      invoke: (request, deadlineMs) => (holders.get(node) as LockHolder).invoke(request, deadlineMs),
       close: async () => {},
     }),
     leader: async () => latestHolder(holders),
@@ -51,7 +51,7 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
 }
 
 /** Returns the lock claimant with the highest fencing token. A node that lost the lock still claims it until its next renewal. */
-function latestHolder(holders: ReadonlyMap<string, Holder>): string | undefined {
+function latestHolder(holders: ReadonlyMap<string, LockHolder>): string | undefined {
   const claims = [...holders].flatMap(([node, holder]) => {
     const { token } = holder.claim()
     return token === null ? [] : [{ node, token }]

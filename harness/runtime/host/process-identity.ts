@@ -44,7 +44,7 @@ export function thisMachine(): Machine {
  * - `hidden`: some process has its pid, but its identity cannot be read.
  * - `elsewhere`: it was started on another machine, so its state is unknown.
  */
-export type Liveness = 'alive' | 'dead' | 'hidden' | 'elsewhere'
+export type ProcessLife = 'alive' | 'dead' | 'hidden' | 'elsewhere'
 
 /**
  * Determines whether the process `maker` is still alive. `look` reports which process has a pid now, and `madeAtMs` is
@@ -54,8 +54,8 @@ export function livenessOf(
   maker: ProcessIdentity,
   madeAtMs: number,
   { boot, host, bootedAtMs }: Machine,
-  look: (pid: number) => Seen,
-): Liveness {
+  look: (pid: number) => PidState,
+): ProcessLife {
   if (host === '' || maker.host !== host) return 'elsewhere'
   // Clones of a machine share its name and id but have their own boot ids. So a different boot id means an earlier boot
   // only if the resource is older than this boot.
@@ -70,9 +70,9 @@ export function livenessOf(
  * The result of looking up a pid: the start time of a running process, 'none' for no process or a zombie, or 'hidden'
  * if the start time cannot be read.
  */
-export type Seen = { readonly start: string } | 'none' | 'hidden'
+export type PidState = { readonly start: string } | 'none' | 'hidden'
 
-export function lookAt(pid: number): Seen {
+export function lookAt(pid: number): PidState {
   // Ask the kernel first, because under hidepid another user's live process has no entry in /proc.
   if (!exists(pid)) return 'none'
   const stat = hasOwnProc() ? read(`/proc/${pid}/stat`) : undefined

@@ -3,7 +3,7 @@ import type { Completion } from '../../contracts/client.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
 import { type Traffic, trafficSince } from '../../core/traffic.ts'
-import { isEnough, largestStars, type Network, type Star, sendsMore } from './star.ts'
+import { isEnough, type LinkGraph, largestStars, type Star, sendsMore } from './star.ts'
 
 /** Traffic is examined over the shortest window that has enough packets. The longest suffices for one heartbeat a second. */
 const WINDOW_MS = { shortest: 400, longest: 6_000 }
@@ -13,7 +13,7 @@ type Interval = { readonly fromMs: number; traffic: readonly Traffic[]; readonly
 type Call = { readonly node: string; outcome?: Completion['type'] }
 type Window = Omit<Interval, 'fromMs'>
 
-export class LeaderGuess implements Network {
+export class LeaderGuess implements LinkGraph {
   readonly members: readonly string[]
   readonly #clientPort: number
   readonly #dead = new Set<string>()

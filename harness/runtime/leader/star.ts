@@ -15,7 +15,7 @@ const BYTES_RATIO = 1.15
 
 export type Star = { readonly centre: string; readonly followers: readonly string[] }
 
-export type Network = {
+export type LinkGraph = {
   readonly members: readonly string[]
   /** Returns false if a fault keeps these two nodes from talking. */
   areLinked(a: string, b: string): boolean
@@ -27,13 +27,13 @@ export function isEnough(traffic: readonly Traffic[]): boolean {
 }
 
 /** Returns the likely leaders: the nodes with the most busy links, if those span a majority. Both ends of a sole busy link qualify. */
-export function largestStars(traffic: readonly Traffic[], network: Network): readonly Star[] {
+export function largestStars(traffic: readonly Traffic[], network: LinkGraph): readonly Star[] {
   const stars = network.members.map((centre) => starAround(centre, traffic, network))
   const most = Math.max(Math.floor(network.members.length / 2), ...stars.map(({ followers }) => followers.length))
   return stars.filter(({ followers }) => followers.length === most)
 }
 
-function starAround(centre: string, traffic: readonly Traffic[], { members, areLinked }: Network): Star {
+function starAround(centre: string, traffic: readonly Traffic[], { members, areLinked }: LinkGraph): Star {
   const peers = members.filter((node) => node !== centre && areLinked(centre, node))
   const spoke = (peer: string) => roundTrips(traffic, centre, peer)
   const rim = Math.max(0, ...peers.flatMap((a) => peers.map((b) => roundTrips(traffic, a, b))))

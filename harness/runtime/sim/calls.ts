@@ -7,7 +7,7 @@ import type { CompletionType } from '../../core/history/op.ts'
 import type { Process } from './process.ts'
 
 /** One client request. `isCompleted` is set once `done` was called, and any later result is ignored. */
-export type Call = {
+export type SimCall = {
   readonly id: number
   readonly process: Process
   readonly request: ClientRequest
@@ -22,19 +22,19 @@ export type Call = {
  * its table at most removals, so they are kept in a list.
  */
 export class OpenCalls {
-  #calls: Call[] = []
+  #calls: SimCall[] = []
 
-  add(call: Call): void {
+  add(call: SimCall): void {
     this.#calls.push(call)
   }
 
   /** Removes and returns a request, or returns undefined if this node does not have it. */
-  take(process: Process, id: number): Call | undefined {
+  take(process: Process, id: number): SimCall | undefined {
     const calls = this.#calls
     const at = calls.findIndex((each) => each.id === id)
     const call = at === -1 ? undefined : calls[at]
     if (call?.process !== process) return undefined
-    for (let i = at + 1; i < calls.length; i++) calls[i - 1] = calls[i] as Call
+    for (let i = at + 1; i < calls.length; i++) calls[i - 1] = calls[i] as SimCall
     calls.pop()
     return call
   }
@@ -43,7 +43,7 @@ export class OpenCalls {
    * Removes and returns the client requests that this node has not answered yet, in the order in which it received
    * them.
    */
-  takeAll(process: Process): readonly Call[] {
+  takeAll(process: Process): readonly SimCall[] {
     const calls = this.#calls.filter((call) => call.process === process)
     this.#calls = this.#calls.filter((call) => call.process !== process)
     return calls
@@ -51,7 +51,7 @@ export class OpenCalls {
 }
 
 /** Returns a `fail` for a request that arrived while the node was not running, and so definitely did not happen. */
-export function refused(call: Call): Completion {
+export function refused(call: SimCall): Completion {
   return unanswered(call, 'fail', 'refused', `${call.process.name} is not running`)
 }
 
@@ -59,15 +59,15 @@ export function refused(call: Call): Completion {
  * Returns an `info` for a request whose node was killed while working on it. The request may have taken effect, or may
  * do so later.
  */
-export function connectionLost(call: Call): Completion {
+export function connectionLost(call: SimCall): Completion {
   return unanswered(call, 'info', 'connection-lost', `${call.process.name} was killed before it answered`)
 }
 
 /** Returns an `info` for a request that timed out, whose outcome is unknown. */
-export function deadlineOver(call: Call): Completion {
+export function deadlineOver(call: SimCall): Completion {
   return unanswered(call, 'info', 'deadline', `no answer from ${call.process.name} within the deadline`)
 }
 
-function unanswered(call: Call, type: CompletionType, code: string, message: string): Completion {
+function unanswered(call: SimCall, type: CompletionType, code: string, message: string): Completion {
   return { type, value: call.request.value, error: { code, message } }
 }

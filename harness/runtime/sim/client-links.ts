@@ -3,10 +3,10 @@
  * costs nothing while no such fault is active.
  */
 import type { ClientMishap } from '../../core/faults/client-links.ts'
-import type { Call } from './calls.ts'
+import type { SimCall } from './calls.ts'
 import type { Process } from './process.ts'
 
-type RequestEvent = { readonly type: 'request'; readonly call: Call }
+type RequestEvent = { readonly type: 'request'; readonly call: SimCall }
 type Held = { readonly fault: number; readonly mishap: ClientMishap }
 
 export class ClientLinks {

@@ -4,22 +4,22 @@
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { Random } from '../../core/random.ts'
-import { type Call, connectionLost, deadlineOver, OpenCalls, refused } from './calls.ts'
+import { connectionLost, deadlineOver, OpenCalls, refused, type SimCall } from './calls.ts'
 import { EVENT_KINDS } from './events.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'
 import type { SimObserver } from './observer.ts'
 import type { Process } from './process.ts'
-import type { Timeline } from './timeline.ts'
+import type { EventQueue } from './timeline.ts'
 
-export class Clients {
-  readonly #timeline: Timeline
+export class SimClients {
+  readonly #timeline: EventQueue
   readonly #observer: SimObserver
   readonly #latency: Latency
   readonly #random: Random
   readonly #open = new OpenCalls()
   #next = 0
 
-  constructor(timeline: Timeline, observer: SimObserver, latency: Latency, random: Random) {
+  constructor(timeline: EventQueue, observer: SimObserver, latency: Latency, random: Random) {
     this.#timeline = timeline
     this.#observer = observer
     this.#latency = latency
@@ -28,18 +28,18 @@ export class Clients {
 
   /** Sends a client's request to a node and starts its deadline. */
   invoke(process: Process, request: ClientRequest, deadlineMs: number, done: (completion: Completion) => void): void {
-    const call: Call = { id: this.#next++, process, request, done, isDirect: false, isCompleted: false }
+    const call: SimCall = { id: this.#next++, process, request, done, isDirect: false, isCompleted: false }
     this.#timeline.after(Math.max(0, Math.floor(deadlineMs * 1000)), { type: 'deadline', call })
     this.#timeline.after(this.#latencyUs(), { type: 'request', call })
   }
 
   /** Creates an operator's request, which has no network latency. The caller must pass it to `accept` at once. */
-  direct(process: Process, request: ClientRequest, done: (completion: Completion) => void): Call {
+  direct(process: Process, request: ClientRequest, done: (completion: Completion) => void): SimCall {
     return { id: this.#next++, process, request, done, isDirect: true, isCompleted: false }
   }
 
   /** Hands a request to its node and returns true. If the node is dead, the request is refused instead. */
-  accept(call: Call): boolean {
+  accept(call: SimCall): boolean {
     const { process, id, request } = call
     if (!process.isRunning) {
       this.#complete(call, refused(call))
@@ -65,7 +65,7 @@ export class Clients {
     for (const call of this.#open.takeAll(process)) this.disconnect(call)
   }
 
-  disconnect(call: Call): void {
+  disconnect(call: SimCall): void {
     this.#complete(call, connectionLost(call))
   }
 
@@ -73,7 +73,7 @@ export class Clients {
    * Passes the outcome of a request to the client's callback. If `completion` is omitted, the outcome is an `info` for
    * a timeout.
    */
-  deliverResult(call: Call, completion: Completion = deadlineOver(call)): void {
+  deliverResult(call: SimCall, completion: Completion = deadlineOver(call)): void {
     call.isCompleted = true
     this.#timeline.happened(EVENT_KINDS.completion, call.process, call.id)
     this.#hash(completion)
@@ -91,7 +91,7 @@ export class Clients {
   }
 
   /** Sends the result on its way to the client. */
-  #complete(call: Call, completion: Completion): void {
+  #complete(call: SimCall, completion: Completion): void {
     if (call.isDirect) {
       this.deliverResult(call, completion)
       return

@@ -9,7 +9,7 @@ const MILLION = 1_000_000
 export const RATE_PPM_MIN = -500_000
 export const RATE_PPM_MAX = 1_000_000
 
-export class NodeClock {
+export class SimClock {
   #ratePpm = 0
   /** The clock showed `#baseLocalUs` at the true time `#baseUs`, and has kept its rate since. */
   #baseUs = 0

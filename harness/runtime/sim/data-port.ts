@@ -3,7 +3,7 @@ import { type DataStep, Outcomes } from '../../core/faults/mishaps.ts'
 import type { DiskFile } from './disk-file.ts'
 import type { Process } from './process.ts'
 
-export class DataPort extends Outcomes {
+export class SimDataPort extends Outcomes {
   readonly #processOf: (node: string) => Process
   readonly #backups = new Map<string, ReadonlyMap<string, DiskFile>>()
 

@@ -12,8 +12,8 @@ import { MessageTrace } from './message-trace.ts'
 import type { Network } from './network.ts'
 import type { Loss, SimObserver } from './observer.ts'
 import type { Process } from './process.ts'
-import type { Timeline } from './timeline.ts'
-import { Traffic } from './traffic.ts'
+import type { EventQueue } from './timeline.ts'
+import { SimTraffic } from './traffic.ts'
 
 /** The most messages that can wait on one clogged link. Further messages are lost. */
 const CLOGGED_MAX = 10_000
@@ -24,15 +24,15 @@ export class Deliveries {
    * Applies the rules that drop, delay, hold or shorten selected Raft messages. It is undefined if the simulator cannot
    * decode the system's messages.
    */
-  readonly traffic: Traffic | undefined
+  readonly traffic: SimTraffic | undefined
   readonly trace: MessageTrace | undefined
-  readonly #timeline: Timeline
+  readonly #timeline: EventQueue
   readonly #observer: SimObserver
   readonly #reach: (to: Process, event: MessageEvent) => void
   #next = 0
 
   constructor(
-    timeline: Timeline,
+    timeline: EventQueue,
     observer: SimObserver,
     network: Network,
     raft: { readonly raft: SimRaft; readonly keepTrace: boolean } | undefined,
@@ -44,7 +44,7 @@ export class Deliveries {
     this.#reach = reach
     if (raft === undefined) return
     this.trace = raft.keepTrace ? new MessageTrace(raft.raft) : undefined
-    this.traffic = new Traffic(raft.raft, this.trace, {
+    this.traffic = new SimTraffic(raft.raft, this.trace, {
       nowUs: () => timeline.nowUs,
       canArrive: (event) => this.#canArrive(event),
       deliver: (event) => reach(event.to, event),

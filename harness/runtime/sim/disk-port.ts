@@ -18,7 +18,7 @@ export type Disks = {
   readonly sufferingOf: (node: string, fault: number) => string | undefined
 }
 
-export class DiskPort {
+export class SimDiskPort {
   readonly #nodes: readonly string[]
   readonly #disks: Disks
 

@@ -4,16 +4,16 @@
  */
 import type { DiskRecord, SimEffect } from '../../contracts/sim-system.ts'
 import { PluginError } from '../../core/errors.ts'
-import type { Clients } from './clients.ts'
+import type { SimClients } from './clients.ts'
 import type { Deliveries } from './deliveries.ts'
 import type { Process } from './process.ts'
-import type { Timeline } from './timeline.ts'
+import type { EventQueue } from './timeline.ts'
 import type { Watches } from './watches.ts'
 
 export type EffectTargets = {
-  readonly timeline: Timeline
+  readonly timeline: EventQueue
   readonly deliveries: Deliveries
-  readonly clients: Clients
+  readonly clients: SimClients
   readonly marks: Map<string, number>
   readonly watches: Watches
   /** Returns the named node's process, or throws PluginError UNKNOWN_NODE. */

@@ -1,6 +1,6 @@
 /** Defines the events in the simulator's queue. */
 import type { Completion } from '../../contracts/client.ts'
-import type { Call } from './calls.ts'
+import type { SimCall } from './calls.ts'
 import type { Process } from './process.ts'
 import type { Sync } from './syncs.ts'
 import type { Timer } from './timers.ts'
@@ -26,12 +26,12 @@ export type NodeEvent =
   | MessageEvent
   | { readonly type: 'timer'; readonly process: Process; readonly life: number; readonly timer: Timer }
   | { readonly type: 'sync'; readonly process: Process; readonly sync: Sync }
-  | { readonly type: 'request'; readonly call: Call }
+  | { readonly type: 'request'; readonly call: SimCall }
 
 export type WorldEvent =
   | NodeEvent
-  | { readonly type: 'completion'; readonly call: Call; readonly completion: Completion }
-  | { readonly type: 'deadline'; readonly call: Call }
+  | { readonly type: 'completion'; readonly call: SimCall; readonly completion: Completion }
+  | { readonly type: 'deadline'; readonly call: SimCall }
   | { readonly type: 'wake'; readonly wake: () => void }
   /** The event at which a process that exited by itself is restarted, as a supervisor would do. */
   | { readonly type: 'restart'; readonly process: Process }

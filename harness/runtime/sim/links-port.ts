@@ -9,7 +9,7 @@ import { type DirectedPair, pairName, pairsOf } from './port-names.ts'
 
 export type Links = Pick<Network, 'cut' | 'restore' | 'passes'>
 
-export class LinksPort {
+export class SimLinksPort {
   readonly #nodes: readonly string[]
   readonly #links: Links
   readonly #ledger = new Map<number, readonly DirectedPair[]>()

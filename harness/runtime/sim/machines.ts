@@ -11,7 +11,7 @@ import type { SimObserver } from './observer.ts'
 import { RESTART_AFTER_EXIT_US, type SimOptions } from './options.ts'
 import { drawPowerLoss } from './power-loss.ts'
 import { NEVER, type Process } from './process.ts'
-import type { Timeline } from './timeline.ts'
+import type { EventQueue } from './timeline.ts'
 
 const SECTOR_BYTES = [512, 1024, 2048, 4096] as const
 
@@ -28,7 +28,7 @@ export type Consequences = {
 }
 
 export class Machines {
-  readonly #timeline: Timeline
+  readonly #timeline: EventQueue
   readonly #observer: SimObserver
   readonly #restartAfterUs: number | 'never'
   readonly #sectorBytes: number
@@ -36,7 +36,7 @@ export class Machines {
   readonly #consequences: Consequences
 
   constructor(
-    timeline: Timeline,
+    timeline: EventQueue,
     observer: SimObserver,
     { restartAfterExitUs = RESTART_AFTER_EXIT_US, disk }: SimOptions,
     root: Random,

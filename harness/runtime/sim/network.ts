@@ -6,7 +6,7 @@ import { InternalError } from '../../core/errors.ts'
 import type { LinkQuality } from '../../core/faults/link-quality.ts'
 import type { Random } from '../../core/random.ts'
 import { Link } from './link.ts'
-import type { NetworkOptions } from './options.ts'
+import type { SimNetworkOptions } from './options.ts'
 
 const MILLION = 1_000_000
 
@@ -14,7 +14,7 @@ const MILLION = 1_000_000
  * The arrival times of a message and of its duplicate. `firstUs` is undefined if the message is lost, and `secondUs` if
  * there is no duplicate.
  */
-export type Arrivals = { readonly firstUs: number | undefined; readonly secondUs: number | undefined }
+export type ArrivalTimes = { readonly firstUs: number | undefined; readonly secondUs: number | undefined }
 
 export class Network {
   readonly #nodes: readonly string[]
@@ -29,7 +29,7 @@ export class Network {
    */
   readonly #jitters: Random
 
-  constructor(nodes: readonly string[], options: NetworkOptions, random: Random) {
+  constructor(nodes: readonly string[], options: SimNetworkOptions, random: Random) {
     this.#nodes = nodes
     this.#latencies = random.stream('latencies')
     this.#mishaps = random.stream('mishaps')
@@ -61,7 +61,7 @@ export class Network {
    * Draws whether a message on a degraded link is lost, reordered or duplicated, and returns its arrival times.
    * Duplicates and reordered messages may arrive out of order even on a FIFO link.
    */
-  arrivals(link: Link, quality: LinkQuality, nowUs: number): Arrivals {
+  arrivals(link: Link, quality: LinkQuality, nowUs: number): ArrivalTimes {
     if (this.#happens(quality.lossPpm)) return { firstUs: undefined, secondUs: undefined }
     const sentUs = nowUs + this.#jitterUs(quality)
     const isHeldBack = quality.reorderUs > 0 && this.#happens(quality.reorderPpm)

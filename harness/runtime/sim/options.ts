@@ -7,7 +7,7 @@ import { refuseUnknown } from '../../core/nearest.ts'
 import { checkLatency, type Latency } from './latency.ts'
 import type { SimObserver } from './observer.ts'
 
-export type NetworkOptions = Latency & {
+export type SimNetworkOptions = Latency & {
   /**
    * The delivery order on a directed link:
    * - `fifo`: messages arrive in the order sent, as on TCP, so a late message holds up those behind it.
@@ -21,7 +21,7 @@ export type NetworkOptions = Latency & {
 /**
  * The latency of a disk sync. A node's syncs run concurrently, but finish in the order in which they were requested.
  */
-export type DiskOptions = Latency & {
+export type SimDiskOptions = Latency & {
   /** The size of the unit that the disk writes atomically. By default it is drawn from 512 B to 4 KiB. */
   readonly sectorBytes?: number
 }
@@ -39,14 +39,14 @@ export type SimOptions = {
   /** The integer seed that determines all of the simulator's random choices. */
   readonly seed: number
   /** The links between nodes. By default they are FIFO, with a latency of at least 200 us and 600 us on average. */
-  readonly network?: Partial<NetworkOptions>
+  readonly network?: Partial<SimNetworkOptions>
   /**
    * The one-way latency between a client and its node, which partitions never cut. The default is at least 100 us and
    * 300 us on average.
    */
   readonly clients?: Partial<Latency>
   /** The nodes' disks. By default a sync takes at least 100 us and 500 us on average. */
-  readonly disk?: Partial<DiskOptions>
+  readonly disk?: Partial<SimDiskOptions>
   /** The nodes' monotonic clocks. By default they start with offsets of up to 1000 s. */
   readonly clocks?: Partial<ClockOptions>
   /** The delay after which a simulated supervisor restarts a process that exited by itself. The default is 1 s. */
@@ -87,13 +87,13 @@ export function refuseUnknownKnobs(options: SimOptions): void {
   refuseUnknown("a simulated cluster's clocks", clocks, { offsetUsMax: 1 })
 }
 
-const NETWORK_DEFAULTS: NetworkOptions = { latencyUsMin: 200, latencyUsMean: 600, order: 'fifo', far: {} }
+const NETWORK_DEFAULTS: SimNetworkOptions = { latencyUsMin: 200, latencyUsMean: 600, order: 'fifo', far: {} }
 const CLIENT_DEFAULTS: Latency = { latencyUsMin: 100, latencyUsMean: 300 }
-const DISK_DEFAULTS: DiskOptions = { latencyUsMin: 100, latencyUsMean: 500 }
+const DISK_DEFAULTS: SimDiskOptions = { latencyUsMin: 100, latencyUsMean: 500 }
 const CLOCK_DEFAULTS: ClockOptions = { offsetUsMax: 1_000_000_000 }
 export const RESTART_AFTER_EXIT_US = 1_000_000
 
-export function networkOptions(given: Partial<NetworkOptions> = {}): NetworkOptions {
+export function networkOptions(given: Partial<SimNetworkOptions> = {}): SimNetworkOptions {
   const options = { ...NETWORK_DEFAULTS, ...given }
   checkLatency('network', options)
   for (const [link, latency] of Object.entries(options.far)) checkLatency(link, latency)
@@ -106,7 +106,7 @@ export function clientOptions(given: Partial<Latency> = {}): Latency {
   return options
 }
 
-export function diskOptions(given: Partial<DiskOptions> = {}): DiskOptions {
+export function diskOptions(given: Partial<SimDiskOptions> = {}): SimDiskOptions {
   const options = { ...DISK_DEFAULTS, ...given }
   checkLatency('disk', options)
   return options

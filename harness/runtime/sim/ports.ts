@@ -22,14 +22,14 @@ import type { Json } from '../../core/json.ts'
 import { AdminPort, type Operator } from './admin-port.ts'
 import { ClientsPort, type ClientWays } from './clients-port.ts'
 import { ClockPort, type Clocks } from './clock-port.ts'
-import { DataPort } from './data-port.ts'
-import { DiskPort, type Disks } from './disk-port.ts'
-import { type Links, LinksPort } from './links-port.ts'
+import { SimDataPort } from './data-port.ts'
+import { type Disks, SimDiskPort } from './disk-port.ts'
+import { type Links, SimLinksPort } from './links-port.ts'
 import type { Process } from './process.ts'
-import { type Processes, ProcessPort } from './process-port.ts'
-import { type Qualities, QualityPort } from './quality-port.ts'
+import { type Processes, SimProcessPort } from './process-port.ts'
+import { type Qualities, SimQualityPort } from './quality-port.ts'
 import { EPOCH_US } from './wall-clock.ts'
-import { WallClockPort, type WallClocks } from './wall-clock-port.ts'
+import { SimWallClockPort, type WallClocks } from './wall-clock-port.ts'
 import type { World } from './world.ts'
 
 /**
@@ -91,15 +91,15 @@ function portNames(hasMessages: boolean, hasAdmin: boolean): readonly PortName[]
 
 export function createSimPorts({ nodes, traffic, operator, ...targets }: PortTargets): SimPorts {
   const handlers: Handlers = {
-    process: new ProcessPort(nodes, targets.processes),
-    links: new LinksPort(nodes, targets.links),
+    process: new SimProcessPort(nodes, targets.processes),
+    links: new SimLinksPort(nodes, targets.links),
     messages: traffic && messageRules(traffic),
-    quality: new QualityPort(nodes, targets.qualities),
+    quality: new SimQualityPort(nodes, targets.qualities),
     clock: new ClockPort(nodes, targets.clocks),
-    'wall-clock': new WallClockPort(nodes, targets.wallClocks),
+    'wall-clock': new SimWallClockPort(nodes, targets.wallClocks),
     clients: new ClientsPort(nodes, targets.clientWays),
-    disk: new DiskPort(nodes, targets.disks),
-    data: new DataPort(targets.processOf),
+    disk: new SimDiskPort(nodes, targets.disks),
+    data: new SimDataPort(targets.processOf),
     admin: operator && new AdminPort(nodes, operator),
   }
   return {

@@ -16,7 +16,7 @@ export type Processes = {
   readonly [Do in ProcessStep['do']]: (node: string) => void
 } & { readonly state: (node: string) => ProcessCheck['state'] }
 
-export class ProcessPort {
+export class SimProcessPort {
   readonly #nodes: readonly string[]
   readonly #processes: Processes
 

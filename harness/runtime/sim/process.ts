@@ -6,7 +6,7 @@
 import type { SimEffect, SimEvent, SimNodeContext, SimSystem } from '../../contracts/sim-system.ts'
 import { InternalError } from '../../core/errors.ts'
 import type { Random } from '../../core/random.ts'
-import { NodeClock } from './clock.ts'
+import { SimClock } from './clock.ts'
 import { Disk } from './disk.ts'
 import type { NodeEvent } from './events.ts'
 import { NodeThrew } from './node-crash.ts'
@@ -31,7 +31,7 @@ export class Process {
   /** True while the process is paused. Its events are queued in `waiting` meanwhile. */
   isPaused = false
   waiting: NodeEvent[] = []
-  readonly clock: NodeClock
+  readonly clock: SimClock
   readonly wallClock = new WallClock()
   readonly disk = new Disk()
   readonly syncs: Syncs
@@ -50,7 +50,7 @@ export class Process {
     this.name = nodes[number] as string
     this.number = number
     this.#system = system
-    this.clock = new NodeClock(root.stream(`clock ${this.name}`).integer(0, clockOptions(options.clocks).offsetUsMax))
+    this.clock = new SimClock(root.stream(`clock ${this.name}`).integer(0, clockOptions(options.clocks).offsetUsMax))
     this.syncs = new Syncs(this.disk, diskOptions(options.disk), root.stream(`disk ${this.name}`))
     this.timers = new Timers(this.clock)
     this.#context = {

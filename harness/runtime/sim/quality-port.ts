@@ -26,7 +26,7 @@ export type Qualities = {
   readonly changed: () => void
 }
 
-export class QualityPort {
+export class SimQualityPort {
   readonly #nodes: readonly string[]
   readonly #qualities: Qualities
 

@@ -8,7 +8,7 @@ import type { WorldEvent } from './events.ts'
 import { EventHeap } from './heap.ts'
 import type { Process } from './process.ts'
 
-export class Timeline {
+export class EventQueue {
   readonly hash = new EventHash()
   nowUs = 0
   /** The number of events processed so far. */

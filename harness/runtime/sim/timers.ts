@@ -4,7 +4,7 @@
  * Deadlines are by the node's own clock, and queued events by true time. A kill discards all timers, and their queued
  * events are then ignored.
  */
-import type { NodeClock } from './clock.ts'
+import type { SimClock } from './clock.ts'
 
 const NEVER = -1
 
@@ -20,9 +20,9 @@ export type Timer = {
 
 export class Timers {
   readonly #timers = new Map<string, Timer>()
-  readonly #clock: NodeClock
+  readonly #clock: SimClock
 
-  constructor(clock: NodeClock) {
+  constructor(clock: SimClock) {
     this.#clock = clock
   }
 

@@ -24,7 +24,7 @@ export type Ways = {
   readonly lose: (event: MessageEvent) => void
 }
 
-export class Traffic {
+export class SimTraffic {
   readonly #raft: SimRaft
   readonly #trace: MessageTrace | undefined
   readonly #ways: Ways

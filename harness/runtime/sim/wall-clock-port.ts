@@ -25,7 +25,7 @@ export type WallClocks = {
 
 const SECOND_US = 1_000_000
 
-export class WallClockPort {
+export class SimWallClockPort {
   readonly #nodes: readonly string[]
   readonly #clocks: WallClocks
   /** The requested skews, by fault id and node. */

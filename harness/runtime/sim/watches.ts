@@ -2,16 +2,16 @@
 import type { ExitDetails, Watched, WatchedEvent } from '../../contracts/watch.ts'
 import { eventOfMessage } from '../../core/raft/watched-message.ts'
 import type { Process } from './process.ts'
-import type { Traffic } from './traffic.ts'
+import type { SimTraffic } from './traffic.ts'
 
 type Notify = (event: WatchedEvent) => void
 
 export class Watches {
-  readonly #traffic: Traffic | undefined
+  readonly #traffic: SimTraffic | undefined
   readonly #ofProcesses: { readonly on: 'start' | 'exit'; readonly notify: Notify }[] = []
   readonly #ofMarks: { readonly name: string; readonly notify: Notify }[] = []
 
-  constructor(traffic: Traffic | undefined) {
+  constructor(traffic: SimTraffic | undefined) {
     this.#traffic = traffic
   }
 

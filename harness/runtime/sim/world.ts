@@ -10,7 +10,7 @@ import { PluginError } from '../../core/errors.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { Random } from '../../core/random.ts'
 import { ClientLinks } from './client-links.ts'
-import { Clients } from './clients.ts'
+import { SimClients } from './clients.ts'
 import { Deliveries } from './deliveries.ts'
 import { carryOut } from './effects.ts'
 import { EVENT_KINDS, type MessageEvent, type NodeEvent, type WorldEvent } from './events.ts'
@@ -20,7 +20,7 @@ import { errorText, type NodeCrash, NodeThrew } from './node-crash.ts'
 import type { SimObserver } from './observer.ts'
 import { clientOptions, networkOptions, type SimOptions } from './options.ts'
 import { Process } from './process.ts'
-import { Timeline } from './timeline.ts'
+import { EventQueue } from './timeline.ts'
 import { Watches } from './watches.ts'
 
 /**
@@ -31,9 +31,9 @@ const WAITING_MAX = 10_000
 export class World {
   readonly system: SimSystem
   readonly nodes: readonly string[]
-  readonly timeline: Timeline
+  readonly timeline: EventQueue
   readonly deliveries: Deliveries
-  readonly clients: Clients
+  readonly clients: SimClients
   readonly clientLinks: ClientLinks
   readonly machines: Machines
   readonly watches: Watches
@@ -49,11 +49,11 @@ export class World {
     const { observe = {}, keepTrace = true } = options
     this.nodes = nodeNames(options.nodes)
     this.#observer = observe
-    this.timeline = new Timeline(options.eventQueueMax)
+    this.timeline = new EventQueue(options.eventQueueMax)
     const network = new Network(this.nodes, networkOptions(options.network), root.stream('network'))
     const raft = system.raft === undefined ? undefined : { raft: system.raft, keepTrace }
     this.deliveries = new Deliveries(this.timeline, observe, network, raft, (to, event) => this.#arrive(to, event))
-    this.clients = new Clients(this.timeline, observe, clientOptions(options.clients), root.stream('clients'))
+    this.clients = new SimClients(this.timeline, observe, clientOptions(options.clients), root.stream('clients'))
     this.clientLinks = new ClientLinks(
       (event) => this.#reach(event.call.process, event),
       ({ call }) => this.timeline.happened(EVENT_KINDS.lost, call.process, call.id),

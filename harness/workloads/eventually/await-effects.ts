@@ -20,7 +20,7 @@ const PATIENCE_NS = 60e9
 /** If the reads keep changing, the final phase gives up after this long plus `quietMs` and the user's limit `withinMs`. */
 const LONGEST_NS = 600e9
 
-export type Wait = {
+export type EffectsWait = {
   readonly rules: EffectRules
   /** One worker for each node to which `add` requests can be sent. */
   readonly writers: readonly number[]
@@ -54,7 +54,7 @@ type Progress = Inputs & {
   readonly isBusy: boolean
 }
 
-export function awaitEffects(wait: Wait, inputs: Inputs = NO_INPUTS): Generator {
+export function awaitEffects(wait: EffectsWait, inputs: Inputs = NO_INPUTS): Generator {
   return {
     next(context) {
       const { timeNs } = context
@@ -72,11 +72,11 @@ export function awaitEffects(wait: Wait, inputs: Inputs = NO_INPUTS): Generator 
   }
 }
 
-function roundOf({ reads }: Wait, probes: readonly OpRequest[], beginsNs: number): Round {
+function roundOf({ reads }: EffectsWait, probes: readonly OpRequest[], beginsNs: number): Round {
   return { beginsNs, left: [...probes, ...reads], isAnswered: true, showsProbes: true, showsAll: true }
 }
 
-function waiting(wait: Wait, progress: Progress): Generator {
+function waiting(wait: EffectsWait, progress: Progress): Generator {
   const { round, isBusy, highest } = progress
   const [request] = round.left
   return {
@@ -112,7 +112,7 @@ function afterProbe(progress: Progress, probe: OpRequest, { type, timeNs }: Gene
   return { ...progress, round: { ...round, left } }
 }
 
-function afterRead({ rules }: Wait, progress: Progress, read: OpRequest, event: GeneratorEvent): Progress {
+function afterRead({ rules }: EffectsWait, progress: Progress, read: OpRequest, event: GeneratorEvent): Progress {
   const { round, lengths } = progress
   const { type, value, timeNs } = event
   if (type !== 'ok' || !Array.isArray(value)) return { ...progress, round: { ...round, isAnswered: false } }

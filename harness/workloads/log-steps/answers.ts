@@ -5,20 +5,20 @@ type Records = { readonly [log: string]: readonly (readonly [offset: number, val
 type Step = readonly [kind: string, ...rest: Json[]]
 
 /** The log and the offset of a record. */
-export type Place = readonly [log: string, offset: number]
+export type RecordPlace = readonly [log: string, offset: number]
 
 function stepsOf(value: Json, kind: string): readonly Step[] {
   return Array.isArray(value) ? value.filter((step): step is Step => Array.isArray(step) && step[0] === kind) : []
 }
 
-export function polledIn(value: Json): readonly Place[] {
+export function polledIn(value: Json): readonly RecordPlace[] {
   return stepsOf(value, 'poll')
     .flatMap(([, records]) => Object.entries((records ?? {}) as Records))
-    .flatMap(([log, records]) => records.map(([offset]): Place => [log, offset]))
+    .flatMap(([log, records]) => records.map(([offset]): RecordPlace => [log, offset]))
 }
 
-export function sentIn(value: Json): readonly Place[] {
-  return stepsOf(value, 'send').flatMap(([, log, sent]): Place[] =>
+export function sentIn(value: Json): readonly RecordPlace[] {
+  return stepsOf(value, 'send').flatMap(([, log, sent]): RecordPlace[] =>
     Array.isArray(sent) && typeof sent[0] === 'number' ? [[String(log), sent[0]]] : [],
   )
 }
@@ -26,7 +26,7 @@ export function sentIn(value: Json): readonly Place[] {
 /** For each log, the offset after its highest known record. */
 export type Ends = { readonly [log: string]: number }
 
-export function endsOf(places: readonly Place[], before: Ends = {}): Ends {
+export function endsOf(places: readonly RecordPlace[], before: Ends = {}): Ends {
   const ends = { ...before }
   for (const [log, offset] of places) ends[log] = Math.max(ends[log] ?? 0, offset + 1)
   return ends

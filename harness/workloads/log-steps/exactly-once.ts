@@ -10,7 +10,7 @@ import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
 import { type Request, source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
-import { type Ends, endsOf, type Place, polledIn } from './answers.ts'
+import { type Ends, endsOf, polledIn, type RecordPlace } from './answers.ts'
 import { FENCE, finalReading } from './final-reading.ts'
 import { ending } from './log-transactions.ts'
 import { LOG_STEPS_SCHEMA } from './schema.ts'
@@ -35,7 +35,7 @@ const options = {
 } as const satisfies OptionTable
 
 /** The inputs that a member has polled and not yet sent an output for, and the offsets that it will then commit. */
-type Work = { readonly inputs: readonly Place[]; readonly ends: Ends }
+type Work = { readonly inputs: readonly RecordPlace[]; readonly ends: Ends }
 
 /**
  * The state `restarted` means that the consumer's previous producer may still have a transaction open. Kafka withholds

@@ -26,12 +26,12 @@ export type KnownObject = {
   readonly seen?: number
 }
 
-export type Operation = { readonly f: string; readonly value: Json }
+export type KeyedCall = { readonly f: string; readonly value: Json }
 
 export type ObjectRules = {
   readonly operationsPerKey: number
   /** Draws the next operation. `has` returns true if the client supports an optional function. */
-  draw(known: KnownObject, random: Random, has: (f: string) => boolean): Operation
+  draw(known: KnownObject, random: Random, has: (f: string) => boolean): KeyedCall
 }
 
 type Slot = Omit<KnownObject, 'fresh'> & { readonly number: number; readonly operations: number }

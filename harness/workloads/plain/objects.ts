@@ -9,7 +9,7 @@ import type { Workload } from '../../contracts/workload.ts'
 import { EMPTY_KEY, probeKey } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
 import { byEachClient, finalReads, finalTakes } from '../final-reads.ts'
-import { type KnownObject, keyedObjects, type ObjectRules, type Operation } from './keyed-objects.ts'
+import { type KeyedCall, type KnownObject, keyedObjects, type ObjectRules } from './keyed-objects.ts'
 import { lock } from './lock.ts'
 
 // Builds the message for a value of the wrong type. A number that arrives as a string is rejected with a hint, because
@@ -71,7 +71,7 @@ type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema' | 'options'> &
      */
     readonly takes?: string
     /** Returns the write of a probe. */
-    put(value: number): Operation
+    put(value: number): KeyedCall
   }
 
 const OBJECTS: readonly PlainObject[] = [

@@ -4,8 +4,8 @@
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
-import { CommitLedger, type ServingSpan, servedAt, servingNodes, type Transaction } from '../../core/commits/ledger.ts'
-import { lostUpdatesAt, showsAll, type Write } from '../../core/commits/missing-writes.ts'
+import { CommitLedger, type LedgerTxn, type ServingSpan, servedAt, servingNodes } from '../../core/commits/ledger.ts'
+import { lostUpdatesAt, showsAll, type TxnWrite } from '../../core/commits/missing-writes.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
 import type { Statement } from '../../core/isolation.ts'
 import { earliest, pending } from '../../generator/steps.ts'
@@ -16,10 +16,10 @@ const LONGEST_PAUSE_NS = 2_000_000_000
 const FAILURES_MAX = 5
 
 type Statements = readonly Statement[]
-type Plan = WorkloadContext & { readonly patienceNs: number; readonly writes: Write['f']; readonly batch: number }
+type Plan = WorkloadContext & { readonly patienceNs: number; readonly writes: TxnWrite['f']; readonly batch: number }
 
 /** The transactions so far, newest first. A linked list keeps each update pure and cheap. */
-type Past = { readonly transaction: Transaction; readonly before: Past } | undefined
+type Past = { readonly transaction: LedgerTxn; readonly before: Past } | undefined
 type Seen = {
   readonly past: Past
   readonly position: number
@@ -81,7 +81,7 @@ function noted(plan: Plan, seen: Seen, { f, type, worker, value }: GeneratorEven
 }
 
 function firstRound(plan: Plan, { past, position, healedAt }: Seen, workers: readonly Worker[], timeNs: number): Round {
-  const transactions: Transaction[] = []
+  const transactions: LedgerTxn[] = []
   for (let link = past; link !== undefined; link = link.before) transactions.push(link.transaction)
   const ledger = new CommitLedger(transactions, healedAt)
   const mayErase = lostUpdatesAt(plan.isolation)

@@ -10,8 +10,8 @@ import {
   type StreamRequest,
   type StreamResult,
   WATCH_STREAM,
-  type Watched,
   type WatchOptions,
+  type WatchResult,
 } from '../../core/watch.ts'
 
 export type Knowledge = {
@@ -58,7 +58,7 @@ export function learn<State extends Knowledge>(state: State, { type, f, value, w
 }
 
 /** Returns the options that resume a watch after its last event or progress notification, as etcd's own client does. */
-function continuation(options: WatchOptions, watched: Watched | undefined): readonly WatchOptions[] {
+function continuation(options: WatchOptions, watched: WatchResult | undefined): readonly WatchOptions[] {
   if (watched === undefined || watched.created === null || options.cancelAfterMs !== undefined) return []
   const compaction = watched.messages.find((message) => 'compacted' in message)
   if (compaction !== undefined) return [{ ...options, start: compaction.compacted, resumed: false }]

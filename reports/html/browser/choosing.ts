@@ -1,7 +1,7 @@
 /** Connects the timeline's filters and its list of witnesses. */
 import type { Page, Part } from './dom.ts'
-import type { Filter, Operation } from './operations.ts'
-import type { Charts, Parts } from './start.ts'
+import type { Filter, PageOp } from './operations.ts'
+import type { BrowserParts, Charts } from './start.ts'
 
 export function filterOf(page: Page): Filter {
   const value = (name: string) => page.getElementById(`timeline-${name}`)?.value ?? ''
@@ -14,7 +14,7 @@ export function filterOf(page: Page): Filter {
   }
 }
 
-export function onChoices(page: Page, charts: Charts, parts: Parts): void {
+export function onChoices(page: Page, charts: Charts, parts: BrowserParts): void {
   const part = (name: string) => page.getElementById(`timeline-${name}`) as Part
   const { all, witnesses } = charts.operations
   const violated = new Set(witnesses.flatMap(({ key }) => key ?? []))
@@ -63,7 +63,7 @@ export function showKey(page: Page, charts: Charts, key: string): void {
 }
 
 /** Zooms to the operations of the anomaly chosen in the drop-down list, filters by its key, and selects the final one. */
-export function showWitness(page: Page, charts: Charts, parts: Parts): void {
+export function showWitness(page: Page, charts: Charts, parts: BrowserParts): void {
   const { value } = page.getElementById('timeline-witness') as Part
   const witness = charts.operations.witnesses[value === '' ? -1 : Number(value)]
   if (witness === undefined || witness.operations.length === 0) return
@@ -73,16 +73,16 @@ export function showWitness(page: Page, charts: Charts, parts: Parts): void {
   charts.witness = witness
   parts.setText(page.getElementById('timeline-sentence') as Part, witness.sentence)
   showKey(page, charts, operations.every(({ keys }) => keys.includes(key)) ? key : '')
-  const endOf = ({ outcome, startNs, endNs }: Operation) => (outcome === 'unknown' ? startNs : endNs)
+  const endOf = ({ outcome, startNs, endNs }: PageOp) => (outcome === 'unknown' ? startNs : endNs)
   const last = operations.reduce((latest, each) => (endOf(each) >= endOf(latest) ? each : latest))
-  const fromNs = (operations[0] as Operation).startNs
+  const fromNs = (operations[0] as PageOp).startNs
   const margin = Math.max(1000, (endOf(last) - fromNs) / 4)
   charts.view = parts.held(fromNs - margin, endOf(last) + margin, charts.run.endNs)
   charts.choose(last)
 }
 
 /** Chooses the next operation in the checker's order or in time, or the previous one if `by` is -1. */
-export function stepBy(charts: Charts, by: 1 | -1, parts: Parts): void {
+export function stepBy(charts: Charts, by: 1 | -1, parts: BrowserParts): void {
   const { shown, chosen, atNs } = charts
   const next =
     chosen === undefined

@@ -3,7 +3,7 @@
  * (name, event, status) for all other code too, although that code runs in Node.
  */
 
-export type Context = {
+export type CanvasContext = {
   fillStyle: string
   strokeStyle: string
   lineWidth: number
@@ -83,7 +83,7 @@ export type Part = {
   addEventListener(type: string, listener: (gesture: Gesture) => void, options?: { readonly passive: boolean }): void
 }
 
-export type Canvas = Part & { width: number; height: number; getContext(kind: '2d'): Context }
+export type Canvas = Part & { width: number; height: number; getContext(kind: '2d'): CanvasContext }
 
 export type Page = {
   readonly documentElement: Part

@@ -3,7 +3,7 @@ import type { Run } from './decode.ts'
 import type { Canvas } from './dom.ts'
 import type { Sheet } from './latency.ts'
 import type { Layout, Pen, Tools } from './layout.ts'
-import type { View } from './moves.ts'
+import type { Zoom } from './moves.ts'
 import type { Selection } from './process-lanes.ts'
 
 /**
@@ -20,7 +20,7 @@ export type DrawParts = Tools &
 type Scene = {
   readonly sheet: Sheet
   readonly run: Run
-  readonly view: View
+  readonly view: Zoom
   readonly layout: Layout
   readonly selection: Selection
   /** The number of device pixels in a CSS pixel. */

@@ -4,15 +4,15 @@
  */
 import type { Run } from './decode.ts'
 import type { Page, Part } from './dom.ts'
-import type { Operation, Witness } from './operations.ts'
-import type { Charts, Parts } from './start.ts'
+import type { PageOp, Witness } from './operations.ts'
+import type { BrowserParts, Charts } from './start.ts'
 
 /** Returns the function that brings the panel up to date. */
-export function startInspector(page: Page, charts: Charts, parts: Parts): () => void {
+export function startInspector(page: Page, charts: Charts, parts: BrowserParts): () => void {
   const part = (name: string) => page.getElementById(`timeline-${name}`) as Part
   const buttons = [...page.querySelectorAll('#timeline-near button')]
   const showLines = startLog(page, charts, parts)
-  let near: readonly Operation[] = []
+  let near: readonly PageOp[] = []
   for (const [i, button] of buttons.entries()) button.addEventListener('click', () => charts.choose(near[i]))
   return () => {
     const { run, operations, shown, witness, atNs } = charts
@@ -53,7 +53,7 @@ export function startInspector(page: Page, charts: Charts, parts: Parts): () => 
 
 /** Returns the paragraphs that describe an operation, each with its CSS class. */
 export function describe(
-  operation: Operation,
+  operation: PageOp,
   witness: Witness | undefined,
   time: (timeNs: number) => string,
 ): readonly (readonly [kind: string, text: string])[] {
@@ -81,7 +81,7 @@ export function describe(
 }
 
 /** Returns the function that shows the log lines around the cursor, with a rule at the cursor's time. */
-export function startLog(page: Page, charts: Charts, parts: Parts): () => void {
+export function startLog(page: Page, charts: Charts, parts: BrowserParts): () => void {
   const box = page.getElementById('timeline-log')
   let shownAt = -1
   return () => {

@@ -1,7 +1,7 @@
 /** Computes the position of each chart panel and chooses the bins to draw. All panels share one time axis. */
 import type { Run, RunLevel } from './decode.ts'
-import type { Context } from './dom.ts'
-import type { View } from './moves.ts'
+import type { CanvasContext } from './dom.ts'
+import type { Zoom } from './moves.ts'
 
 export type Panel = {
   readonly name: 'faults' | 'leaders' | 'lanes' | 'rate' | 'share' | 'latency' | 'clocks'
@@ -28,14 +28,14 @@ export type Tools = {
   duration(lengthNs: number): string
   count(number: number): string
   countBefore<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number
-  fitted(context: Context, text: string, width: number): string
+  fitted(context: CanvasContext, text: string, width: number): string
 }
 
 /** Everything that is needed to draw a panel. */
 export type Pen = {
-  readonly context: Context
+  readonly context: CanvasContext
   readonly run: Run
-  readonly view: View
+  readonly view: Zoom
   readonly layout: Layout
   readonly level: RunLevel
   readonly tools: Tools
@@ -84,7 +84,7 @@ export function layoutOf(run: Run, width: number, lanes?: number): Layout {
 }
 
 /** Shortens a text with an ellipsis until it fits. */
-export function fitted(context: Context, text: string, width: number): string {
+export function fitted(context: CanvasContext, text: string, width: number): string {
   let shown = text
   for (
     let length = Math.min(text.length - 1, Math.floor(width / 4));
@@ -96,7 +96,7 @@ export function fitted(context: Context, text: string, width: number): string {
 }
 
 /** Returns the finest level whose bins are at least 2.5 pixels wide, or the coarsest level if no level qualifies. */
-export function levelFor(run: Run, { fromNs, toNs }: View, pixels: number): RunLevel {
+export function levelFor(run: Run, { fromNs, toNs }: Zoom, pixels: number): RunLevel {
   let chosen = run.levels[0] as RunLevel
   for (const level of run.levels) if (((toNs - fromNs) / level.binNs) * 2.5 <= pixels) chosen = level
   return chosen

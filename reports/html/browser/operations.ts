@@ -1,7 +1,7 @@
 /** Unpacks the operations of the timeline, and selects those that pass the filters. */
 import type { TimelineRows } from '../timeline/pack.ts'
 
-export type Operation = {
+export type PageOp = {
   readonly startNs: number
   /** The time of completion, or the end of the run if `isOpen`. */
   readonly endNs: number
@@ -17,28 +17,28 @@ export type Operation = {
   /** The operation's linearization point if it has one, and otherwise the time of its invocation. */
   atNs: number
   /** The linearization of this operation's key, if the operation is in it or is the one at which it fails. */
-  order: Order | undefined
+  order: PageOrder | undefined
   /** The operation's position in the linearization of its key. */
   place: number
   /** The lane among the operations that are shown now, or -1 if a filter hides the operation. */
   lane: number
 }
 
-export type Order = {
-  readonly operations: readonly Operation[]
+export type PageOrder = {
+  readonly operations: readonly PageOp[]
   readonly states: readonly string[]
-  readonly failed: Operation | undefined
+  readonly failed: PageOp | undefined
   readonly lastState: string | undefined
 }
 
 export type Witness = {
-  readonly operations: readonly Operation[]
+  readonly operations: readonly PageOp[]
   readonly key: string | undefined
   readonly sentence: string
 }
 
 export type Operations = {
-  readonly all: readonly Operation[]
+  readonly all: readonly PageOp[]
   readonly witnesses: readonly Witness[]
   readonly lines: TimelineRows['lines']
   readonly events: TimelineRows['events']
@@ -49,18 +49,18 @@ export type Filter = { readonly [name in 'key' | 'process' | 'node' | 'outcome' 
 
 export type Shown = {
   /** The operations of each lane, in order of invocation. */
-  readonly lanes: readonly (readonly Operation[])[]
+  readonly lanes: readonly (readonly PageOp[])[]
   /** The visible operations, sorted by linearization point or else by invocation, which agrees with the checker's order. */
-  readonly sequence: readonly Operation[]
+  readonly sequence: readonly PageOp[]
   /** The linearization to draw. Each key has its own, so this is undefined if the visible operations belong to several. */
-  readonly order: Order | undefined
+  readonly order: PageOrder | undefined
 }
 
 export async function unpackOperations(packed: ArrayBuffer, endNs: number): Promise<Operations> {
   const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream('gzip'))
   const rows = (await new Response(stream).json()) as TimelineRows
   let startNs = 0
-  const all = rows.gapUs.map((gapUs, i): Operation => {
+  const all = rows.gapUs.map((gapUs, i): PageOp => {
     startNs += gapUs * 1000
     const tookUs = rows.tookUs[i] ?? undefined
     return {
@@ -100,7 +100,7 @@ export async function unpackOperations(packed: ArrayBuffer, endNs: number): Prom
  * Gives each operation of an order a linearization point. The checker finds only the order, so each point is put halfway
  * between the earliest and the latest time that the order allows. An unknown operation may take effect after its end.
  */
-export function placeOrder(order: Order): void {
+export function placeOrder(order: PageOrder): void {
   const { operations, failed } = order
   let earliest = 0
   for (const [place, operation] of operations.entries()) {
@@ -115,7 +115,7 @@ export function placeOrder(order: Order): void {
   if (failed !== undefined) Object.assign(failed, { order, place: operations.length, atNs: failed.endNs })
 }
 
-export function shownBy(all: readonly Operation[], { key, process, node, outcome, text }: Filter): Shown {
+export function shownBy(all: readonly PageOp[], { key, process, node, outcome, text }: Filter): Shown {
   const words = text.toLowerCase()
   const passing = all.filter((operation) => {
     operation.lane = -1
@@ -140,14 +140,14 @@ export function shownBy(all: readonly Operation[], { key, process, node, outcome
  * than 16, a process reuses the row of one that has ended. An operation without a process is treated as its own process.
  * A named caller gets as many rows as it has calls under way at once.
  */
-export function lanesOf(operations: readonly Operation[]): Shown['lanes'] {
+export function lanesOf(operations: readonly PageOp[]): Shown['lanes'] {
   const processes = [
     ...Map.groupBy(operations, (each) => (each.process === '' || each.caller ? each : each.process)).values(),
   ]
-  const lanes: Operation[][] = []
+  const lanes: PageOp[][] = []
   for (const own of processes) {
-    const { startNs, node, caller } = own[0] as Operation
-    const endOf = (lane: readonly Operation[]) => (lane.at(-1) as Operation).endNs
+    const { startNs, node, caller } = own[0] as PageOp
+    const endOf = (lane: readonly PageOp[]) => (lane.at(-1) as PageOp).endNs
     // Reuse the lane that became free last, which most likely belongs to the same worker's previous process.
     const [free] =
       processes.length <= 16 && !caller

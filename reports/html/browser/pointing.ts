@@ -3,10 +3,10 @@
  * finger, it pans instead, and two fingers zoom. A click pins the cursor and chooses the operation under it.
  */
 import type { Gesture, Page, Part } from './dom.ts'
-import type { Operation } from './operations.ts'
-import type { Charts, Parts } from './start.ts'
+import type { PageOp } from './operations.ts'
+import type { BrowserParts, Charts } from './start.ts'
 
-export function onGestures(page: Page, charts: Charts, parts: Parts): void {
+export function onGestures(page: Page, charts: Charts, parts: BrowserParts): void {
   for (const id of ['lanes', 'charts']) {
     const box = page.getElementById(id)
     if (box === null) continue
@@ -24,7 +24,7 @@ export function timeAt(box: Part, { layout }: Charts, view: Charts['view'], clie
 }
 
 /** Returns the operation that is nearest to the pointer in its lane, if it is within a few pixels. */
-export function operationAt(box: Part, charts: Charts, gesture: Gesture, parts: Parts): Operation | undefined {
+export function operationAt(box: Part, charts: Charts, gesture: Gesture, parts: BrowserParts): PageOp | undefined {
   const { layout, view, shown } = charts
   const panel = layout.panels.at(-1)
   if (box.id !== 'lanes' || panel === undefined) return undefined
@@ -33,13 +33,13 @@ export function operationAt(box: Part, charts: Charts, gesture: Gesture, parts: 
   const atNs = timeAt(box, charts, view, gesture.clientX)
   const reachNs =
     ((gesture.pointerType === 'touch' ? 24 : 10) * (view.toNs - view.fromNs)) / (layout.right - layout.left)
-  const distance = ({ startNs, endNs }: Operation) => Math.max(0, startNs - atNs, atNs - endNs)
+  const distance = ({ startNs, endNs }: PageOp) => Math.max(0, startNs - atNs, atNs - endNs)
   const next = parts.countBefore(lane, ({ startNs }) => startNs <= atNs)
   const near = lane.slice(Math.max(0, next - 1), next + 1).filter((operation) => distance(operation) <= reachNs)
   return near.sort((a, b) => distance(a) - distance(b))[0]
 }
 
-export function onDrag(box: Part, range: Part, charts: Charts, parts: Parts): void {
+export function onDrag(box: Part, range: Part, charts: Charts, parts: BrowserParts): void {
   /** For each pointer that is down, its position when the drag began and its position now. */
   const pointers = new Map<number, { from: number; to: number }>()
   let [view, moves, isClick] = [charts.view, false, false]
@@ -96,7 +96,7 @@ export function dragged(
   charts: Charts,
   view: Charts['view'],
   [first, second = first]: readonly { readonly from: number; readonly to: number }[],
-  parts: Parts,
+  parts: BrowserParts,
 ): Charts['view'] {
   if (first === undefined || second === undefined) return view
   const { layout, run } = charts
@@ -116,7 +116,7 @@ export function showRange(box: Part, range: Part, { layout }: Charts, fromX: num
   range.style.height = '100%'
 }
 
-export function onKeys(page: Page, box: Part, charts: Charts, parts: Parts): void {
+export function onKeys(page: Page, box: Part, charts: Charts, parts: BrowserParts): void {
   box.addEventListener('keydown', (gesture) => {
     if (gesture.ctrlKey || gesture.metaKey || gesture.altKey) return
     const { run, view, layout, atNs, chosen } = charts
@@ -139,7 +139,7 @@ export function onKeys(page: Page, box: Part, charts: Charts, parts: Parts): voi
 }
 
 /** The wheel zooms or pans only if the box has the focus or Ctrl or Meta is held. Otherwise it scrolls the page. */
-export function onWheel(page: Page, box: Part, charts: Charts, parts: Parts): void {
+export function onWheel(page: Page, box: Part, charts: Charts, parts: BrowserParts): void {
   const turned = (gesture: Gesture) => {
     if (page.activeElement !== box && !gesture.ctrlKey && !gesture.metaKey) return
     gesture.preventDefault()
@@ -154,7 +154,7 @@ export function onWheel(page: Page, box: Part, charts: Charts, parts: Parts): vo
 }
 
 /** A button names its action in `data-press`, usually as the equivalent key. It zooms around the cursor if that is in view. */
-export function onButtons(page: Page, charts: Charts, parts: Parts): void {
+export function onButtons(page: Page, charts: Charts, parts: BrowserParts): void {
   const { endNs } = charts.run
   for (const button of page.querySelectorAll('[data-press]')) {
     button.addEventListener('click', () => {

@@ -1,12 +1,12 @@
 /** Draws the operations in one lane for each process, with the witness and the order that the checker found. */
 import type { Panel, Pen } from './layout.ts'
-import type { Operation, Order, Shown, Witness } from './operations.ts'
+import type { PageOp, PageOrder, Shown, Witness } from './operations.ts'
 
 /** What the reader has selected. `chosen` is the operation under the pointer, or else the one that was clicked. */
 export type Selection = {
   readonly shown: Shown
   readonly witness: Witness | undefined
-  readonly chosen: Operation | undefined
+  readonly chosen: PageOp | undefined
   readonly atNs: number
 }
 
@@ -65,7 +65,7 @@ export function drawLaneNames(
     if (pitch >= 6) context.fillRect(layout.left, Math.floor(middle), layout.right - layout.left, 1)
     const { process, node, caller } = lane[
       Math.max(0, tools.countBefore(lane, ({ startNs }) => startNs <= now) - 1)
-    ] as Operation
+    ] as PageOp
     context.fillStyle = colour('--soft')
     const name = layout.left > 80 && /^\d{1,4}$/.test(String(process)) ? `process ${process}` : String(process)
     // If the lanes are too thin to label each, only the first lane of each node or caller gets a label.
@@ -79,7 +79,7 @@ export function drawLaneNames(
 }
 
 /** Returns the left edge and the width of a bar. Far outside the plot it is cut, where coordinates lose precision. */
-export function extentOf({ layout, x }: Pen, { startNs, endNs }: Operation): readonly [number, number] {
+export function extentOf({ layout, x }: Pen, { startNs, endNs }: PageOp): readonly [number, number] {
   const left = Math.max(layout.left - 20, x(startNs))
   return [left, Math.max(0, Math.min(layout.right + 20, Math.max(x(startNs) + 3, x(endNs))) - left)]
 }
@@ -89,7 +89,7 @@ export function outcomeColour({ colour }: Pen, outcome: string): string {
 }
 
 /** Draws operations that are too many to tell apart. Those that touch become one rectangle, which is much quicker. */
-export function drawCrowd(pen: Pen, lane: readonly Operation[], { top, height }: Row): void {
+export function drawCrowd(pen: Pen, lane: readonly PageOp[], { top, height }: Row): void {
   const { context, view, layout } = pen
   const perNs = (layout.right - layout.left) / (view.toNs - view.fromNs)
   const zero = layout.left - view.fromNs * perNs
@@ -112,7 +112,7 @@ export function drawCrowd(pen: Pen, lane: readonly Operation[], { top, height }:
   context.globalAlpha = 1
 }
 
-export function drawBar(pen: Pen, operation: Operation, { top, height }: Row, isMarked: boolean): void {
+export function drawBar(pen: Pen, operation: PageOp, { top, height }: Row, isMarked: boolean): void {
   const { context, colour } = pen
   const [left, width] = extentOf(pen, operation)
   const tone = isMarked ? colour('--witness') : outcomeColour(pen, operation.outcome)
@@ -133,9 +133,9 @@ export function drawBar(pen: Pen, operation: Operation, { top, height }: Row, is
 /** Writes each operation into its bar, or else behind it if the lanes are sparse and there is room. */
 export function drawLabels(
   pen: Pen,
-  lane: readonly Operation[],
+  lane: readonly PageOp[],
   { top, height }: Row,
-  marked: ReadonlySet<Operation>,
+  marked: ReadonlySet<PageOp>,
   badges: readonly Badge[],
   isSparse: boolean,
 ): void {
@@ -171,11 +171,11 @@ export function drawLabels(
 }
 
 /** Joins the linearization points in their order. A red line leads on to the operation that no order explains. */
-export function drawOrder(pen: Pen, { operations, failed }: Order, rowOf: (lane: number) => Row): void {
+export function drawOrder(pen: Pen, { operations, failed }: PageOrder, rowOf: (lane: number) => Row): void {
   const { context, view, tools, x, colour } = pen
   const first = tools.countBefore(operations, ({ atNs }) => atNs < view.fromNs)
   const end = tools.countBefore(operations, ({ atNs }) => atNs <= view.toNs)
-  const y = ({ lane }: Operation) => rowOf(lane).top + rowOf(lane).height
+  const y = ({ lane }: PageOp) => rowOf(lane).top + rowOf(lane).height
   const near =
     end - first > 600 ? [] : operations.slice(Math.max(0, first - 1), end + 1).filter(({ lane }) => lane !== -1)
   context.strokeStyle = colour('--text')

@@ -7,10 +7,10 @@ import type { Run } from './decode.ts'
 import type { Browser, Canvas, Page, Part } from './dom.ts'
 import type { DrawParts } from './draw.ts'
 import type { Layout } from './layout.ts'
-import type { View } from './moves.ts'
-import type { Operation, Operations, Shown, Witness } from './operations.ts'
+import type { Zoom } from './moves.ts'
+import type { Operations, PageOp, Shown, Witness } from './operations.ts'
 
-export type Parts = DrawParts &
+export type BrowserParts = DrawParts &
   typeof import('./choosing.ts') &
   typeof import('./decode.ts') &
   typeof import('./draw.ts') &
@@ -28,22 +28,22 @@ export type Charts = {
   shown: Shown
   /** The counterexample whose operations are highlighted in the timeline. */
   witness: Witness | undefined
-  view: View
+  view: Zoom
   /** The layout of the lanes. The charts below them have the same left and right edges. */
   layout: Layout
   /** The time under the cursor. It returns to `pinnedNs` when the pointer leaves. */
   atNs: number
   pinnedNs: number
-  chosen: Operation | undefined
-  pointed: Operation | undefined
-  show(view: View, atNs: number, pointed?: Operation): void
-  pin(view: View, atNs: number, chosen?: Operation): void
+  chosen: PageOp | undefined
+  pointed: PageOp | undefined
+  show(view: Zoom, atNs: number, pointed?: PageOp): void
+  pin(view: Zoom, atNs: number, chosen?: PageOp): void
   /** Pins the cursor to an operation, and pans to it if necessary. */
-  choose(operation: Operation | undefined): void
+  choose(operation: PageOp | undefined): void
   refilter(): void
 }
 
-export function start(page: Page, browser: Browser, parts: Parts): void {
+export function start(page: Page, browser: Browser, parts: BrowserParts): void {
   page.documentElement.classList.add('scripted')
   for (const button of page.querySelectorAll('[data-copy]')) {
     button.addEventListener('click', () => {
@@ -79,7 +79,7 @@ export function start(page: Page, browser: Browser, parts: Parts): void {
   )
 }
 
-export async function startTimeline(page: Page, browser: Browser, parts: Parts): Promise<Charts> {
+export async function startTimeline(page: Page, browser: Browser, parts: BrowserParts): Promise<Charts> {
   const data = JSON.parse((page.getElementById('chart-data') as Part).textContent) as ChartData
   const packed = parts.bytesOf(page.getElementById('timeline-data')?.dataset['packed'] ?? '')
   const operations = await parts.unpackOperations(packed, data.endNs)
@@ -124,7 +124,7 @@ export async function startTimeline(page: Page, browser: Browser, parts: Parts):
 }
 
 /** Returns the function that draws one frame of the lanes, the charts and the panel beside them. */
-export function painter(page: Page, browser: Browser, charts: Charts, parts: Parts): () => void {
+export function painter(page: Page, browser: Browser, charts: Charts, parts: BrowserParts): () => void {
   const sheet = { canvas: page.createElement('canvas'), pixels: undefined }
   const styles = browser.getComputedStyle(page.documentElement)
   const inspect = parts.startInspector(page, charts, parts)

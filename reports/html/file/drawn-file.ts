@@ -2,10 +2,10 @@
  * Joins the result of a check with the operations of its file, for the page. A file's times have
  * no known unit and may be absent, so events have positions instead, which only order them, and are named by their lines.
  */
-import type { CheckedFile, Finding, Order } from '../../checked-file.ts'
+import type { CheckedFile, LegalOrder, ShownAnomaly } from '../../checked-file.ts'
 import { asSentence } from '../../format.ts'
 
-export type FileOperation = {
+export type DrawnOperation = {
   /** The name by which the check's result refers to this operation. */
   readonly name: string
   /** The place in the file, such as 'lines 7 to 9'. */
@@ -36,18 +36,18 @@ export type FileFault = {
 }
 
 /** `operations` is empty if the witness cannot be drawn. */
-export type FileFinding = Omit<Finding, 'operations' | 'misfit'> & {
+export type FileFinding = Omit<ShownAnomaly, 'operations' | 'misfit'> & {
   readonly title: string
-  readonly operations: readonly FileOperation[]
-  readonly misfit: FileOperation | undefined
+  readonly operations: readonly DrawnOperation[]
+  readonly misfit: DrawnOperation | undefined
 }
 
 /** The linearization that the checker found for one key's operations, or its longest legal prefix. */
-export type FileOrder = Order<FileOperation>
+export type FileOrder = LegalOrder<DrawnOperation>
 
 /** The contents of a file of Jepsen's operations, in order of invocation. */
 export type FileContents = {
-  readonly operations: readonly FileOperation[]
+  readonly operations: readonly DrawnOperation[]
   readonly faults: readonly FileFault[]
   /** This is false if the file does not say when all operations began. Such a file gets no timeline. */
   readonly hasRealTime: boolean
@@ -62,7 +62,7 @@ export type DrawnFile = Omit<CheckedFile, 'findings' | 'orders'> & {
 /** `read` is the contents of the file, or a note on why they are missing. */
 export function drawnFile(result: CheckedFile, read: FileContents | string | undefined): DrawnFile {
   const contents = typeof read === 'string' ? undefined : read
-  const byName = new Map<string | undefined, FileOperation>(contents?.operations.map((each) => [each.name, each]))
+  const byName = new Map<string | undefined, DrawnOperation>(contents?.operations.map((each) => [each.name, each]))
   // An anomaly may list an operation twice, because the checker splits a queue's drain into several operations of the same name.
   const named = (names: readonly string[]) => [...new Set(names)].flatMap((name) => byName.get(name) ?? [])
   const findings = result.findings.map(({ transactions, ...finding }): FileFinding => {

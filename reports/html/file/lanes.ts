@@ -10,12 +10,12 @@ import { BAND_COLOURS } from '../lanes.ts'
 import type { Markup } from '../markup.ts'
 import { liveTimeline, type WitnessName } from '../timeline/controls.ts'
 import { orderRows, packFitting, shortName, type TimelineRows, witnessRow } from '../timeline/pack.ts'
-import type { FileFault, FileFinding, FileOperation, FileOrder } from './drawn-file.ts'
+import type { DrawnOperation, FileFault, FileFinding, FileOrder } from './drawn-file.ts'
 
 const EVENT_NS = 1000
 
 type Drawn = {
-  readonly operations: readonly FileOperation[]
+  readonly operations: readonly DrawnOperation[]
   readonly faults: readonly FileFault[]
   readonly findings: readonly FileFinding[]
   readonly orders: readonly FileOrder[]
@@ -25,7 +25,7 @@ export function fileLanes({ operations, faults, findings, orders }: Drawn): Mark
   const witnessed = findings.filter((finding) => finding.operations.length > 0)
   const ranked = rankedOperations(operations, witnessed)
   const indexOf = new Map(operations.map((operation, index) => [operation, index]))
-  const index = (operation: FileOperation) => indexOf.get(operation) ?? -1
+  const index = (operation: DrawnOperation) => indexOf.get(operation) ?? -1
   const keyOrders = orders.map(({ operations: own, states = () => [], failed }) => ({
     invocations: own.map(index),
     states,
@@ -61,13 +61,13 @@ function keyOf({ operations }: FileFinding): string | undefined {
 }
 
 /** Ranks operations in case not all fit the page: those in anomalies, then those on the first anomaly's key, each nearest to it first. */
-function rankedOperations(operations: readonly FileOperation[], witnessed: readonly FileFinding[]) {
+function rankedOperations(operations: readonly DrawnOperation[], witnessed: readonly FileFinding[]) {
   const [first] = witnessed
   if (first === undefined) return operations
   const ofWitness = new Set(witnessed.flatMap((finding) => finding.operations))
   const key = keyOf(first)
   const at = first.operations.reduce((most, { call }) => Math.max(most, call), 0)
-  const group = (each: FileOperation) =>
+  const group = (each: DrawnOperation) =>
     ofWitness.has(each) ? 0 : key !== undefined && each.keys.includes(key) ? 1 : 2
   return operations.toSorted((a, b) => group(a) - group(b) || Math.abs(a.call - at) - Math.abs(b.call - at))
 }
@@ -75,7 +75,7 @@ function rankedOperations(operations: readonly FileOperation[], witnessed: reado
 type Axis = ReturnType<typeof axisOf>
 
 /** Numbers the events in history order. On a tie, invocations come before completions, as the checkers assume too. */
-function axisOf(operations: readonly FileOperation[], faults: readonly FileFault[]) {
+function axisOf(operations: readonly DrawnOperation[], faults: readonly FileFault[]) {
   const [begins, ends] = [new Map<object, number>(), new Map<object, number>()]
   const ofNemesis = new Set(faults.flatMap((fault) => (fault.isEnding ? [] : [fault, fault.endedBy ?? fault])))
   const events = [
@@ -88,8 +88,8 @@ function axisOf(operations: readonly FileOperation[], faults: readonly FileFault
   return { begins, ends, names: ['', ...events.map(({ name = '' }) => name)] }
 }
 
-function columnsOf(operations: readonly FileOperation[], { begins, ends }: Axis) {
-  const begin = (operation: FileOperation | undefined) => (operation && begins.get(operation)) ?? 0
+function columnsOf(operations: readonly DrawnOperation[], { begins, ends }: Axis) {
+  const begin = (operation: DrawnOperation | undefined) => (operation && begins.get(operation)) ?? 0
   return {
     gapUs: operations.map((each, row) => begin(each) - begin(operations[row - 1])),
     tookUs: operations.map((each) => (ends.has(each) ? (ends.get(each) ?? 0) - begin(each) : null)),
@@ -119,7 +119,7 @@ function dataOf(
     // Nothing confirms that the faults in an imported history really took effect.
     return { kind, row: kind, label, sure: false, fromNs: from * EVENT_NS, toNs: Math.max(from, to) * EVENT_NS }
   })
-  const endOf = (each: FileOperation) => (each.outcome === 'info' ? begins : ends).get(each) ?? 0
+  const endOf = (each: DrawnOperation) => (each.outcome === 'info' ? begins : ends).get(each) ?? 0
   return {
     endNs: Math.ceil(names.length * 1.025) * EVENT_NS,
     hasTimes: false,

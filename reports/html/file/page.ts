@@ -16,7 +16,7 @@ import { type Column, table } from '../table.ts'
 import { STILL_NOTE, timelineLink } from '../timeline/controls.ts'
 import { TRANSACTION_STYLE, witnessFigure } from '../transactions.ts'
 import { inViews } from '../views.ts'
-import type { DrawnFile, FileContents, FileFault, FileFinding, FileOperation } from './drawn-file.ts'
+import type { DrawnFile, DrawnOperation, FileContents, FileFault, FileFinding } from './drawn-file.ts'
 import { fileLanes, witnessName } from './lanes.ts'
 import { faultsAround, faultText, keyed, witnessPicture } from './witness-picture.ts'
 
@@ -141,10 +141,10 @@ function witness({ operations, misfit }: FileFinding, contents: FileContents | u
   if (operations.length === 0 || contents === undefined) return undefined
   const all = operations.toSorted((a, b) => a.call - b.call)
   // A long witness is cut in the middle, because its first and last operations show the anomaly.
-  const isKept = (each: FileOperation, nth: number) =>
+  const isKept = (each: DrawnOperation, nth: number) =>
     each === misfit || nth < MOST_DRAWN / 2 || nth >= all.length - MOST_DRAWN / 2
   const shown = all.filter(isKept)
-  const isWrong = (operation: FileOperation) => operation === (misfit ?? operation)
+  const isWrong = (operation: DrawnOperation) => operation === (misfit ?? operation)
   const steps = shown.map(
     (each) => html`<li><b>${each.place}${byProcess(each)}</b> ${keyed(each)}${each === misfit && ' ✗'}</li>`,
   )
@@ -160,12 +160,12 @@ function witness({ operations, misfit }: FileFinding, contents: FileContents | u
   ]
 }
 
-function byProcess({ process }: FileOperation): string {
+function byProcess({ process }: DrawnOperation): string {
   return process === undefined ? '' : `, process ${process}`
 }
 
-function columnsOf(operations: readonly FileOperation[]): readonly Column<FileOperation>[] {
-  const process: Column<FileOperation> = { head: 'Process', cell: (each) => each.process && `process ${each.process}` }
+function columnsOf(operations: readonly DrawnOperation[]): readonly Column<DrawnOperation>[] {
+  const process: Column<DrawnOperation> = { head: 'Process', cell: (each) => each.process && `process ${each.process}` }
   return [
     { head: 'In the file', class: 'plain', cell: ({ place }) => place },
     ...(operations.some((each) => each.process !== undefined) ? [process] : []),

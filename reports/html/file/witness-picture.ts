@@ -9,7 +9,7 @@ import { CHARACTER, LANES_END, LANES_START } from '../lane-labels.ts'
 import { AXIS_HEIGHT, BAND_COLOURS, STRIP_HEIGHT, WIDTH } from '../lanes.ts'
 import { type Content, html, lines, type Markup } from '../markup.ts'
 import { drawing, legend, legendEntry, operationEntry, path, rect, svgText, withTooltip } from '../svg.ts'
-import type { FileFault, FileOperation } from './drawn-file.ts'
+import type { DrawnOperation, FileFault } from './drawn-file.ts'
 
 const LANE = 42
 const MOST_STRIPS = 4
@@ -17,7 +17,10 @@ const MOST_STRIPS = 4
 type Scale = (position: number) => number
 
 /** Returns the faults that may overlap these operations: those begun before their end, and not known to be over earlier. */
-export function faultsAround(faults: readonly FileFault[], operations: readonly FileOperation[]): readonly FileFault[] {
+export function faultsAround(
+  faults: readonly FileFault[],
+  operations: readonly DrawnOperation[],
+): readonly FileFault[] {
   const from = operations.reduce((least, { call }) => Math.min(least, call), Number.POSITIVE_INFINITY)
   const to = operations.reduce((most, { call, end = call }) => Math.max(most, end), Number.NEGATIVE_INFINITY)
   const begun = faults.filter(({ isEnding, at }) => !isEnding && at <= to)
@@ -33,9 +36,9 @@ export function faultText({ f, value, line, endedBy }: FileFault, length: number
 
 /** `isWrong` selects the operations that are drawn in red. `label` names the picture for screen readers. */
 export function witnessPicture(
-  operations: readonly FileOperation[],
+  operations: readonly DrawnOperation[],
   faults: readonly FileFault[],
-  isWrong: (operation: FileOperation) => boolean,
+  isWrong: (operation: DrawnOperation) => boolean,
   label: string,
 ): Markup {
   const strips = faultsAround(faults, operations).slice(-MOST_STRIPS)
@@ -82,7 +85,7 @@ function strip(fault: FileFault, colour: number, top: number, bottom: number, x:
   )
 }
 
-function lane(operation: FileOperation, isWrong: boolean, top: number, x: Scale): Content {
+function lane(operation: DrawnOperation, isWrong: boolean, top: number, x: Scale): Content {
   const { process, call, end, outcome, place } = operation
   const [from, y, kind] = [x(call), top + 22, isWrong ? 'strong' : 'fits']
   const name = process === undefined ? '' : clipped(`process ${process}`, Math.floor(LANES_START / CHARACTER))
@@ -99,7 +102,7 @@ function lane(operation: FileOperation, isWrong: boolean, top: number, x: Scale)
   ]
 }
 
-export function keyed({ key, asked, result }: FileOperation): string {
+export function keyed({ key, asked, result }: DrawnOperation): string {
   const text = `${asked} → ${result}`
   return key === undefined ? text : `key ${clipped(key, 40)}: ${text}`
 }

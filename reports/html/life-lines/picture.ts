@@ -5,7 +5,7 @@
  */
 
 import { seconds } from '../../format.ts'
-import type { LifeLine, LifeStep, StepKind } from '../../life-lines/life-line.ts'
+import type { LifeLine, LifeStep, LifeStepKind } from '../../life-lines/life-line.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
 import { CHARACTER, LANES_END, LANES_START } from '../lane-labels.ts'
@@ -99,7 +99,7 @@ function stepLabel(step: LifeStep, y: number, frame: LifeFrame): Markup {
 const CROSS = 'M-5 -5L5 5M5 -5L-5 5'
 
 /** The shape of each kind of mark, centred on the origin. The legend uses the same shapes. */
-export const SHAPES: Readonly<Record<Exclude<StepKind, 'sent' | 'poll'>, (tone: string) => Content>> = {
+export const SHAPES: Readonly<Record<Exclude<LifeStepKind, 'sent' | 'poll'>, (tone: string) => Content>> = {
   bound: () => html`<path class="life-open" d="M0 -6L6 0L0 6L-6 0Z"/>`,
   delivery: (tone) =>
     html`<circle class="life-${tone}" r="6"/>${tone === 'bad' && html`<path class="life-on" d="M-3 -3L3 3M3 -3L-3 3"/>`}`,

@@ -8,7 +8,7 @@ import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { counted, listed, seconds } from '../../format.ts'
-import type { LifeLine, LifeLines, LifeStep, StepKind } from '../../life-lines/life-line.ts'
+import type { LifeLine, LifeLines, LifeStep, LifeStepKind } from '../../life-lines/life-line.ts'
 import { lifeLines } from '../../life-lines/life-lines.ts'
 import { details, note, scrollable } from '../blocks.ts'
 import type { BandColour, Scaled } from '../lanes.ts'
@@ -55,7 +55,7 @@ function list({ subject, place, steps, left }: LifeLine): Markup {
   return html`${heading}<ol>${items}</ol>${left !== undefined && note(left)}`
 }
 
-const LEGEND_TEXT: Readonly<Record<StepKind, string>> = {
+const LEGEND_TEXT: Readonly<Record<LifeStepKind, string>> = {
   sent: 'sent, until answered',
   bound: 'queue bound',
   delivery: 'delivered',
@@ -67,7 +67,7 @@ const LEGEND_TEXT: Readonly<Record<StepKind, string>> = {
 
 function key({ lines: drawn, more }: LifeLines, { scale }: Scaled): Markup {
   const steps = drawn.flatMap((line) => line.steps)
-  const kinds = (Object.keys(LEGEND_TEXT) as StepKind[]).flatMap(
+  const kinds = (Object.keys(LEGEND_TEXT) as LifeStepKind[]).flatMap(
     (kind) => steps.filter((step) => step.kind === kind).sort(wellFirst)[0] ?? [],
   )
   return legend([

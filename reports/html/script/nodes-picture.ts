@@ -3,7 +3,7 @@
  * links, and which nodes hold the write under test. A table beside the ring says the same in words.
  */
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
-import type { Holding, RecordedStep, StepLog } from '../../../harness/core/sequence.ts'
+import type { Holding, NodeLogView, RecordedStep } from '../../../harness/core/sequence.ts'
 import { listed } from '../../format.ts'
 import { px } from '../axis.ts'
 import { type Content, html, type Markup } from '../markup.ts'
@@ -28,7 +28,7 @@ const HOLDINGS: Readonly<Record<Holding, { readonly look: string; readonly text:
 
 export function nodesPicture(record: ScriptRecord, step: RecordedStep, number: number): Content {
   const marks = marksOf(step.logs.map(({ node }) => node))
-  const columns: readonly Column<StepLog>[] = [
+  const columns: readonly Column<NodeLogView>[] = [
     {
       head: 'Node',
       isRowHeader: true,
@@ -97,7 +97,7 @@ function ring({ logs, links }: RecordedStep, marks: ReadonlyMap<string, string>)
   ])
 }
 
-function member({ node, state, write, x, y }: StepLog & Point, bottom: number): Content {
+function member({ node, state, write, x, y }: NodeLogView & Point, bottom: number): Content {
   // The label of a node's state goes outside the ring of nodes, where no link crosses it.
   const side = Math.sign(x - WIDTH / 2)
   const outside =

@@ -4,7 +4,7 @@
  */
 import type { Fact } from '../../../harness/core/fact.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
-import type { RecordedStep, Sequence, StepLog } from '../../../harness/core/sequence.ts'
+import type { NodeLogView, RecordedStep, Sequence } from '../../../harness/core/sequence.ts'
 import { capitalized } from '../../format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList } from '../blocks.ts'
@@ -89,7 +89,7 @@ function factText(record: ScriptRecord, { sentence }: Fact): string {
   return withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))
 }
 
-function shownLog(record: ScriptRecord, { node, state, commit, entries, overwritten }: StepLog): ShownLog {
+function shownLog(record: ScriptRecord, { node, state, commit, entries, overwritten }: NodeLogView): ShownLog {
   const { T, i } = record.story.numbers
   const role = roleOf(record, node)
   return {

@@ -12,7 +12,7 @@
 
 export type StreamKind = 'message' | 'msgappv2'
 
-export type Frame =
+export type PeerFrame =
   | { readonly kind: 'link-heartbeat'; readonly raw: Uint8Array }
   | { readonly kind: 'message'; readonly raw: Uint8Array; readonly body: Uint8Array }
   | {
@@ -54,7 +54,7 @@ export class Deframer {
    * Adds a chunk and returns the frames that are now complete. If it throws UnknownFrame, `rest` holds all bytes that
    * were not returned as frames.
    */
-  push(chunk: Uint8Array): readonly Frame[] {
+  push(chunk: Uint8Array): readonly PeerFrame[] {
     this.#chunks.push(chunk)
     this.#length += chunk.length
     if (this.#length < this.#needed) return []
@@ -62,7 +62,7 @@ export class Deframer {
       this.#chunks.length === 1
         ? Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length)
         : Buffer.concat(this.#chunks)
-    const frames: Frame[] = []
+    const frames: PeerFrame[] = []
     let at = 0
     try {
       while (at < buffer.length) {
@@ -94,14 +94,14 @@ export class Deframer {
 /**
  * Returns the frame that begins at `at`. If the frame is incomplete, returns the offset up to which bytes are needed.
  */
-function messageFrame(buffer: Buffer, at: number): Frame | number {
+function messageFrame(buffer: Buffer, at: number): PeerFrame | number {
   if (buffer.length < at + 8) return at + 8
   const end = at + 8 + lengthAt(buffer, at)
   if (buffer.length < end) return end
   return { kind: 'message', raw: buffer.subarray(at, end), body: buffer.subarray(at + 8, end) }
 }
 
-function appendFrame(buffer: Buffer, at: number): Frame | number {
+function appendFrame(buffer: Buffer, at: number): PeerFrame | number {
   const type = buffer[at]
   if (type === 0) return { kind: 'link-heartbeat', raw: buffer.subarray(at, at + 1) }
   if (type === 2) {
@@ -112,7 +112,7 @@ function appendFrame(buffer: Buffer, at: number): Frame | number {
   throw new UnknownFrame(`frame type ${type}`)
 }
 
-function entriesFrame(buffer: Buffer, at: number): Frame | number {
+function entriesFrame(buffer: Buffer, at: number): PeerFrame | number {
   if (buffer.length < at + 9) return at + 9
   const count = lengthAt(buffer, at + 1)
   if (count > ENTRIES_MAX) throw new UnknownFrame(`${count} entries in one frame`)

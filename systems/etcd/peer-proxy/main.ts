@@ -10,14 +10,14 @@ import { eventOfMessage } from '../../../harness/core/raft/watched-message.ts'
 import { PEER_PORT } from '../container.ts'
 import { memberServer } from './member-server.ts'
 import { Members } from './members.ts'
-import type { Answered, Numbered, ProxyRequest, Sighting } from './protocol.ts'
+import type { Answered, Numbered, ProxyRequest, ProxySighting } from './protocol.ts'
 import { TraceLog } from './trace-log.ts'
-import { Traffic } from './traffic.ts'
+import { PeerTraffic } from './traffic.ts'
 
 useBatchScheduling()
 
 const trace = new TraceLog()
-let traffic: Traffic | undefined
+let traffic: PeerTraffic | undefined
 
 process.on('disconnect', () => process.exit(0))
 process.on('message', ({ id, request }: Numbered) => {
@@ -30,7 +30,7 @@ process.on('message', ({ id, request }: Numbered) => {
 // process group.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
-function answer(answered: Answered | Sighting): void {
+function answer(answered: Answered | ProxySighting): void {
   process.send?.(answered)
 }
 
@@ -91,7 +91,7 @@ function listenBySender(nodes: PeerProxyLayout['nodes'], targets: readonly strin
 
 function memberServers(nodes: PeerProxyLayout['nodes'], targets: readonly string[]): readonly Server[] {
   const names = nodes.map(({ name }) => name)
-  const deciding = new Traffic(names, trace, () => Number(process.hrtime.bigint()))
+  const deciding = new PeerTraffic(names, trace, () => Number(process.hrtime.bigint()))
   traffic = deciding
   const members = new Members(nodes)
   return names.map((name, i) => memberServer({ name, target: targets[i] ?? '', members, traffic: deciding, trace }))

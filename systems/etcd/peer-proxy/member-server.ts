@@ -17,14 +17,14 @@ import { decodeMessage, encodeMessage, type PeerMessage } from './peer-message.t
 import { dialStream } from './raw-stream.ts'
 import { Stream } from './stream.ts'
 import type { TraceLog } from './trace-log.ts'
-import type { Traffic } from './traffic.ts'
+import type { PeerTraffic } from './traffic.ts'
 
 export type MemberServerParts = {
   readonly name: string
   /** The member's real peer address, including the port. */
   readonly target: string
   readonly members: Members
-  readonly traffic: Traffic
+  readonly traffic: PeerTraffic
   readonly trace: TraceLog
 }
 

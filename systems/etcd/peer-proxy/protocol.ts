@@ -24,7 +24,7 @@ export type ProxyRequest =
       readonly deadlineMs: number
     }
   | { readonly do: 'trace' }
-  /** From now on, the proxy reports each message that matches the pattern, as a `Sighting` with this `watch` number. */
+  /** From now on, the proxy reports each message that matches the pattern, as a `ProxySighting` with this `watch` number. */
   | { readonly do: 'watch'; readonly watch: number; readonly pattern: MessagePattern }
 
 export type Numbered = { readonly id: number; readonly request: ProxyRequest }
@@ -33,4 +33,9 @@ export type Numbered = { readonly id: number; readonly request: ProxyRequest }
 export type Answered = { readonly id: number; readonly value?: unknown; readonly failure?: string }
 
 /** A watched message has passed the proxy. `timeNs` is on the machine's monotonic clock. */
-export type Sighting = { readonly watch: number; readonly node: string; readonly text: string; readonly timeNs: number }
+export type ProxySighting = {
+  readonly watch: number
+  readonly node: string
+  readonly text: string
+  readonly timeNs: number
+}

@@ -11,7 +11,7 @@ import type { MessagePattern, Trace, TraceRecord } from '../../../harness/core/r
 import { type ServerAddress, serverAt } from '../../../harness/core/server-address.ts'
 import { PEER_PORT } from '../container.ts'
 import { PROBE_PATH } from './member-server.ts'
-import type { Answered, ProxyRequest, Sighting } from './protocol.ts'
+import type { Answered, ProxyRequest, ProxySighting } from './protocol.ts'
 
 const STDERR_KEPT = 2_000
 const END_MS = 2_000
@@ -98,7 +98,7 @@ class ProxyProcess {
     this.#process.stderr?.on('data', (text) => {
       this.#stderr = `${this.#stderr}${text}`.slice(-STDERR_KEPT)
     })
-    this.#process.on('message', (sent: Answered | Sighting) =>
+    this.#process.on('message', (sent: Answered | ProxySighting) =>
       'watch' in sent ? this.#report(sent) : this.#answer(sent),
     )
     this.#process.on('error', (error) => this.#fail(error.message))
@@ -136,7 +136,7 @@ class ProxyProcess {
     clearTimeout(timer)
   }
 
-  #report({ watch, node, text, timeNs }: Sighting): void {
+  #report({ watch, node, text, timeNs }: ProxySighting): void {
     if (!this.#isOver) this.#watchers[watch]?.({ node, text, agoNs: Number(process.hrtime.bigint()) - timeNs })
   }
 

@@ -6,10 +6,10 @@
  * forwards a frame unchanged only while the two positions agree. After a dropped or shortened append, it sends a
  * complete message instead.
  */
-import { Deframer, type Frame, frameOf, type StreamKind, UnknownFrame } from './frames.ts'
+import { Deframer, frameOf, type PeerFrame, type StreamKind, UnknownFrame } from './frames.ts'
 import { APPEND, decodeMessage, encodeMessage, HEARTBEAT, type PeerMessage } from './peer-message.ts'
 import type { TraceLog } from './trace-log.ts'
-import type { Deliver, Traffic } from './traffic.ts'
+import type { Deliver, PeerTraffic } from './traffic.ts'
 
 /** The log entry after which the next `entries` frame continues. */
 type Position = { readonly term: number; readonly index: number }
@@ -26,7 +26,7 @@ export type StreamEnds = {
 
 export class Stream {
   readonly #ends: StreamEnds
-  readonly #traffic: Traffic
+  readonly #traffic: PeerTraffic
   readonly #trace: TraceLog
   readonly #write: (bytes: Uint8Array) => void
   readonly #deframer: Deframer
@@ -35,7 +35,7 @@ export class Stream {
   /** This becomes true once the stream contains bytes that do not parse. All later bytes are forwarded unparsed. */
   #isOpaque = false
 
-  constructor(ends: StreamEnds, traffic: Traffic, trace: TraceLog, write: (bytes: Uint8Array) => void) {
+  constructor(ends: StreamEnds, traffic: PeerTraffic, trace: TraceLog, write: (bytes: Uint8Array) => void) {
     this.#ends = ends
     this.#traffic = traffic
     this.#trace = trace
@@ -59,7 +59,7 @@ export class Stream {
     }
   }
 
-  #frame(frame: Frame): void {
+  #frame(frame: PeerFrame): void {
     const { from, to } = this.#ends
     const message = this.#messageIn(frame)
     // A link heartbeat is either a single byte or a heartbeat message with sender id 0 (rafthttp:
@@ -81,7 +81,7 @@ export class Stream {
     this.#traffic.message(message, from, to, deliver, this.#ends.isOpen)
   }
 
-  #messageIn(frame: Frame): PeerMessage | undefined {
+  #messageIn(frame: PeerFrame): PeerMessage | undefined {
     if (frame.kind === 'link-heartbeat') return undefined
     try {
       if (frame.kind === 'message') return decodeMessage(frame.body)

@@ -37,7 +37,7 @@ type Held = {
 
 type Count = { delivered: number; cut: number; probesDelivered: number; probesCut: number }
 
-export class Traffic {
+export class PeerTraffic {
   readonly #nodes: readonly string[]
   readonly #trace: TraceLog
   readonly #nowNs: () => number

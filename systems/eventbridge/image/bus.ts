@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto'
 import { EventEmitter } from 'node:events'
 import type { Happening, JournalLine } from '../../../harness/core/eventbridge.ts'
 import type { Dice } from './dice.ts'
-import { type BusEvent, busOf, type Entry, inputOf, textOf } from './event.ts'
-import type { Message, Route, Upstream } from './upstream.ts'
+import { type BusEvent, busOf, type EventEntry, inputOf, textOf } from './event.ts'
+import type { RuleRoute, SqsMessage, Upstream } from './upstream.ts'
 
 /** No delivery waits longer than this, which is a tenth of the usual `quiet`. */
 const LONGEST_DELAY_MS = 1_000
@@ -20,8 +20,8 @@ type Delivery = {
   /** The events are numbered in the order in which they were accepted. */
   readonly number: number
   readonly event: BusEvent
-  readonly route: Route
-  readonly message: Message
+  readonly route: RuleRoute
+  readonly message: SqsMessage
   readonly kind: 'delivered' | 'delayed' | 'duplicated' | 'dead-lettered'
   readonly why?: string
   readonly dueMs: number
@@ -52,7 +52,7 @@ export class Bus {
     return this.#waiting.length + this.#sending.length
   }
 
-  note(what: Happening, { id, entry }: { id?: string; entry: Entry }, more: Partial<JournalLine> = {}): void {
+  note(what: Happening, { id, entry }: { id?: string; entry: EventEntry }, more: Partial<JournalLine> = {}): void {
     const detail = String(entry.Detail).slice(0, DETAIL_LENGTH)
     this.journal.push({ at: new Date().toISOString(), what, ...(id && { id }), detail, ...more })
   }
@@ -93,7 +93,7 @@ export class Bus {
     return this.publish(copies, rules)
   }
 
-  #plan(number: number, event: BusEvent, route: Route): void {
+  #plan(number: number, event: BusEvent, route: RuleRoute): void {
     const dice = this.#dice
     const { Arn: queue, RetryPolicy, SqsParameters } = route.target
     const nowMs = performance.now()
@@ -151,7 +151,7 @@ export class Bus {
     this.pump()
   }
 
-  #isDeduplicated({ queue, body }: Message): boolean {
+  #isDeduplicated({ queue, body }: SqsMessage): boolean {
     if (!queue.endsWith('.fifo')) return false
     const [key, nowMs] = [`${queue} ${body}`, performance.now()]
     if (nowMs < (this.#takenAtMs.get(key) ?? -Infinity) + DEDUPLICATION_MS) return true

@@ -1,7 +1,7 @@
 /** Builds an event from an entry of PutEvents, and a target's input from an event. */
-import type { Route } from './upstream.ts'
+import type { RuleRoute } from './upstream.ts'
 
-export type Entry = {
+export type EventEntry = {
   readonly Source?: string
   readonly DetailType?: string
   readonly Detail?: string
@@ -14,7 +14,7 @@ export type Entry = {
 export type BusEvent = {
   readonly id: string
   readonly region: string
-  readonly entry: Entry & { readonly Time: number }
+  readonly entry: EventEntry & { readonly Time: number }
   readonly replay?: string
 }
 
@@ -23,7 +23,7 @@ const ACCOUNT = '123456789012'
 const TIME_BYTES = 14
 
 /** Counts an entry's bytes as AWS does in "Calculating PutEvents event entry size". */
-export function sizeOf({ Source, DetailType, Detail, Resources, Time }: Entry): number {
+export function sizeOf({ Source, DetailType, Detail, Resources, Time }: EventEntry): number {
   return (
     Buffer.byteLength([Source, DetailType, Detail, Resources].flat().join('')) + (Time === undefined ? 0 : TIME_BYTES)
   )
@@ -50,7 +50,7 @@ export function textOf({ id, region, entry, replay }: BusEvent): string {
 }
 
 /** Returns what the target gets: the whole event, unless it has an Input, an InputPath or an InputTransformer. */
-export function inputOf(event: BusEvent, { rule, target }: Route): string {
+export function inputOf(event: BusEvent, { rule, target }: RuleRoute): string {
   const { Input, InputPath, InputTransformer } = target
   const text = textOf(event)
   if (InputPath !== undefined) return JSON.stringify(valueAt(parsedExactly(text), InputPath) ?? null)

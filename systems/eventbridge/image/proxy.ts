@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers'
 import type { StandInReport } from '../../../harness/core/eventbridge.ts'
 import { Bus, isQueue } from './bus.ts'
 import type { Dice } from './dice.ts'
-import { type Entry, sizeOf } from './event.ts'
-import type { Answer, Headers, Target, Upstream } from './upstream.ts'
+import { type EventEntry, sizeOf } from './event.ts'
+import type { Headers, HttpAnswer, RuleTarget, Upstream } from './upstream.ts'
 
 /** A long poll asks moto at least this often, because nothing announces that a message has become visible again. */
 const POLL_MS = 500
@@ -24,8 +24,8 @@ const ENTRY_ERRORS = [
 
 /** The parameters that the proxy reads, of whichever operation. */
 type Parameters = {
-  readonly Entries?: readonly Entry[]
-  readonly Targets?: readonly Target[]
+  readonly Entries?: readonly EventEntry[]
+  readonly Targets?: readonly RuleTarget[]
   readonly QueueUrl?: string
   readonly WaitTimeSeconds?: number
   readonly ReplayName?: string
@@ -65,7 +65,7 @@ class StandIn {
   }
 
   /** Resolves with undefined if the answer is lost. */
-  async answer({ url, headers, socket }: IncomingMessage, body: string): Promise<Answer | undefined> {
+  async answer({ url, headers, socket }: IncomingMessage, body: string): Promise<HttpAnswer | undefined> {
     if (url === '/ordeal/report') return json(200, await this.#report())
     if (url === '/ordeal/begin' || url === '/ordeal/calm') {
       this.#dice.isOn = url === '/ordeal/begin'
@@ -90,7 +90,7 @@ class StandIn {
     return answer
   }
 
-  async #putEvents({ headers, parameters }: Call): Promise<Answer | undefined> {
+  async #putEvents({ headers, parameters }: Call): Promise<HttpAnswer | undefined> {
     const entries = objectsIn(parameters.Entries) ?? []
     if (entries.length === 0 || entries.length > ENTRIES_MAX) return refusal(`takes 1 to ${ENTRIES_MAX} entries`)
     if (entries.reduce((sum, entry) => sum + sizeOf(entry), 0) > ENTRIES_BYTES_MAX)
@@ -126,7 +126,7 @@ class StandIn {
   }
 
   /** The proxy does the waiting of a long poll, because moto has one thread, and would not notice that the caller is gone. */
-  async #receive({ headers, parameters, isGone }: Call): Promise<Answer | undefined> {
+  async #receive({ headers, parameters, isGone }: Call): Promise<HttpAnswer | undefined> {
     const name = String(parameters.QueueUrl).split('/').at(-1) ?? ''
     const seconds =
       parameters.WaitTimeSeconds ??
@@ -189,10 +189,10 @@ function objectsIn<Item>(list: readonly Item[] | undefined): readonly Item[] | u
   return Array.isArray(list) && list.every((item) => typeof item === 'object' && item !== null) ? list : undefined
 }
 
-function refusal(what: string): Answer {
+function refusal(what: string): HttpAnswer {
   return json(400, { __type: 'ValidationException', message: `Ordeal's stand-in for EventBridge ${what}.` })
 }
 
-function json(status: number, value: unknown): Answer {
+function json(status: number, value: unknown): HttpAnswer {
   return { status, headers: { 'content-type': 'application/x-amz-json-1.1' }, body: JSON.stringify(value) }
 }

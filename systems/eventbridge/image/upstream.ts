@@ -3,10 +3,10 @@ import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
 
 export type Headers = { readonly [name: string]: string | string[] | undefined }
-export type Answer = { readonly status: number; readonly headers: Headers; readonly body: string }
+export type HttpAnswer = { readonly status: number; readonly headers: Headers; readonly body: string }
 
 /** The parts of a target of PutTargets that the proxy obeys. */
-export type Target = {
+export type RuleTarget = {
   readonly Arn: string
   readonly DeadLetterConfig?: { readonly Arn?: string }
   readonly RetryPolicy?: { readonly MaximumRetryAttempts?: number }
@@ -19,8 +19,8 @@ export type Target = {
   }
 }
 
-export type Route = { readonly rule: string; readonly target: Target }
-export type Message = {
+export type RuleRoute = { readonly rule: string; readonly target: RuleTarget }
+export type SqsMessage = {
   readonly queue: string
   readonly body: string
   readonly group?: string | undefined
@@ -30,18 +30,20 @@ export type Queue = { readonly name: string; readonly messages: number; readonly
 
 export type Upstream = {
   /** Makes a call of AWS's API. PutEvents only checks its entries and gives them ids. */
-  call(headers: Headers, body: string): Promise<Answer>
+  call(headers: Headers, body: string): Promise<HttpAnswer>
   /** Returns, for each event, the targets of the rules that it matches, or null if its bus does not exist. */
-  route(events: readonly { region: string; bus: string; text: string }[]): Promise<readonly (readonly Route[] | null)[]>
+  route(
+    events: readonly { region: string; bus: string; text: string }[],
+  ): Promise<readonly (readonly RuleRoute[] | null)[]>
   /** Puts the messages into their queues, in order. Returns null for each that was taken, and otherwise the reason. */
-  send(messages: readonly Message[]): Promise<readonly (string | null)[]>
+  send(messages: readonly SqsMessage[]): Promise<readonly (string | null)[]>
   queues(): Promise<readonly Queue[]>
 }
 
 /** Returns the upstream that serve.py runs on this port of loopback. */
 export function motoAt(port: number): Upstream {
   const post = (path: string, given: Headers, body: string) =>
-    new Promise<Answer>((resolve, reject) => {
+    new Promise<HttpAnswer>((resolve, reject) => {
       const { 'transfer-encoding': _, expect: __, ...kept } = given
       const headers = { ...kept, 'content-length': String(Buffer.byteLength(body)) }
       request({ host: '127.0.0.1', port, path, method: 'POST', headers, agent: false }, (response) => {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { FIRST_LOG } from '../status.ts'
-import { type Admin, adminAt, type Partition } from './requests.ts'
+import { type Admin, adminAt, type PartitionState } from './requests.ts'
 
 /** A broker learns of an election from the metadata log, a little after the controller has answered. */
 const [LOOKS_MAX, LOOK_MS] = [20, 100]
@@ -87,7 +87,7 @@ export class Reassignments implements Membership {
    * Starts the reassignments that are due, and returns the partitions as they were before. Like Kafka's own tool, it does
    * not change a reassignment that is under way.
    */
-  async #reassign(admin: Admin): Promise<readonly Partition[]> {
+  async #reassign(admin: Admin): Promise<readonly PartitionState[]> {
     const partitions = await admin.partitions()
     const due = partitions.flatMap((partition) => {
       const replicas = this.#targetOf(partition)
@@ -97,14 +97,14 @@ export class Reassignments implements Membership {
     return partitions
   }
 
-  #targetOf(partition: Partition): readonly number[] {
+  #targetOf(partition: PartitionState): readonly number[] {
     const home = this.#homeOf(partition)
     const stays = (id: number): boolean => this.#away.get(id) !== 'leaving'
     const spare = this.#names.map((node) => this.#idOf(node)).filter((id) => !home.includes(id))
     return [...home, ...spare].filter(stays).slice(0, home.length)
   }
 
-  #homeOf(partition: Partition): readonly number[] {
+  #homeOf(partition: PartitionState): readonly number[] {
     const home = this.#homes.get(nameOf(partition)) ?? partition.replicas
     this.#homes.set(nameOf(partition), home)
     return home
@@ -125,11 +125,11 @@ export class Reassignments implements Membership {
   }
 }
 
-function nameOf({ topic, index }: Partition): string {
+function nameOf({ topic, index }: PartitionState): string {
   return `${topic}-${index}`
 }
 
-function firstLogOf(partitions: readonly Partition[]): Partition {
+function firstLogOf(partitions: readonly PartitionState[]): PartitionState {
   const first = partitions.find(({ topic }) => topic === FIRST_LOG)
   if (first === undefined) throw new Error(`the log ${FIRST_LOG} does not exist yet`)
   return first

@@ -21,7 +21,7 @@ export type Assignment = {
   readonly replicas: readonly number[]
 }
 
-export type Partition = Assignment & {
+export type PartitionState = Assignment & {
   readonly leader: number
   readonly inSync: readonly number[]
   /** True while a reassignment is under way. `replicas` then has the old and the new ones. */
@@ -32,7 +32,7 @@ export type Feature = { readonly name: string; readonly level: number; readonly 
 
 export type Admin = {
   /** Returns all partitions, also those of Kafka's own topics. It rejects if the node cannot reach the controller. */
-  partitions(): Promise<readonly Partition[]>
+  partitions(): Promise<readonly PartitionState[]>
   reassign(assignments: readonly Assignment[]): Promise<unknown>
   electPreferredLeaders(): Promise<unknown>
   features(): Promise<readonly Feature[]>
@@ -55,7 +55,7 @@ export function adminAt(address: string): Admin {
   }
 }
 
-async function partitionsOf(connection: Connection): Promise<readonly Partition[]> {
+async function partitionsOf(connection: Connection): Promise<readonly PartitionState[]> {
   const moving = (await listPartitionReassignmentsV0.api.async(connection, CALL_MS, null)).topics
   const { topics } = await metadataV12.api.async(connection, null, false, false)
   return topics.flatMap(({ name, partitions }) =>

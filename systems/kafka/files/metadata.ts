@@ -10,7 +10,7 @@ import {
 } from '../../../harness/core/raft/kafka-metadata.ts'
 import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
 import { Cursor } from './cursor.ts'
-import type { StoredRecord } from './segment.ts'
+import type { SegmentRecord } from './segment.ts'
 
 const [TOPIC, PARTITION, PARTITION_CHANGE, FEATURE, NO_OP] = [2, 3, 5, 12, 20]
 /** The tagged fields of a PartitionChangeRecord. A field that is absent did not change. */
@@ -22,7 +22,7 @@ export function logName(topic: string, partition: number): string {
 }
 
 /** Returns a decoder for the records of one log, in their order. It remembers the names of the topics. */
-export function metadataDecoder(nodes?: { readonly [id: number]: string }): (record: StoredRecord) => LogRequest {
+export function metadataDecoder(nodes?: { readonly [id: number]: string }): (record: SegmentRecord) => LogRequest {
   const topics = new Map<string, string>()
   const nameOf = (id: number) => (nodes === undefined ? `n${id}` : (nodes[id] ?? `node ${id}`))
   // The id -1 stands for no node.

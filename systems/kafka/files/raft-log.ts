@@ -12,7 +12,7 @@ import { METADATA_LOG, topicCreated } from '../../../harness/core/raft/kafka-met
 import type { HardState, LogRequest, RaftLogEvent } from '../../../harness/core/raft/log.ts'
 import { DATA } from '../container.ts'
 import { logName, metadataDecoder } from './metadata.ts'
-import { namesIn, reading, readPartition, type StoredRecord } from './segment.ts'
+import { namesIn, reading, readPartition, type SegmentRecord } from './segment.ts'
 
 const HIGH_WATERMARKS = 'replication-offset-checkpoint'
 
@@ -36,7 +36,7 @@ export const kafkaRaftLog: RaftLogReader = {
 function* read(directory: string, log = METADATA_LOG): Generator<RaftLogEvent> {
   const [topic = '', partition = '0'] = log === METADATA_LOG ? ['__cluster_metadata'] : log.split(':')
   const requestOf =
-    log === METADATA_LOG ? metadataDecoder(nodeNamesIn(directory)) : (record: StoredRecord) => sent(log, record)
+    log === METADATA_LOG ? metadataDecoder(nodeNamesIn(directory)) : (record: SegmentRecord) => sent(log, record)
   let term = 0
   for (const event of readPartition(directory, `${topic}-${partition}`)) {
     const { place } = event
@@ -56,7 +56,7 @@ function nodeNamesIn(directory: string): { readonly [id: number]: string } | und
     : undefined
 }
 
-function sent(log: string, { control, value, isTransactional, producer }: StoredRecord): LogRequest {
+function sent(log: string, { control, value, isTransactional, producer }: SegmentRecord): LogRequest {
   return {
     kind: control ?? 'send',
     writes: control === undefined ? [{ key: log, value: value?.toString() ?? null }] : [],

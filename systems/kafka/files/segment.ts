@@ -12,7 +12,7 @@ import type { LogCorruption, LogEnd, LogPlace } from '../../../harness/core/raft
 import { crc32c } from '../../crc32c.ts'
 import { Cursor } from './cursor.ts'
 
-export type StoredRecord = {
+export type SegmentRecord = {
   readonly type: 'record'
   readonly offset: number
   /** The epoch of the leader that appended the record. */
@@ -42,7 +42,7 @@ const CONTROLS = ['abort', 'commit', 'leader-change', 'snapshot-header', 'snapsh
  * Yields the records in the partition's `folder` below `directory`, and then one `end` or `corruption`. A partition that
  * the node does not have is empty. Throws EnvironmentError LOG_UNREADABLE if files cannot be read or are compressed.
  */
-export function* readPartition(directory: string, folder: string): Generator<StoredRecord | Deleted | Ending> {
+export function* readPartition(directory: string, folder: string): Generator<SegmentRecord | Deleted | Ending> {
   const names = namesIn(directory).includes(folder) ? namesIn(join(directory, folder)) : []
   const segments = names.filter((name) => /^\d{20}\.log$/.test(name)).sort()
   const start = Number.parseInt(segments[0] ?? '0', 10)
@@ -81,7 +81,7 @@ function* readSegment(
   directory: string,
   file: string,
   last: { offset: number; epoch: number },
-): Generator<StoredRecord, Ending> {
+): Generator<SegmentRecord, Ending> {
   const path = join(directory, file)
   const descriptor = reading(path, () => openSync(path, 'r'))
   const bytesAt = (at: number, length: number) => {
@@ -115,7 +115,7 @@ function* readSegment(
 }
 
 /** Returns the records of a batch, or a description of its damage. */
-function recordsOf(batch: Buffer, place: LogPlace): readonly StoredRecord[] | string {
+function recordsOf(batch: Buffer, place: LogPlace): readonly SegmentRecord[] | string {
   if (batch[16] !== 2) return `a batch has the magic byte ${batch[16]}`
   if (batch.readUInt32BE(17) !== crc32c(0, batch.subarray(21))) return 'the checksum of a batch is wrong'
   const attributes = batch.readInt16BE(21)
@@ -126,7 +126,7 @@ function recordsOf(batch: Buffer, place: LogPlace): readonly StoredRecord[] | st
   const producer = { id: Number(batch.readBigInt64BE(43)), epoch: batch.readInt16BE(51) }
   const isTransactional = (attributes & TRANSACTIONAL) !== 0
   const rest = new Cursor(batch.subarray(HEADER))
-  const records: StoredRecord[] = []
+  const records: SegmentRecord[] = []
   try {
     for (let left = batch.readInt32BE(57); left > 0; left--) {
       const fields = new Cursor(rest.take(rest.signed()))
@@ -143,7 +143,7 @@ function recordsOf(batch: Buffer, place: LogPlace): readonly StoredRecord[] | st
   return records
 }
 
-function named({ offset, epoch }: Pick<StoredRecord, 'offset' | 'epoch'>): string {
+function named({ offset, epoch }: Pick<SegmentRecord, 'offset' | 'epoch'>): string {
   return `offset ${offset} of epoch ${epoch}`
 }
 

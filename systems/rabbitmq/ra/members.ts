@@ -15,7 +15,7 @@ import { decodeTerm, NotATerm, partsOf, type Term } from './erlang-term.ts'
 
 export const COPIED = /^(\d+\.wal|(names|meta)\.dets|[^/]+\/(config|\d+\.segment|snapshots\/[^/]+\/snapshot\.dat))$/
 
-export type Member = {
+export type RaMember = {
   readonly queue: string
   readonly uid: string
   /** The segments and then the WALs, which is the order of writing. Their paths are relative to the copy. */
@@ -28,14 +28,14 @@ export type Member = {
 }
 
 /** Returns one member for each quorum queue of the default virtual host. */
-export function membersIn(directory: string): readonly Member[] {
+export function membersIn(directory: string): readonly RaMember[] {
   // RabbitMQ 4.0 gives a forgotten member a new uid, and may leave the old folder behind.
-  const rank = ({ identity }: Member) => (identity === undefined ? 0 : 1)
+  const rank = ({ identity }: RaMember) => (identity === undefined ? 0 : 1)
   const all = foldersIn(directory).toSorted((a, b) => rank(a) - rank(b) || a.createdMs - b.createdMs)
   return [...new Map(all.map((member) => [member.queue, member])).values()]
 }
 
-function foldersIn(directory: string): readonly Member[] {
+function foldersIn(directory: string): readonly RaMember[] {
   const list = (path: string) => (existsSync(join(directory, path)) ? readdirSync(join(directory, path)).sort() : [])
   const top = readdirSync(directory).sort()
   const names = rowsOf(directory, 'names.dets')

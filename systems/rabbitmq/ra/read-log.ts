@@ -11,7 +11,7 @@ import { quorumFolder } from '../container.ts'
 import { PROBE } from '../probe-queue.ts'
 import { meaningOf } from './entry.ts'
 import { NotATerm } from './erlang-term.ts'
-import { COPIED, type Member, membersIn } from './members.ts'
+import { COPIED, membersIn, type RaMember } from './members.ts'
 import { type RaRecord, segmentRecords, walRecords } from './records.ts'
 
 /**
@@ -58,7 +58,7 @@ export function queueEvents(directory: string, queue: string | undefined, events
   return [...(identity ? [identity] : []), ...log.events, ...(state ? [state] : []), end]
 }
 
-function readFile(directory: string, file: string, { uid, queue }: Member, log: QueueLog): LogEnd | LogCorruption {
+function readFile(directory: string, file: string, { uid, queue }: RaMember, log: QueueLog): LogEnd | LogCorruption {
   const window = new FileWindow(join(directory, file))
   try {
     const records = file.endsWith('.wal') ? walRecords(window, file, uid) : segmentRecords(window, file)

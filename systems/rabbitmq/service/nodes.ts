@@ -2,7 +2,7 @@
 import type { ConfirmChannel } from 'amqplib'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { within } from '../../../harness/contracts/within.ts'
-import { Connection, NotConnected, type Opened } from '../connection.ts'
+import { AmqpConnection, NotConnected, type Opened } from '../connection.ts'
 import { CLIENT_PORT, erlangName } from '../container.ts'
 import type { QueueReport } from '../management.ts'
 
@@ -13,7 +13,7 @@ const TIMED_OUT = Symbol('timed out')
 export class Nodes {
   readonly #all: () => readonly NodeAddress[]
   readonly #vhost: string | undefined
-  readonly #idle: Connection[] = []
+  readonly #idle: AmqpConnection[] = []
   #preferred = 0
   isClosed = false
 
@@ -32,9 +32,9 @@ export class Nodes {
   }
 
   /** Returns a connection to the queue's leader. */
-  connection(queue: QueueReport): Connection {
+  connection(queue: QueueReport): AmqpConnection {
     const node = this.#all()[this.leaderPosition(queue) ?? this.#preferred]
-    return new Connection(`${node?.address}:${CLIENT_PORT}`, this.#vhost)
+    return new AmqpConnection(`${node?.address}:${CLIENT_PORT}`, this.#vhost)
   }
 
   /** Tries each node once, beginning with the one that answered last. */
@@ -54,7 +54,7 @@ export class Nodes {
   async use<Answer>(work: (opened: Opened<ConfirmChannel>) => Promise<Answer>, limitMs?: number): Promise<Answer> {
     const { connection, opened } = await this.ask(async (host, deadlineMs) => {
       if (this.isClosed) throw new NotConnected('the test has ended')
-      const connection = this.#idle.pop() ?? new Connection(`${host}:${CLIENT_PORT}`, this.#vhost)
+      const connection = this.#idle.pop() ?? new AmqpConnection(`${host}:${CLIENT_PORT}`, this.#vhost)
       return { connection, opened: await connection.publishing(deadlineMs, true) }
     })
     try {

@@ -1,7 +1,7 @@
 /** Shows what a queue contains, through a consumer that acknowledges nothing and starts over after a reconnection. */
 import type { Channel, Message as Delivery } from 'amqplib'
 import type { Message } from '../../../harness/contracts/service-support.ts'
-import type { Connection } from '../connection.ts'
+import type { AmqpConnection } from '../connection.ts'
 import { type QueueReport, queues } from '../management.ts'
 import { fromDelivery } from './messages.ts'
 import { CONNECT_MS, inTime, type Nodes } from './nodes.ts'
@@ -31,7 +31,7 @@ export class QueueReader {
   readonly #nodes: Nodes
   readonly #queue: string
   readonly #accepts: (delivery: Delivery) => boolean
-  #connection: Connection | undefined
+  #connection: AmqpConnection | undefined
   #consumer: Consumer | undefined
   #reading: Promise<unknown> = Promise.resolve()
   #messages: Message[] = []

@@ -6,7 +6,7 @@ import type { Json } from '../../../harness/core/json.ts'
 import type { Version, WatchEvent, Write } from '../../../harness/core/watch.ts'
 import type { Executed } from './execute.ts'
 import { isArray, isText, isValue } from './json-checks.ts'
-import { type Store, withoutRegister, withRegister } from './store.ts'
+import { type KvStore, withoutRegister, withRegister } from './store.ts'
 
 export const WATCHED_KEYS = 'w/'
 
@@ -20,7 +20,7 @@ export function parseWrites(value: Json): readonly Write[] | undefined {
 }
 
 /** Applies the writes of a `change` and records their events. It takes O(events since the last compaction). */
-export function executeChange(before: Store, index: number, writes: readonly Write[]): Executed {
+export function executeChange(before: KvStore, index: number, writes: readonly Write[]): Executed {
   let store = before
   const events: WatchEvent[] = [...before.history.events]
   const previous = writes.map(([key, value]) => {
@@ -38,7 +38,7 @@ export function executeChange(before: Store, index: number, writes: readonly Wri
 }
 
 /** Discards the watch events before `revision`. A revision in the future is capped at the current one. */
-export function executeCompaction(store: Store, revision: number): Executed {
+export function executeCompaction(store: KvStore, revision: number): Executed {
   const compacted = Math.min(revision, store.revision)
   if (compacted <= store.history.compacted) return { store, value: revision }
   const events = store.history.events.filter((event) => event[0] >= compacted)

@@ -6,7 +6,16 @@
  */
 import type { Write as KeyWrite } from '../../../harness/core/watch.ts'
 
-export type Command = NoOp | Write | CompareAndSet | Append | Transaction | Acquire | Release | Change | Compaction
+export type KvCommand =
+  | NoOp
+  | WriteCommand
+  | CompareAndSet
+  | Append
+  | TxnCommand
+  | Acquire
+  | Release
+  | Change
+  | Compaction
 
 /** This command writes or deletes watched keys. changes.ts implements it. */
 type Change = { readonly type: 'change'; readonly writes: readonly KeyWrite[] }
@@ -15,7 +24,7 @@ type Compaction = { readonly type: 'compact'; readonly revision: number }
 /** A no-op changes nothing. It is a new leader's first entry (Raft paper, section 8). */
 export type NoOp = { readonly type: 'no-op' }
 
-export type Write = { readonly type: 'write'; readonly key: string; readonly value: number }
+export type WriteCommand = { readonly type: 'write'; readonly key: string; readonly value: number }
 
 export type CompareAndSet = { readonly type: 'cas'; readonly key: string; readonly from: number; readonly to: number }
 
@@ -26,7 +35,7 @@ export type Append = { readonly type: 'append'; readonly key: string; readonly v
  * A transaction runs all its `ops` in order if all `compares` hold beforehand, and none otherwise. Each operation sees
  * the effects of the earlier ones.
  */
-export type Transaction = {
+export type TxnCommand = {
   readonly type: 'txn'
   readonly compares: readonly Compare[]
   readonly ops: readonly MicroOp[]
@@ -85,7 +94,7 @@ const NUMBER_BYTES = 8
  * Estimates a command's size on disk, counting one byte per character. It takes constant time for each key in the
  * command.
  */
-export function bytesOf(command: Command): number {
+export function bytesOf(command: KvCommand): number {
   switch (command.type) {
     case 'no-op':
       return FRAME_BYTES

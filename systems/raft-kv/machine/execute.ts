@@ -16,17 +16,17 @@
  */
 import type { Json } from '../../../harness/core/json.ts'
 import { executeChange, executeCompaction } from './changes.ts'
-import type { Acquire, Command, CompareAndSet, Release } from './command.ts'
+import type { Acquire, CompareAndSet, KvCommand, Release } from './command.ts'
 import { holderOf, readRegister } from './reads.ts'
 import type { MachineRules } from './rules.ts'
-import { type Store, withAppended, withLock, withoutLock, withRegister } from './store.ts'
+import { type KvStore, withAppended, withLock, withoutLock, withRegister } from './store.ts'
 import { executeTransaction } from './transaction.ts'
 
 /** The new store and the command's result. `store` is the same object as before if nothing changed. */
-export type Executed = { readonly store: Store; readonly value: Json }
+export type Executed = { readonly store: KvStore; readonly value: Json }
 
 /** Executes one command. `index` is the index of its log entry. */
-export function execute(store: Store, index: number, command: Command, rules: MachineRules): Executed {
+export function execute(store: KvStore, index: number, command: KvCommand, rules: MachineRules): Executed {
   switch (command.type) {
     case 'no-op':
       return { store, value: null }
@@ -49,20 +49,20 @@ export function execute(store: Store, index: number, command: Command, rules: Ma
   }
 }
 
-function compareAndSet(store: Store, index: number, { key, from, to }: CompareAndSet): Executed {
+function compareAndSet(store: KvStore, index: number, { key, from, to }: CompareAndSet): Executed {
   if (store.registers.get(key)?.value !== from)
     return { store, value: { applied: false, seen: readRegister(store, key) } }
   return { store: withRegister(store, index, key, to), value: { applied: true, revision: index } }
 }
 
-function acquire(store: Store, fence: number, { lock, owner }: Acquire): Executed {
+function acquire(store: KvStore, fence: number, { lock, owner }: Acquire): Executed {
   const held = store.locks.get(lock)
   if (held === undefined) return { store: withLock(store, lock, owner, fence), value: { applied: true, fence } }
   if (held.owner === owner) return { store, value: { applied: true, fence: held.fence } }
   return { store, value: { applied: false, holder: holderOf(store, lock) } }
 }
 
-function release(store: Store, request: Release, rules: MachineRules): Executed {
+function release(store: KvStore, request: Release, rules: MachineRules): Executed {
   const { lock } = request
   const held = store.locks.get(lock)
   if (held === undefined || !rules.mayRelease(held, request))

@@ -6,7 +6,7 @@
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
 import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
 import { WATCHED_KEYS } from './changes.ts'
-import type { Command } from './command.ts'
+import type { KvCommand } from './command.ts'
 import { parseRequest } from './request.ts'
 
 /**
@@ -22,7 +22,7 @@ export function logged(request: ClientRequest): LoggedWrite | undefined {
  * Describes a command by its writes. Releasing a lock counts as a delete. Lock commands and commands with a comparison
  * are conditional.
  */
-export function logRequestOf(command: Command): LogRequest {
+export function logRequestOf(command: KvCommand): LogRequest {
   const kind = command.type
   switch (kind) {
     case 'no-op':

@@ -4,19 +4,19 @@
  * machines and results.
  */
 import type { Json } from '../../../harness/core/json.ts'
-import type { Command, CommandIdentity } from './command.ts'
+import type { CommandIdentity, KvCommand } from './command.ts'
 import { execute } from './execute.ts'
 import { hashSum } from './hash.ts'
 import { type Query, readStore } from './query.ts'
 import { type Result, SESSION_EXPIRED, STALE_SESSION } from './result.ts'
 import { MACHINE_RULES, type MachineRules } from './rules.ts'
 import { emptySessions, pastOf, type SessionTable, withEntry } from './sessions.ts'
-import { bytesOfStore, emptyStore, type Store } from './store.ts'
+import { bytesOfStore, emptyStore, type KvStore } from './store.ts'
 
-export type Machine = {
+export type KvMachine = {
   /** The log index of the last applied entry. */
   readonly appliedIndex: number
-  readonly store: Store
+  readonly store: KvStore
   readonly sessions: SessionTable
 }
 
@@ -29,14 +29,14 @@ export type MachineLimits = {
 }
 
 /** `isRepeat` is true if the command was skipped because its session had applied it before. */
-export type Applied = { readonly machine: Machine; readonly result: Result; readonly isRepeat: boolean }
+export type Applied = { readonly machine: KvMachine; readonly result: Result; readonly isRepeat: boolean }
 
 const DEFAULT_LIMITS: MachineLimits = { sessions: 1000, events: 1000 }
 
 /** State machines with the same limits start from one shared object, so that simulated nodes can share the result of applying an entry. */
-const EMPTY = new Map<string, Machine>()
+const EMPTY = new Map<string, KvMachine>()
 
-export function emptyMachine(limits: Partial<MachineLimits> = {}): Machine {
+export function emptyMachine(limits: Partial<MachineLimits> = {}): KvMachine {
   const { sessions, events } = { ...DEFAULT_LIMITS, ...limits }
   const name = `${sessions} ${events}`
   const machine = EMPTY.get(name) ?? { appliedIndex: 0, store: emptyStore(events), sessions: emptySessions(sessions) }
@@ -52,9 +52,9 @@ export function emptyMachine(limits: Partial<MachineLimits> = {}): Machine {
  * transactions.
  */
 export function applyCommand(
-  machine: Machine,
+  machine: KvMachine,
   index: number,
-  command: Command,
+  command: KvCommand,
   session: CommandIdentity | undefined,
   rules: MachineRules = MACHINE_RULES,
 ): Applied {
@@ -89,7 +89,7 @@ export function applyCommand(
 }
 
 /** Answers a query from the machine's current state. query.ts lists the results. */
-export function readMachine({ store, appliedIndex }: Machine, query: Query): Json {
+export function readMachine({ store, appliedIndex }: KvMachine, query: Query): Json {
   return readStore(store, appliedIndex, query)
 }
 
@@ -98,11 +98,11 @@ export function readMachine({ store, appliedIndex }: Machine, query: Query): Jso
  * equal digests, in whatever order they were written. The digest excludes `appliedIndex` and the events kept for
  * watchers.
  */
-export function digestOf({ store, sessions }: Machine): number {
+export function digestOf({ store, sessions }: KvMachine): number {
   return hashSum(store.hash, sessions.hash)
 }
 
 /** Estimates the size of the machine's snapshot on disk, in O(1). */
-export function bytesOfMachine({ store, sessions }: Machine): number {
+export function bytesOfMachine({ store, sessions }: KvMachine): number {
   return bytesOfStore(store) + sessions.bytes
 }

@@ -1,6 +1,6 @@
 /** Parses a client's transaction, which is either a list of micro-operations or { compares, ops }. */
 import type { Json } from '../../../harness/core/json.ts'
-import type { Compare, MicroOp, Transaction } from './command.ts'
+import type { Compare, MicroOp, TxnCommand } from './command.ts'
 import { isArray, isIndex, isText, isValue } from './json-checks.ts'
 import type { ParsedRequest } from './request.ts'
 import type { MachineRules } from './rules.ts'
@@ -20,7 +20,7 @@ export function parseStatements(value: Json, rules: MachineRules): ParsedRequest
   return ops && requestOf({ compares: [], ops, asStatements: true }, rules)
 }
 
-function requestOf(transaction: Omit<Transaction, 'type'>, rules: MachineRules): ParsedRequest | undefined {
+function requestOf(transaction: Omit<TxnCommand, 'type'>, rules: MachineRules): ParsedRequest | undefined {
   if (transaction.ops.length === 0) return undefined
   return rules.isReadOnly(transaction.ops)
     ? { type: 'query', query: { type: 'read-txn', ...transaction }, local: false }

@@ -10,23 +10,23 @@
  * | watch     | { events: [[revision, value], ...], next }, or { compacted: floor } if events are missing |
  */
 import type { Json } from '../../../harness/core/json.ts'
-import type { Transaction } from './command.ts'
+import type { TxnCommand } from './command.ts'
 import { eventsSince, holderOf, readList, readRegister } from './reads.ts'
 import { MACHINE_RULES } from './rules.ts'
-import type { Store } from './store.ts'
+import type { KvStore } from './store.ts'
 import { executeTransaction } from './transaction.ts'
 
 export type Query =
   | { readonly type: 'read'; readonly key: string }
   | { readonly type: 'read-list'; readonly key: string }
   /** A read-only transaction. All its `ops` must be reads. */
-  | ({ readonly type: 'read-txn' } & Omit<Transaction, 'type'>)
+  | ({ readonly type: 'read-txn' } & Omit<TxnCommand, 'type'>)
   | { readonly type: 'holder'; readonly lock: string }
   /** A watch returns the key's changes from `revision` (inclusive) on. */
   | { readonly type: 'watch'; readonly key: string; readonly revision: number }
 
 /** Answers a query. The cost is logarithmic in the number of keys, except that a watch scans all retained events. */
-export function readStore(store: Store, appliedIndex: number, query: Query): Json {
+export function readStore(store: KvStore, appliedIndex: number, query: Query): Json {
   switch (query.type) {
     case 'read':
       return readRegister(store, query.key)

@@ -27,7 +27,7 @@ import { TRANSACTION } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { CHANGE } from '../../../harness/core/watch.ts'
 import { parseWrites } from './changes.ts'
-import type { Command } from './command.ts'
+import type { KvCommand } from './command.ts'
 import { isArray, isIndex, isText, isValue } from './json-checks.ts'
 import { parseStatements, parseTransaction } from './parse-transaction.ts'
 import type { Query } from './query.ts'
@@ -35,7 +35,7 @@ import { MACHINE_RULES, type MachineRules } from './rules.ts'
 
 /** A parsed client request. A `local` query is answered from the node's own state, which may be stale. */
 export type ParsedRequest =
-  | { readonly type: 'command'; readonly command: Command }
+  | { readonly type: 'command'; readonly command: KvCommand }
   | { readonly type: 'query'; readonly query: Query; readonly local: boolean }
 
 /** The client functions that parseRequest accepts. */
@@ -105,7 +105,7 @@ function parsePair(f: 'cas' | 'release', key: string, value: Json): ParsedReques
     : undefined
 }
 
-function command(asked: Command): ParsedRequest {
+function command(asked: KvCommand): ParsedRequest {
   return { type: 'command', command: asked }
 }
 

@@ -4,7 +4,7 @@
  */
 import type { MicroOp, Release } from './command.ts'
 import type { Result } from './result.ts'
-import type { Lock, Store } from './store.ts'
+import type { HeldLock, KvStore } from './store.ts'
 
 export type MachineRules = {
   /**
@@ -22,16 +22,16 @@ export type MachineRules = {
   isExpired(openedAt: number, forgottenAt: number): boolean
 
   /** Returns the fencing token of a lock that the entry at `index` grants. It exceeds all earlier tokens. */
-  fenceOf(index: number, store: Store): number
+  fenceOf(index: number, store: KvStore): number
   /** Returns true if the request names the lock's current grant, by its owner and its token. */
-  mayRelease(held: Lock, request: Release): boolean
+  mayRelease(held: HeldLock, request: Release): boolean
 
   /** Returns true if all operations are reads. Such a transaction need not go through the log. */
   isReadOnly(ops: readonly MicroOp[]): boolean
   /** Returns the store that a read inside a transaction sees, which includes the transaction's earlier writes. */
-  seenInTransaction(current: Store, before: Store): Store
+  seenInTransaction(current: KvStore, before: KvStore): KvStore
   /** Returns the store that a write inside a transaction changes, so that it builds on the earlier writes. */
-  changedInTransaction(current: Store, before: Store): Store
+  changedInTransaction(current: KvStore, before: KvStore): KvStore
 }
 
 export const MACHINE_RULES: MachineRules = {

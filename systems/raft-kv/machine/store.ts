@@ -8,7 +8,7 @@ import { hashOf, hashOfText, hashReplaced, KIND } from './hash.ts'
 import { PersistentMap } from './persistent-map.ts'
 
 /** A register's `revision` is the index of the log entry that last changed it. Its `hash` also covers its key. */
-export type Register = { readonly revision: number; readonly value: number; readonly hash: number }
+export type KvRegister = { readonly revision: number; readonly value: number; readonly hash: number }
 
 export type List = {
   readonly revision: number
@@ -21,14 +21,14 @@ export type List = {
  * A held lock. Its fencing token `fence` is the index of the log entry that granted it, so a lock's tokens increase
  * (Kleppmann, 2016).
  */
-export type Lock = { readonly owner: string; readonly fence: number; readonly hash: number }
+export type HeldLock = { readonly owner: string; readonly fence: number; readonly hash: number }
 
-export type Store = {
+export type KvStore = {
   /** The index of the log entry that last changed a register or a list, or 0 if none has. */
   readonly revision: number
-  readonly registers: PersistentMap<Register>
+  readonly registers: PersistentMap<KvRegister>
   readonly lists: PersistentMap<List>
-  readonly locks: PersistentMap<Lock>
+  readonly locks: PersistentMap<HeldLock>
   readonly events: EventWindow
   /** All events from the revision `compacted` on, which are kept for watch streams (changes.ts). */
   readonly history: { readonly events: readonly WatchEvent[]; readonly compacted: number }
@@ -41,7 +41,7 @@ const OBJECT_BYTES = 24
 const ITEM_BYTES = 8
 
 /** Returns an empty store that will keep at least `events` recent changes for watchers. */
-export function emptyStore(events: number): Store {
+export function emptyStore(events: number): KvStore {
   return {
     revision: 0,
     registers: PersistentMap.empty(),
@@ -54,7 +54,7 @@ export function emptyStore(events: number): Store {
   }
 }
 
-export function withRegister(store: Store, index: number, key: string, value: number): Store {
+export function withRegister(store: KvStore, index: number, key: string, value: number): KvStore {
   const old = store.registers.get(key)
   const hash = hashOf(KIND.register, hashOfText(key), index, value)
   return {
@@ -70,7 +70,7 @@ export function withRegister(store: Store, index: number, key: string, value: nu
 }
 
 /** Deletes a register. `old` must be the register that is currently stored under `key`. */
-export function withoutRegister(store: Store, index: number, key: string, old: Register): Store {
+export function withoutRegister(store: KvStore, index: number, key: string, old: KvRegister): KvStore {
   return {
     ...store,
     revision: index,
@@ -81,7 +81,7 @@ export function withoutRegister(store: Store, index: number, key: string, old: R
 }
 
 /** Appends a value to a list. The list is copied, in linear time, so that readers can keep the old one. */
-export function withAppended(store: Store, index: number, key: string, value: number): Store {
+export function withAppended(store: KvStore, index: number, key: string, value: number): KvStore {
   const old = store.lists.get(key)
   const itemsHash = hashOf(KIND.item, old?.itemsHash ?? 0, value, 0)
   const hash = hashOf(KIND.list, hashOfText(key), index, itemsHash)
@@ -99,7 +99,7 @@ export function withAppended(store: Store, index: number, key: string, value: nu
 }
 
 /** Grants a lock, which must be free. */
-export function withLock(store: Store, name: string, owner: string, fence: number): Store {
+export function withLock(store: KvStore, name: string, owner: string, fence: number): KvStore {
   const hash = hashOf(KIND.lock, hashOfText(name), hashOfText(owner), fence)
   return {
     ...store,
@@ -110,7 +110,7 @@ export function withLock(store: Store, name: string, owner: string, fence: numbe
 }
 
 /** Releases a lock. `lock` must be the lock that is currently stored under `name`. */
-export function withoutLock(store: Store, name: string, lock: Lock): Store {
+export function withoutLock(store: KvStore, name: string, lock: HeldLock): KvStore {
   return {
     ...store,
     locks: store.locks.delete(name),
@@ -119,7 +119,7 @@ export function withoutLock(store: Store, name: string, lock: Lock): Store {
   }
 }
 
-export function bytesOfStore(store: Store): number {
+export function bytesOfStore(store: KvStore): number {
   return store.bytes + bytesOfWindow(store.events) + store.history.events.length * OBJECT_BYTES
 }
 

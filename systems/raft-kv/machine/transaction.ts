@@ -8,15 +8,15 @@
  * comparison with the value that it saw. A transaction that was sent as statements returns only its statements.
  */
 import type { Json } from '../../../harness/core/json.ts'
-import type { Compare, Transaction } from './command.ts'
+import type { Compare, TxnCommand } from './command.ts'
 import type { Executed } from './execute.ts'
 import type { MachineRules } from './rules.ts'
-import { type Store, withAppended, withRegister } from './store.ts'
+import { type KvStore, withAppended, withRegister } from './store.ts'
 
 export function executeTransaction(
-  before: Store,
+  before: KvStore,
   index: number,
-  transaction: Transaction,
+  transaction: TxnCommand,
   rules: MachineRules,
 ): Executed {
   const { compares, ops } = transaction
@@ -40,11 +40,11 @@ export function executeTransaction(
   return { store, value: { applied: true, revision: store.revision, ops: done } }
 }
 
-function seenBy(store: Store, [what, key]: Compare): number | null {
+function seenBy(store: KvStore, [what, key]: Compare): number | null {
   if (what === 'value') return store.registers.get(key)?.value ?? null
   return (store.lists.get(key) ?? store.registers.get(key))?.revision ?? 0
 }
 
-function current(store: Store, key: string): Json {
+function current(store: KvStore, key: string): Json {
   return store.lists.get(key)?.items ?? store.registers.get(key)?.value ?? null
 }

@@ -3,7 +3,7 @@
  * the log (section 7). It also replies to the clients that were waiting: for a command at the node that received it,
  * for a read whose index has been reached, or for a watch with new events.
  */
-import { applyCommand, type Machine, readMachine } from '../machine/machine.ts'
+import { applyCommand, type KvMachine, readMachine } from '../machine/machine.ts'
 import { type Result, SESSION_EXPIRED } from '../machine/result.ts'
 import { ENTRIES_KEPT } from '../timing.ts'
 import type { Entry } from './log.ts'
@@ -44,14 +44,14 @@ export function serveWaiting(state: RaftState, turn: Turn): RaftState {
   return serveReads(notifyWatchers(state, turn), turn)
 }
 
-type Applied = { readonly machine: Machine; readonly result: Result | undefined; readonly isRepeat: boolean }
+type Applied = { readonly machine: KvMachine; readonly result: Result | undefined; readonly isRepeat: boolean }
 
 /**
  * Applies one entry, with memoization. All nodes apply the same entries to the same machine, and do so again after a
  * restart. The first result is therefore reused whenever the entry and the machine are the same objects, so that nodes
  * in the same state share one machine object.
  */
-export function applyEntry(machine: Machine, index: number, entry: Entry, turn: Turn): Applied {
+export function applyEntry(machine: KvMachine, index: number, entry: Entry, turn: Turn): Applied {
   const known = APPLIED[index % APPLIED.length]
   const isKnown = known?.entry === entry && known.before === machine && known.index === index
   const applied = isKnown ? known.applied : applyAnew(machine, index, entry, turn)
@@ -62,7 +62,7 @@ export function applyEntry(machine: Machine, index: number, entry: Entry, turn: 
   return applied
 }
 
-type Cached = { readonly entry: Entry; readonly before: Machine; readonly index: number; readonly applied: Applied }
+type Cached = { readonly entry: Entry; readonly before: KvMachine; readonly index: number; readonly applied: Applied }
 
 /**
  * Caches the results of applying recent entries. The key omits `rules`, because an entry belongs to one cluster, whose
@@ -70,7 +70,7 @@ type Cached = { readonly entry: Entry; readonly before: Machine; readonly index:
  */
 const APPLIED: (Cached | undefined)[] = Array.from({ length: 4096 })
 
-function applyAnew(machine: Machine, index: number, entry: Entry, { rules }: Turn): Applied {
+function applyAnew(machine: KvMachine, index: number, entry: Entry, { rules }: Turn): Applied {
   if (entry.type !== 'command')
     return { machine: { ...machine, appliedIndex: index }, result: undefined, isRepeat: false }
   return applyCommand(machine, index, entry.command, entry.session, rules)

@@ -2,11 +2,11 @@
  * Sends AppendEntries and snapshots from the leader to the followers that are behind (Raft paper, section 5.3).
  * Pipelining follows section 10.2.1 of the dissertation, and the flow states follow etcd's Progress.
  */
-import type { Progress, RaftState } from './state.ts'
+import type { RaftState, Replication } from './state.ts'
 import { send, type Turn } from './turn.ts'
 
 /** Returns the leader's initial record for a follower about which it knows nothing yet. */
-export function newProgress(nextIndex: number, { context: { nowUs } }: Turn): Progress {
+export function newProgress(nextIndex: number, { context: { nowUs } }: Turn): Replication {
   return {
     flow: 'probe',
     nextIndex,
@@ -32,7 +32,7 @@ export function broadcast(state: RaftState, turn: Turn): RaftState {
  * Sends one follower the entries that it lacks, or an empty AppendEntries if there are none. Pipelined entries are
  * assumed to arrive, and a rejection corrects that assumption.
  */
-export function sendTo(state: RaftState, turn: Turn, peer: string, known: Progress): Progress {
+export function sendTo(state: RaftState, turn: Turn, peer: string, known: Replication): Replication {
   if (known.isProbing || known.flow === 'snapshot') return known
   const { log, term, commitIndex, snapshot } = state
   const prevIndex = known.nextIndex - 1

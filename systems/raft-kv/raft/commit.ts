@@ -6,7 +6,7 @@ import { applyCommitted, isSessionOf } from './apply.ts'
 import { broadcast } from './broadcast.ts'
 import { quorumValue } from './configuration.ts'
 import type { Entry, Log } from './log.ts'
-import type { Message } from './messages.ts'
+import type { KvMessage } from './messages.ts'
 import { configurationOf, type LeaderRole, type RaftState, withLog } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
@@ -40,7 +40,7 @@ function broadcastCommit(state: RaftState, turn: Turn, isAwaited: (node: string)
   const { role, log, term, commitIndex } = state
   if (role.type !== 'leader') return state
   const { lastIndex: prevIndex, lastTerm: prevTerm } = log
-  const message: Message = {
+  const message: KvMessage = {
     type: 'append-entries',
     term,
     prevIndex,

@@ -2,7 +2,7 @@
  * Describes the cluster's membership (Raft paper, section 6, and dissertation, chapter 4). It consists of the voters,
  * the previous voters during a joint change, and learners, which receive the log but do not vote (dissertation 4.2.1).
  */
-export type Configuration = {
+export type RaftConfig = {
   readonly voters: readonly string[]
   /** The previous voters during a joint change, of whom a majority is also needed. It is absent otherwise. */
   readonly outgoing?: readonly string[]
@@ -19,7 +19,7 @@ type IsMajority = (count: number, size: number) => boolean
  * the previous voters.
  */
 export function isQuorum(
-  { voters, outgoing }: Configuration,
+  { voters, outgoing }: RaftConfig,
   isMajority: IsMajority,
   agrees: (node: string) => boolean,
 ): boolean {
@@ -31,7 +31,7 @@ export function isQuorum(
 
 /** Returns the highest value, such as a log index, that a quorum of the nodes has reached or exceeded. */
 export function quorumValue(
-  configuration: Configuration,
+  configuration: RaftConfig,
   isMajority: IsMajority,
   reached: (node: string) => number,
 ): number {
@@ -55,13 +55,13 @@ function countFrom(values: readonly number[], least: number): number {
 /**
  * Returns all nodes that receive the log, without duplicates: the voters, then the previous voters, then the learners.
  */
-export function membersOf({ voters, outgoing, learners }: Configuration): readonly string[] {
+export function membersOf({ voters, outgoing, learners }: RaftConfig): readonly string[] {
   return outgoing === undefined && learners.length === 0
     ? voters
     : [...new Set([...voters, ...(outgoing ?? []), ...learners])]
 }
 
-export function isVoter({ voters, outgoing }: Configuration, node: string): boolean {
+export function isVoter({ voters, outgoing }: RaftConfig, node: string): boolean {
   return voters.includes(node) || outgoing?.includes(node) === true
 }
 

@@ -8,17 +8,17 @@
 import { invariant } from '../../../harness/core/errors.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView } from '../../../harness/core/raft/view.ts'
-import type { Command, CommandIdentity } from '../machine/command.ts'
-import type { Configuration } from './configuration.ts'
+import type { CommandIdentity, KvCommand } from '../machine/command.ts'
+import type { RaftConfig } from './configuration.ts'
 
 /**
  * A log entry is a client's command, a leader's no-op, or a configuration, which takes effect as soon as it is appended
  * (Raft paper, section 6).
  */
 export type Entry =
-  | { readonly type: 'command'; readonly term: number; readonly command: Command; readonly session: CommandIdentity }
+  | { readonly type: 'command'; readonly term: number; readonly command: KvCommand; readonly session: CommandIdentity }
   | { readonly type: 'no-op'; readonly term: number }
-  | { readonly type: 'configuration'; readonly term: number; readonly configuration: Configuration }
+  | { readonly type: 'configuration'; readonly term: number; readonly configuration: RaftConfig }
 
 export class Log implements LogView {
   readonly snapshot: EntryId

@@ -1,11 +1,11 @@
 /** Counts how often the state machine takes each rare code path. The machine is pure, so paths are inferred from input and output. */
-import type { Command } from '../machine/command.ts'
-import type { Machine } from '../machine/machine.ts'
+import type { KvCommand } from '../machine/command.ts'
+import type { KvMachine } from '../machine/machine.ts'
 import { type Result, SESSION_EXPIRED, STALE_SESSION } from '../machine/result.ts'
 import { mark, type Turn } from './turn.ts'
 
 /** `before` and `after` are the machine before and after the log entry of `command`. */
-export function markMachine(turn: Turn, before: Machine, after: Machine, command: Command, result: Result): void {
+export function markMachine(turn: Turn, before: KvMachine, after: KvMachine, command: KvCommand, result: Result): void {
   if (after.sessions.forgottenAt !== before.sessions.forgottenAt) mark(turn, 'session expired')
   if (result === STALE_SESSION) mark(turn, 'command repeated after its result was discarded')
   if (result === SESSION_EXPIRED) mark(turn, 'command of an expired session refused')

@@ -5,7 +5,7 @@
  */
 import { newProgress } from './broadcast.ts'
 import { appendAsLeader } from './commit.ts'
-import { type Configuration, membersOf } from './configuration.ts'
+import { membersOf, type RaftConfig } from './configuration.ts'
 import { becomeFollower } from './roles.ts'
 import { configurationIndex, configurationOf, type LeaderRole, type RaftState } from './state.ts'
 import { mark, type Turn } from './turn.ts'
@@ -28,12 +28,12 @@ export function changeVoters(state: RaftState, turn: Turn, voters: readonly stri
   if (added.length + removed.length === 0 && now.learners.length === 0) return { state, type: 'unchanged' }
   if (now.next !== undefined && differenceOf(now.next, voters).length === 0) return { state, type: 'begun' }
   // New servers join as learners first. The voters do not change until all learners have caught up.
-  const next: Configuration =
+  const next: RaftConfig =
     added.length > 0 ? { voters: now.voters, learners: added, next: voters } : changed(now.voters, voters)
   return { state: enter(state, turn, next), type: 'begun' }
 }
 
-function changed(before: readonly string[], voters: readonly string[]): Configuration {
+function changed(before: readonly string[], voters: readonly string[]): RaftConfig {
   const isOneStep = differenceOf(before, voters).length <= 1
   return isOneStep ? { voters, learners: [] } : { voters, outgoing: before, learners: [] }
 }
@@ -42,7 +42,7 @@ function differenceOf(before: readonly string[], voters: readonly string[]): rea
   return [...before, ...voters].filter((node) => !before.includes(node) || !voters.includes(node))
 }
 
-function enter(state: RaftState, turn: Turn, configuration: Configuration): RaftState {
+function enter(state: RaftState, turn: Turn, configuration: RaftConfig): RaftState {
   if (configuration.outgoing !== undefined) mark(turn, 'joint configuration entered')
   const known = withMembers(state, turn, configuration)
   return appendAsLeader(known, turn, [{ type: 'configuration', term: state.term, configuration }])
@@ -52,7 +52,7 @@ function enter(state: RaftState, turn: Turn, configuration: Configuration): Raft
  * Makes the leader replicate to the members of a new configuration. It keeps replicating to removed members until that
  * configuration is committed, so that they learn of their removal.
  */
-function withMembers(state: RaftState, turn: Turn, configuration: Configuration): RaftState {
+function withMembers(state: RaftState, turn: Turn, configuration: RaftConfig): RaftState {
   if (state.role.type !== 'leader') return state
   let { progress } = state.role
   for (const peer of membersOf(configuration))

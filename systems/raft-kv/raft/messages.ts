@@ -4,7 +4,7 @@
  * in etcd, heartbeats are separate messages. They carry the commit index, capped at the follower's match index, and a
  * `round` for ReadIndex (6.4).
  */
-import type { Command, CommandIdentity } from '../machine/command.ts'
+import type { CommandIdentity, KvCommand } from '../machine/command.ts'
 import type { Entry } from './log.ts'
 import type { Snapshot } from './snapshot.ts'
 
@@ -88,7 +88,7 @@ export type InstallSnapshot = { readonly type: 'install-snapshot'; readonly term
 export type TimeoutNow = { readonly type: 'timeout-now'; readonly term: number }
 
 /** Forwards a client's command to the leader. A receiver that is not the leader drops it silently. */
-export type Propose = { readonly type: 'propose'; readonly command: Command; readonly session: CommandIdentity }
+export type Propose = { readonly type: 'propose'; readonly command: KvCommand; readonly session: CommandIdentity }
 
 /**
  * Forwards a client's read to the leader, which replies with the index that must be applied before the read is served.
@@ -112,4 +112,4 @@ export type TermMessage =
   | InstallSnapshot
   | TimeoutNow
 
-export type Message = TermMessage | Propose | ReadIndex | ReadIndexReply
+export type KvMessage = TermMessage | Propose | ReadIndex | ReadIndexReply

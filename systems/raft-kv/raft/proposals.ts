@@ -2,7 +2,7 @@
  * Handles a client's command at the leader (Raft paper, section 5.3). A retried command is not appended again while it
  * is uncommitted.
  */
-import type { Command, CommandIdentity } from '../machine/command.ts'
+import type { CommandIdentity, KvCommand } from '../machine/command.ts'
 import { applyEntry, sessionId } from './apply.ts'
 import { appendAsLeader } from './commit.ts'
 import type { Entry, Log } from './log.ts'
@@ -13,7 +13,7 @@ import { replyOk, type Turn } from './turn.ts'
  * Appends a proposed command. A node that is not the leader, or is transferring leadership, drops it silently, so the
  * client's outcome is unknown.
  */
-export function onPropose(state: RaftState, turn: Turn, command: Command, session: CommandIdentity): RaftState {
+export function onPropose(state: RaftState, turn: Turn, command: KvCommand, session: CommandIdentity): RaftState {
   const { role, term, log, commitIndex } = state
   if (role.type !== 'leader' || role.transfer !== undefined || isUnderWay(log, commitIndex, session)) return state
   const entry: Entry = { type: 'command', term, command, session }

@@ -8,7 +8,7 @@ import type { Rules } from './rules.ts'
 import type { Durable } from './state.ts'
 import type { CopyRecord, LogRecord } from './storage.ts'
 
-export type Recovered = {
+export type RecoveredState = {
   readonly durable: Durable
   /** The last commit index that was written to disk. It may be out of date. */
   readonly commit: number
@@ -23,7 +23,7 @@ export type Recovered = {
  * Recovers the state from the newest log file that begins with an intact header. Returns undefined if there is none, as
  * on an empty disk.
  */
-export function recover(disk: DiskImage, rules: Rules): Recovered | undefined {
+export function recover(disk: DiskImage, rules: Rules): RecoveredState | undefined {
   const generations = [...disk.keys()].map(generationOf).sort((a, b) => b - a)
   for (const generation of generations) {
     const records = disk.get(`log.${generation}`) ?? []
@@ -43,7 +43,7 @@ export function plainRecords({ value }: StoredRecord): readonly LogRecord[] {
   return record.type === 'copy' ? record.records : [record]
 }
 
-function replay(stored: readonly StoredRecord[], rules: Rules): Omit<Recovered, 'generation'> | undefined {
+function replay(stored: readonly StoredRecord[], rules: Rules): Omit<RecoveredState, 'generation'> | undefined {
   const intact = rules.intactRecords(stored)
   // Only a file's first record can nest other records, so unpack just that one. flatMap over the whole log would slow every restart.
   const [first] = intact

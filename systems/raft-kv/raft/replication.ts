@@ -16,7 +16,7 @@ import type {
 } from './messages.ts'
 import { confirmReads } from './reads.ts'
 import { onLeaderContact } from './roles.ts'
-import { type LeaderRole, type Progress, type RaftState, withLog } from './state.ts'
+import { type LeaderRole, type RaftState, type Replication, withLog } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
 /**
@@ -101,7 +101,7 @@ export function onHeartbeatReply(state: RaftState, turn: Turn, from: string, rep
   const { role, log } = state
   const known = role.type === 'leader' ? role.progress.get(from) : undefined
   if (role.type !== 'leader' || known === undefined || !turn.rules.replyCounts(reply.term, state.term)) return state
-  const contacted: Progress = {
+  const contacted: Replication = {
     ...known,
     lastReplyUs: turn.context.nowUs,
     ackedRound: Math.max(known.ackedRound, reply.round),
@@ -114,11 +114,11 @@ export function onHeartbeatReply(state: RaftState, turn: Turn, from: string, rep
   return confirmReads(withProgress(state, role, from, sent), turn)
 }
 
-function withProgress(state: RaftState, role: LeaderRole, peer: string, progress: Progress): RaftState {
+function withProgress(state: RaftState, role: LeaderRole, peer: string, progress: Replication): RaftState {
   return { ...state, role: { ...role, progress: role.progress.with(peer, progress) } }
 }
 
-function accepted(known: Progress, { matchIndex }: AppendAccepted): Progress {
+function accepted(known: Replication, { matchIndex }: AppendAccepted): Replication {
   const matched = Math.max(known.matchIndex, matchIndex)
   const isPipeline = known.flow === 'pipeline'
   const nextIndex = isPipeline ? Math.max(known.nextIndex, matched + 1) : matched + 1
@@ -129,7 +129,11 @@ function accepted(known: Progress, { matchIndex }: AppendAccepted): Progress {
  * Moves nextIndex back after a rejected append, so that the leader can retry (Raft paper, Figure 2, Leaders). It
  * ignores a late rejection whose mismatch has already been corrected.
  */
-function rejected(known: Progress, { prevIndex, conflictTerm, conflictIndex }: AppendRejected, log: Log): Progress {
+function rejected(
+  known: Replication,
+  { prevIndex, conflictTerm, conflictIndex }: AppendRejected,
+  log: Log,
+): Replication {
   const isLate = known.flow === 'pipeline' ? prevIndex <= known.matchIndex : prevIndex !== known.nextIndex - 1
   if (isLate) return known
   if (known.flow === 'pipeline') return { ...known, flow: 'probe', isProbing: false, nextIndex: known.matchIndex + 1 }

@@ -6,13 +6,13 @@
  */
 
 import type { StoredRecord } from '../../../harness/contracts/sim-system.ts'
-import type { Machine } from '../machine/machine.ts'
+import type { KvMachine } from '../machine/machine.ts'
 import type { Query } from '../machine/query.ts'
 import { MACHINE_RULES, type MachineRules } from '../machine/rules.ts'
 import { CLOCK_DRIFT_MAX } from '../timing.ts'
-import type { Configuration } from './configuration.ts'
+import type { RaftConfig } from './configuration.ts'
 import type { Entry, Log } from './log.ts'
-import type { Message } from './messages.ts'
+import type { KvMessage } from './messages.ts'
 
 type LogEnd = { readonly lastIndex: number; readonly lastTerm: number }
 
@@ -24,7 +24,7 @@ export type Rules = MachineRules & {
    * Returns true if the message may be sent only after the node's state is durable (Figure 2, "before responding to
    * RPCs").
    */
-  waitsForDisk(message: Message): boolean
+  waitsForDisk(message: KvMessage): boolean
   /** Returns the vote as it is written to disk (Figure 2, votedFor). */
   voteToPersist(vote: string | undefined): string | undefined
   /** Returns true if this part of the persistent state must be synced before the node acknowledges it (Figure 2). */
@@ -149,12 +149,12 @@ export type Rules = MachineRules & {
    */
   mayChangeMembers(configurationIndex: number, commitIndex: number, termOfCommitIndex: number, ownTerm: number): boolean
   /** Returns the configuration whose majorities a candidate needs, which is the latest in its log (section 6). */
-  electorate(latest: Configuration): Configuration
+  electorate(latest: RaftConfig): RaftConfig
   /**
    * Returns the configuration whose majorities must hold an entry before it is committed. It is the latest in the log,
    * even if the leader is no voter in it (section 6).
    */
-  committers(latest: Configuration, leader: string): Configuration
+  committers(latest: RaftConfig, leader: string): RaftConfig
   /** Returns true once the joint configuration is committed, so that the new one may follow it (section 6). */
   mayLeaveJoint(configurationIndex: number, commitIndex: number): boolean
   /**
@@ -169,11 +169,11 @@ export type Rules = MachineRules & {
   mayTakeOver(matchIndex: number, lastIndex: number): boolean
 
   /** Returns the configuration for a new snapshot: the one as of its last entry, not the previous snapshot's (section 7). */
-  configurationToSnapshot(applied: Configuration, previous: Configuration): Configuration
+  configurationToSnapshot(applied: RaftConfig, previous: RaftConfig): RaftConfig
   /** Returns the state machine as a new snapshot holds it, which is all of it (section 7, and dissertation 6.3). */
-  machineToSnapshot(machine: Machine): Machine
+  machineToSnapshot(machine: KvMachine): KvMachine
   /** Returns a follower's state machine after it has installed a snapshot, which replaces it (Figure 13, step 8). */
-  machineAfterSnapshot(received: Machine, own: Machine): Machine
+  machineAfterSnapshot(received: KvMachine, own: KvMachine): KvMachine
   /** Returns true if the leader stops waiting for a snapshot's reply, which may be lost, once that follower answers a heartbeat. */
   retriesSnapshot(): boolean
   /**
@@ -189,7 +189,7 @@ export type Rules = MachineRules & {
 }
 
 /** These messages report a term, a vote or entries that must survive a crash, so they wait for the disk. */
-const NEED_DURABLE_STATE: readonly Message['type'][] = [
+const NEED_DURABLE_STATE: readonly KvMessage['type'][] = [
   'request-vote',
   'vote',
   'append-accepted',

@@ -6,11 +6,11 @@
 import { invariant } from '../../../harness/core/errors.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
-import type { Command, CommandIdentity } from '../machine/command.ts'
-import { emptyMachine, type Machine } from '../machine/machine.ts'
+import type { CommandIdentity, KvCommand } from '../machine/command.ts'
+import { emptyMachine, type KvMachine } from '../machine/machine.ts'
 import type { Query } from '../machine/query.ts'
-import type { Stream } from '../watch/streams.ts'
-import type { Configuration } from './configuration.ts'
+import type { WatchStream } from '../watch/streams.ts'
+import type { RaftConfig } from './configuration.ts'
 import { firstDifference, type Log } from './log.ts'
 import type { Peers } from './peers.ts'
 import type { Rules } from './rules.ts'
@@ -38,7 +38,7 @@ export type Durable = {
 export type Flow = 'probe' | 'pipeline' | 'snapshot'
 
 /** The leader's record of one follower (Raft paper, Figure 2, nextIndex and matchIndex). */
-export type Progress = {
+export type Replication = {
   readonly flow: Flow
   readonly nextIndex: number
   readonly matchIndex: number
@@ -67,7 +67,7 @@ export type ReadOrigin = { readonly node: string; readonly request: number }
 export type LeaderRole = {
   readonly type: 'leader'
   /** The replication progress of every member except the leader itself. */
-  readonly progress: Peers<Progress>
+  readonly progress: Peers<Replication>
   readonly round: number
   readonly reads: readonly UnconfirmedRead[]
   /**
@@ -105,7 +105,7 @@ export type Role =
 export type ClientWait = { readonly value: Json; readonly untilUs: number } & (
   | {
       readonly type: 'command'
-      readonly command: Command
+      readonly command: KvCommand
       readonly session: CommandIdentity
       readonly retryAtUs: number
     }
@@ -118,7 +118,7 @@ export type ClientWait = { readonly value: Json; readonly untilUs: number } & (
 export type ConfirmedRead = { readonly request: number; readonly index: number }
 
 /** The messages and actions that wait for one disk sync, which `ticket` identifies. Syncs complete in order. */
-export type Held = {
+export type HeldForSync = {
   readonly ticket: number
   readonly sends: readonly Send[]
   /** The last log entry that this sync makes durable. */
@@ -134,7 +134,7 @@ export type DiskState = {
   /** The number of the log file to which records are currently appended. */
   readonly generation: number
   readonly nextTicket: number
-  readonly held: readonly Held[]
+  readonly held: readonly HeldForSync[]
   /** The log is durable up to this index. */
   readonly stableIndex: number
   /** The commit index that was most recently written to disk. */
@@ -146,19 +146,19 @@ export type RaftState = Durable & {
   /** The highest index known to be committed and, in `appliedIndex`, the highest index applied to `machine`. */
   readonly commitIndex: number
   readonly appliedIndex: number
-  readonly machine: Machine
+  readonly machine: KvMachine
   /**
    * The cluster configurations in log order, starting with the snapshot's, so the list is never empty. The last one is
    * in effect (Raft paper, section 6).
    */
-  readonly configurations: readonly { readonly index: number; readonly configuration: Configuration }[]
+  readonly configurations: readonly { readonly index: number; readonly configuration: RaftConfig }[]
   /**
    * The time of the last contact with a leader (Raft dissertation 4.2.3). A restarted node sets it to its start time,
    * since it may have had contact just before.
    */
   readonly leaderContactUs: number
   readonly waits: ReadonlyMap<number, ClientWait>
-  readonly streams: readonly Stream[]
+  readonly streams: readonly WatchStream[]
   readonly confirmedReads: readonly ConfirmedRead[]
   /** The serial number for the next client command in this node's current session. */
   readonly nextSerial: number
@@ -247,7 +247,7 @@ function withConfigurations(state: RaftState, from: number): RaftState {
  * Returns the latest configuration in the log, which is in effect whether it is committed or not (Raft paper, section
  * 6).
  */
-export function configurationOf({ configurations }: RaftState): Configuration {
+export function configurationOf({ configurations }: RaftState): RaftConfig {
   const last = configurations.at(-1)
   invariant(last !== undefined, 'a node has a configuration')
   return last.configuration

@@ -13,7 +13,7 @@ import { onElectionTimer, onOwnVoteDurable, onPreVote, onPreVoteReply, onRequest
 import { heartbeatRound } from './heartbeats.ts'
 import { Log } from './log.ts'
 import { advanceMembership } from './membership.ts'
-import type { InstallSnapshot, Message, TermMessage } from './messages.ts'
+import type { InstallSnapshot, KvMessage, TermMessage } from './messages.ts'
 import { onPropose } from './proposals.ts'
 import { beginPostponedReads, onReadIndexReply } from './reads.ts'
 import { generationOf, recover } from './recovery.ts'
@@ -83,7 +83,7 @@ function handleEvent(state: RaftState, turn: Turn, event: Exclude<SimEvent, { ty
     case 'request':
       return onRequest(state, turn, event.request, event.body)
     case 'message':
-      return onMessage(state, turn, event.from, event.message as Message)
+      return onMessage(state, turn, event.from, event.message as KvMessage)
     case 'synced':
       return onSynced(state, turn, event.ticket)
     case 'sync-failed':
@@ -105,7 +105,7 @@ function onSynced(state: RaftState, turn: Turn, ticket: number): RaftState {
   return advanceCommit(voted, turn)
 }
 
-function onMessage(received: RaftState, turn: Turn, from: string, message: Message): RaftState {
+function onMessage(received: RaftState, turn: Turn, from: string, message: KvMessage): RaftState {
   switch (message.type) {
     case 'propose':
       return onPropose(received, turn, message.command, message.session)

@@ -18,7 +18,7 @@ import { bytesOf } from '../machine/command.ts'
 import { bytesOfMachine } from '../machine/machine.ts'
 import { type Entry, firstDifference } from './log.ts'
 import type { Snapshot } from './snapshot.ts'
-import type { Held, RaftState } from './state.ts'
+import type { HeldForSync, RaftState } from './state.ts'
 import type { Send, Turn } from './turn.ts'
 
 export type LogRecord =
@@ -68,7 +68,10 @@ export function endStep(before: RaftState, after: RaftState, turn: Turn): RaftSt
     if (rules.waitsForDisk(sent.message)) mustWait.push(sent)
     else effects.push(sent)
   if (mustWait.length === 0) return written
-  const held: Held = { ...waiting, sends: waiting.sends.length === 0 ? mustWait : [...waiting.sends, ...mustWait] }
+  const held: HeldForSync = {
+    ...waiting,
+    sends: waiting.sends.length === 0 ? mustWait : [...waiting.sends, ...mustWait],
+  }
   return { ...written, disk: { ...disk, held: disk.held.with(-1, held) } }
 }
 
@@ -80,7 +83,7 @@ export function release(
   state: RaftState,
   turn: Turn,
   ticket: number,
-): { state: RaftState; released: Held | undefined } {
+): { state: RaftState; released: HeldForSync | undefined } {
   const first = state.disk.held[0]
   if (first === undefined || first.ticket !== ticket) return { state, released: undefined }
   for (const sent of first.sends) turn.effects.push(sent)
@@ -130,7 +133,7 @@ function opened(state: RaftState, turn: Turn, first: DiskRecord, obsolete: reado
   return synced(state, turn, { generation, names: turn.rules.syncs('file names'), obsolete })
 }
 
-type Sync = Pick<Held, 'obsolete'> & { readonly generation: number; readonly names: boolean }
+type Sync = Pick<HeldForSync, 'obsolete'> & { readonly generation: number; readonly names: boolean }
 
 const NONE: readonly never[] = []
 
@@ -139,7 +142,7 @@ function synced(state: RaftState, turn: Turn, { generation, names, obsolete }: S
   const { disk, log, term, vote } = state
   const ticket = disk.nextTicket
   turn.effects.push({ type: 'sync', files: [fileOf(generation)], names, ticket })
-  const held: Held = {
+  const held: HeldForSync = {
     ticket,
     sends: NONE,
     last: { term: log.lastTerm, index: log.lastIndex },

@@ -8,7 +8,7 @@ import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { Features } from '../options.ts'
 import type { Mark } from './marks.ts'
-import type { Message } from './messages.ts'
+import type { KvMessage } from './messages.ts'
 import type { Rules } from './rules.ts'
 
 export type Turn = {
@@ -21,9 +21,9 @@ export type Turn = {
 }
 
 /** An outgoing message already has the shape of an effect, because most are sent unchanged. */
-export type Send = { readonly type: 'send'; readonly to: string; readonly message: Message }
+export type Send = { readonly type: 'send'; readonly to: string; readonly message: KvMessage }
 
-export function send(turn: Turn, to: string, message: Message): void {
+export function send(turn: Turn, to: string, message: KvMessage): void {
   turn.sends.push({ type: 'send', to, message })
 }
 

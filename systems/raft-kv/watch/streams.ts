@@ -6,7 +6,7 @@ import type { SimEffect } from '../../../harness/contracts/sim-system.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { finishes, type StreamRequest } from '../../../harness/core/watch.ts'
 import { isIndex } from '../machine/json-checks.ts'
-import type { Store } from '../machine/store.ts'
+import type { KvStore } from '../machine/store.ts'
 import type { WatchRules } from './rules.ts'
 import { advance, type Watcher } from './watcher.ts'
 
@@ -17,7 +17,7 @@ export const STREAM_TICK = { type: 'set-timer', timer: 'streams', delayUs: TICK_
 
 const CANCELED = { type: 'mark', name: 'watch canceled by a compaction' } as const
 
-export type Stream = {
+export type WatchStream = {
   readonly request: number
   readonly asked: StreamRequest
   readonly ageMs: number
@@ -25,7 +25,7 @@ export type Stream = {
 }
 
 /** Creates a watch stream from a request's value. Returns undefined if the value is malformed. */
-export function openStream(request: number, value: Json): Stream | undefined {
+export function openStream(request: number, value: Json): WatchStream | undefined {
   const asked = value as StreamRequest | null
   if (asked === null || !isIndex(asked.ms) || !Array.isArray(asked.watches)) return undefined
   if (!asked.watches.every((watch) => typeof watch?.key === 'string' && isIndex(watch.start))) return undefined
@@ -38,11 +38,11 @@ export function openStream(request: number, value: Json): Stream | undefined {
  * `effects`.
  */
 export function serveStreams(
-  streams: readonly Stream[],
-  store: Store,
+  streams: readonly WatchStream[],
+  store: KvStore,
   rules: WatchRules,
   effects: SimEffect[],
-): readonly Stream[] {
+): readonly WatchStream[] {
   const { open = [], ended = [] } = Object.groupBy(
     streams.map((stream) => serve(stream, store, rules)),
     (stream) => (hasEnded(stream) ? 'ended' : 'open'),
@@ -56,7 +56,11 @@ export function serveStreams(
   return open
 }
 
-export function streamsAfterSnapshot(streams: readonly Stream[], store: Store, rules: WatchRules): readonly Stream[] {
+export function streamsAfterSnapshot(
+  streams: readonly WatchStream[],
+  store: KvStore,
+  rules: WatchRules,
+): readonly WatchStream[] {
   const restored = (watcher: Watcher) => ({
     ...watcher,
     next: rules.afterSnapshot(watcher.next, store.revision, rules.first(watcher.options, watcher.created ?? 0)),
@@ -64,7 +68,7 @@ export function streamsAfterSnapshot(streams: readonly Stream[], store: Store, r
   return streams.map((stream) => ({ ...stream, watchers: stream.watchers.map(restored) }))
 }
 
-function serve(stream: Stream, store: Store, rules: WatchRules): Stream {
+function serve(stream: WatchStream, store: KvStore, rules: WatchRules): WatchStream {
   const { stallMs = 0, progressEveryMs } = stream.asked
   const ageMs = stream.ageMs + TICK_MS
   const tick = {
@@ -76,6 +80,6 @@ function serve(stream: Stream, store: Store, rules: WatchRules): Stream {
   return { ...stream, ageMs, watchers: stream.watchers.map((watcher) => advance(watcher, tick, store, rules)) }
 }
 
-function hasEnded({ asked: { ms, until = Number.POSITIVE_INFINITY }, ageMs, watchers }: Stream): boolean {
+function hasEnded({ asked: { ms, until = Number.POSITIVE_INFINITY }, ageMs, watchers }: WatchStream): boolean {
   return ageMs >= ms || watchers.every(({ messages }) => messages.some((message) => finishes(message, until)))
 }

@@ -1,12 +1,12 @@
 /** Implements one watch of a stream. It reads the node's own store, which holds only committed changes. */
-import type { WatchEvent, Watched, WatchMessage, WatchOptions } from '../../../harness/core/watch.ts'
-import type { Store } from '../machine/store.ts'
+import type { WatchEvent, WatchMessage, WatchOptions, WatchResult } from '../../../harness/core/watch.ts'
+import type { KvStore } from '../machine/store.ts'
 import type { WatchRules } from './rules.ts'
 
 /** Fragments are small, so that they often split a transaction. */
 const FRAGMENT_EVENTS = 3
 
-export type Watcher = Watched & {
+export type Watcher = WatchResult & {
   readonly options: WatchOptions
   /** The first revision that the watch has not yet delivered. */
   readonly next: number
@@ -21,7 +21,7 @@ export type Tick = {
   readonly isProgressDue: boolean
 }
 
-export function advance(watcher: Watcher, tick: Tick, store: Store, rules: WatchRules): Watcher {
+export function advance(watcher: Watcher, tick: Tick, store: KvStore, rules: WatchRules): Watcher {
   const { options, created, hasEnded, next } = watcher
   const ageMs = tick.ageMs - (options.createAfterMs ?? 0)
   if (hasEnded || ageMs < 0) return watcher
@@ -38,7 +38,7 @@ export function advance(watcher: Watcher, tick: Tick, store: Store, rules: Watch
     : served
 }
 
-function deliver(watcher: Watcher, { history, revision }: Store, rules: WatchRules): Watcher {
+function deliver(watcher: Watcher, { history, revision }: KvStore, rules: WatchRules): Watcher {
   const { options, next } = watcher
   if (next > revision) return watcher
   const pending = history.events

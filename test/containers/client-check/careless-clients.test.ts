@@ -4,7 +4,7 @@
  */
 import { noop } from 'cockatiel'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Subject } from '../../../harness/client-check/subject.ts'
+import type { TestedClient } from '../../../harness/client-check/subject.ts'
 import { checkHonesty } from '../../../harness/client-check/suite.ts'
 import type { CheckedFunction, ServerView } from '../../../harness/contracts/checked-client.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
@@ -28,7 +28,7 @@ async function stop(): Promise<void> {
 }
 
 /** Runs the client check and returns each finding as 'MODE FINDING'. */
-async function found(functions: readonly CheckedFunction[], open: Subject['open']): Promise<readonly string[]> {
+async function found(functions: readonly CheckedFunction[], open: TestedClient['open']): Promise<readonly string[]> {
   const { findings } = await checkHonesty({ server, functions, open, view })
   return findings.map(({ mode, name }) => `${mode} ${name}`)
 }

@@ -3,7 +3,7 @@
  * independently of the fault injection under test.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { attempt, Witness } from '../../../harness/runtime/docker/client-links/attempts.ts'
+import { attempt, IdleConnection } from '../../../harness/runtime/docker/client-links/attempts.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, startListeners } from './listener-system.ts'
 
@@ -49,7 +49,7 @@ describeWithEngine('the links from clients to nodes in containers', () => {
   })
 
   it('can stall existing connections without closing them, while new connections work', async () => {
-    const old = await Witness.open(to('n1'), 1000)
+    const old = await IdleConnection.open(to('n1'), 1000)
     await perform({ port: 'clients', do: 'stall', fault: 2, nodes })
     old?.sendByte()
     expect(await attempt(to('n1'), 1000)).toBe('connected')
@@ -63,7 +63,7 @@ describeWithEngine('the links from clients to nodes in containers', () => {
   })
 
   it('can reset existing connections, while new connections work', async () => {
-    const old = await Witness.open(to('n1'), 1000)
+    const old = await IdleConnection.open(to('n1'), 1000)
     await perform({ port: 'connections', do: 'reset', fault: 3, nodes })
     old?.sendByte()
     expect(await measure({ port: 'connections', nodes })).toMatchObject({
@@ -71,7 +71,7 @@ describeWithEngine('the links from clients to nodes in containers', () => {
       detail: { n1: { newConnection: 'connected', oldConnection: 'reset' } },
     })
     expect(old?.isReset).toBe(true)
-    const fresh = await Witness.open(to('n1'), 1000)
+    const fresh = await IdleConnection.open(to('n1'), 1000)
     fresh?.sendByte()
     expect(await measure({ port: 'connections', nodes })).toMatchObject({ holds: true })
     expect(fresh?.isReset).toBe(false)

@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { commandClient } from '../../../harness/plugins/command-system-client.ts'
 import { attachCluster } from '../../../harness/runtime/docker/attached/attach-cluster.ts'
-import { attempt, Witness } from '../../../harness/runtime/docker/client-links/attempts.ts'
+import { attempt, IdleConnection } from '../../../harness/runtime/docker/client-links/attempts.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
@@ -58,7 +58,7 @@ describeWithEngine('a cluster behind the tunnel', () => {
     expect(await attempt(to, 300)).toBe('silent')
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'clients', do: 'restore', fault: 1 })
-    const old = await Witness.open(to, 10_000)
+    const old = await IdleConnection.open(to, 10_000)
     await perform({ port: 'connections', do: 'reset', fault: 2, nodes })
     old?.sendByte()
     await vi.waitFor(() => expect(old?.isReset).toBe(true), SOON)

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { findingsOf } from '../../../harness/client-check/judge.ts'
 import { MODES } from '../../../harness/client-check/modes.ts'
 import type { Observation } from '../../../harness/client-check/observation.ts'
-import type { Subject } from '../../../harness/client-check/subject.ts'
+import type { TestedClient } from '../../../harness/client-check/subject.ts'
 import { tryOnce } from '../../../harness/client-check/trial.ts'
 import type { CheckedFunction } from '../../../harness/contracts/checked-client.ts'
 import { type Lie, respClient } from '../../support/resp-client.ts'
@@ -30,7 +30,7 @@ function observe(
 ): Promise<Observation> {
   const mode = MODES.find(({ name }) => name === modeName)
   if (mode === undefined) throw new Error(`there is no mode ${modeName}`)
-  const subject: Subject = {
+  const subject: TestedClient = {
     server: server.target,
     functions: [tried],
     open: (target) => open(target, lie),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { changesSince } from '../../../harness/suite/baseline.ts'
 import { combine } from '../../../harness/suite/combine.ts'
-import type { Journal, JournalEntry } from '../../../harness/suite/journal.ts'
+import type { JournalEntry, SuiteJournal } from '../../../harness/suite/journal.ts'
 import { suiteJunit } from '../../../reports/suite/junit.ts'
 import { suitePage } from '../../../reports/suite/page.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
@@ -24,13 +24,13 @@ function failed(text: string, seed = 1): JournalEntry {
   }
 }
 
-function journal(id: string, attempts: readonly JournalEntry[], seeds?: readonly number[], name = 'c'): Journal {
+function journal(id: string, attempts: readonly JournalEntry[], seeds?: readonly number[], name = 'c'): SuiteJournal {
   const plan = { name, file: name, identity: {}, cells: [{ name, line: 1, ...(seeds && { seeds }) }] }
   return { id, directory: id, plan, shard: { index: 1, total: 1 }, attempts, isFinished: true }
 }
 
 describe('the combined result of shard journals', () => {
-  it.each<[string, [Journal, ...Journal[]], string]>([
+  it.each<[string, [SuiteJournal, ...SuiteJournal[]], string]>([
     ['an error followed by a successful retry', [journal('a', [ERROR, PASSED], [1])], 'passed'],
     ['a given seed that was cut off', [journal('a', [PASSED, CUT_OFF], [1, 2])], 'incomplete'],
     ['a further drawn seed that was cut off', [journal('a', [PASSED, CUT_OFF])], 'passed'],

@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { type ScheduleOptions, Scheduler, type Turn, type TurnResult } from '../../../harness/suite/scheduler.ts'
+import { type ScheduleOptions, Scheduler, type SuiteTurn, type TurnResult } from '../../../harness/suite/scheduler.ts'
 import { ranked, UNSHARDED } from '../../../harness/suite/shard.ts'
 
-type Cell = { readonly seeds?: readonly number[]; readonly ms: number; readonly ending?: (turn: Turn) => TurnResult }
+type Cell = {
+  readonly seeds?: readonly number[]
+  readonly ms: number
+  readonly ending?: (turn: SuiteTurn) => TurnResult
+}
 
 /**
  * Runs a suite's scheduler to its end, and returns the seeds that it ran for each cell, which is one configuration of
@@ -53,7 +57,7 @@ describe('the scheduler', () => {
     ])
   })
 
-  it.each<[string, (turn: Turn) => TurnResult, number[]]>([
+  it.each<[string, (turn: SuiteTurn) => TurnResult, number[]]>([
     [
       'transient environment errors',
       ({ errors }) => (errors === 0 ? 'environment error' : 'verdict'),

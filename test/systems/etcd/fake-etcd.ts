@@ -14,7 +14,6 @@ import {
 } from '@grpc/grpc-js'
 import type {
   CompactionRequest,
-  Compare,
   KeyValue,
   PutRequest,
   PutResponse,
@@ -22,6 +21,7 @@ import type {
   RangeResponse,
   RequestOp,
   ResponseHeader,
+  TxnCompare,
   TxnRequest,
   TxnResponse,
   WatchRequest,
@@ -163,7 +163,7 @@ export class FakeEtcd {
   }
 
   #txn({ compare, success, failure }: TxnRequest): TxnResponse {
-    const succeeded = compare.every((condition: Compare) => {
+    const succeeded = compare.every((condition: TxnCompare) => {
       const found = this.#values.get(condition.key.toString())
       if (condition.target === 'MOD') return (found?.mod_revision ?? '0') === condition.mod_revision
       return condition.target === 'VALUE' && found?.value.equals(condition.value)

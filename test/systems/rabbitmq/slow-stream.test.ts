@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Connection } from '../../../systems/rabbitmq/connection.ts'
+import type { AmqpConnection } from '../../../systems/rabbitmq/connection.ts'
 import { poll } from '../../../systems/rabbitmq/stream.ts'
 
 /** The fake server delivers each consumer's first record after this delay. */
@@ -12,7 +12,7 @@ it('the RabbitMQ client reads a record within a few polls even if the server is 
     consume: async (_: string, take: (message: object) => void) => setTimeout(take, SLOW_MS, record),
     close: async () => {},
   }
-  const connection = { channel: async () => ({ channel, lost: new Promise(() => {}) }) } as unknown as Connection
+  const connection = { channel: async () => ({ channel, lost: new Promise(() => {}) }) } as unknown as AmqpConnection
   const memory = { made: new Set(['k0']), positions: new Map(), emptyPolls: new Map() }
   const answers = []
   for (let polls = 0; polls < 5; polls++)

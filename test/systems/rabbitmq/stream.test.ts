@@ -1,7 +1,7 @@
 /** Tests how a poll handles the deliveries of a RabbitMQ stream, using a fake channel. */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../harness/core/json.ts'
-import type { Connection } from '../../../systems/rabbitmq/connection.ts'
+import type { AmqpConnection } from '../../../systems/rabbitmq/connection.ts'
 import { type LogMemory, poll } from '../../../systems/rabbitmq/stream.ts'
 
 type Delivered = readonly [offset: number | undefined, content: string]
@@ -24,7 +24,7 @@ function served(deliveries: readonly Delivered[], ends: 'never' | 'cancelled' | 
     close: async () => {},
   }
   const connection = { channel: async () => ({ channel, lost: new Promise(() => {}) }), drop: () => {} }
-  return { connection: connection as unknown as Connection, asked }
+  return { connection: connection as unknown as AmqpConnection, asked }
 }
 
 const memoryAt = (position: number): LogMemory => ({
@@ -33,7 +33,7 @@ const memoryAt = (position: number): LogMemory => ({
   positions: new Map([['k0', position]]),
 })
 
-function polling(connection: Connection, value: string, memory: LogMemory) {
+function polling(connection: AmqpConnection, value: string, memory: LogMemory) {
   return poll(connection, {}, { f: 'poll', key: 'k0', value }, memory, performance.now() + 5_000)
 }
 

@@ -1,23 +1,23 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
-  type Configuration,
   isQuorum,
   isVoter,
   membersOf,
   quorumValue,
+  type RaftConfig,
 } from '../../../systems/raft-kv/raft/configuration.ts'
 import { RAFT_RULES } from '../../../systems/raft-kv/raft/rules.ts'
 
 const { isMajority } = RAFT_RULES
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
 const voters = fc.subarray(NODES, { minLength: 1 })
-const configuration: fc.Arbitrary<Configuration> = fc
+const configuration: fc.Arbitrary<RaftConfig> = fc
   .record({ voters, outgoing: fc.option(voters, { nil: undefined }), learners: fc.subarray(NODES) })
   .map(({ outgoing, ...rest }) => (outgoing === undefined ? rest : { ...rest, outgoing }))
 
 /** Returns every set of nodes that is a quorum of the configuration. */
-function quorumsOf(of: Configuration): readonly (readonly string[])[] {
+function quorumsOf(of: RaftConfig): readonly (readonly string[])[] {
   const sets = Array.from({ length: 2 ** NODES.length }, (_, bits) => NODES.filter((_node, i) => (bits >> i) & 1))
   return sets.filter((set) => isQuorum(of, isMajority, (node) => set.includes(node)))
 }

@@ -7,13 +7,13 @@ import { createRaftMonitor } from '../../../checkers/raft/monitor/raft-monitor.t
 import type { Settings } from '../../../harness/contracts/options.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { RAFT_KV_INSIDE } from '../../../systems/raft-kv/inspect.ts'
-import type { Message } from '../../../systems/raft-kv/raft/messages.ts'
+import type { KvMessage } from '../../../systems/raft-kv/raft/messages.ts'
 import type { Rules } from '../../../systems/raft-kv/raft/rules.ts'
 import type { RaftState } from '../../../systems/raft-kv/raft/state.ts'
 import { raftKvWith } from './broken.ts'
 import { Bench } from './golden/bench.ts'
 
-export type Pending = { readonly from: string; readonly to: string; readonly message: Message }
+export type Pending = { readonly from: string; readonly to: string; readonly message: KvMessage }
 
 const PAPER: Settings = { 'pre-vote': 'off', 'check-quorum': 'off' }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import { RAFT_KV_INSIDE } from '../../../systems/raft-kv/inspect.ts'
-import type { Message } from '../../../systems/raft-kv/raft/messages.ts'
+import type { KvMessage } from '../../../systems/raft-kv/raft/messages.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import {
   accepted,
@@ -35,7 +35,7 @@ const session = { id: 'n1.1', serial: 1, ackedBelow: 1 }
 /**
  * Lists every kind of raft-kv message with its generic Raft description, omitting the fields that have default values.
  */
-const MESSAGES: readonly (readonly [Message, Partial<RaftMessage>])[] = [
+const MESSAGES: readonly (readonly [KvMessage, Partial<RaftMessage>])[] = [
   [preVote(4, 7, 2), { type: 'pre-vote', term: 4, index: 7, logTerm: 2 }],
   [preVoteReply(4), { type: 'pre-vote-reply', term: 4 }],
   [preVoteReply(4, false), { type: 'pre-vote-reply', term: 4, reject: true }],
@@ -83,7 +83,7 @@ describe('the generic Raft description of a raft-kv message', () => {
 })
 
 describe('cutting a raft-kv message after an index', () => {
-  const cut = (message: Message, afterIndex: number) => RAFT_KV_INSIDE.cut(message, afterIndex)
+  const cut = (message: KvMessage, afterIndex: number) => RAFT_KV_INSIDE.cut(message, afterIndex)
 
   it.each([
     [9, 3, 6],

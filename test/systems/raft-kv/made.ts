@@ -3,7 +3,7 @@
 import type { DiskImage, StoredRecord } from '../../../harness/contracts/sim-system.ts'
 import type { CommandIdentity } from '../../../systems/raft-kv/machine/command.ts'
 import { emptyMachine } from '../../../systems/raft-kv/machine/machine.ts'
-import type { Configuration } from '../../../systems/raft-kv/raft/configuration.ts'
+import type { RaftConfig } from '../../../systems/raft-kv/raft/configuration.ts'
 import { type Entry, Log } from '../../../systems/raft-kv/raft/log.ts'
 import type {
   AppendAccepted,
@@ -32,7 +32,7 @@ export function logOf(...terms: readonly number[]): Log {
   return Log.of(entries(...terms))
 }
 
-export function change(term: number, voters: readonly string[], more: Partial<Configuration> = {}): Entry {
+export function change(term: number, voters: readonly string[], more: Partial<RaftConfig> = {}): Entry {
   return { type: 'configuration', term, configuration: { voters, learners: [], ...more } }
 }
 

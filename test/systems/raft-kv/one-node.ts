@@ -9,7 +9,7 @@ import { resolveSettings, type Settings } from '../../../harness/contracts/optio
 import type { DiskImage, SimEffect, SimEvent, SimNodeContext } from '../../../harness/contracts/sim-system.ts'
 import { Random } from '../../../harness/core/random.ts'
 import { featuresOf } from '../../../systems/raft-kv/options.ts'
-import type { AppendEntries, Heartbeat, Message } from '../../../systems/raft-kv/raft/messages.ts'
+import type { AppendEntries, Heartbeat, KvMessage } from '../../../systems/raft-kv/raft/messages.ts'
 import { RAFT_RULES, type Rules } from '../../../systems/raft-kv/raft/rules.ts'
 import type { LeaderRole, RaftState } from '../../../systems/raft-kv/raft/state.ts'
 import { emptyState, raftStep } from '../../../systems/raft-kv/raft/step.ts'
@@ -85,7 +85,7 @@ export class OneNode {
     return this
   }
 
-  receive(from: string, ...messages: readonly Message[]): this {
+  receive(from: string, ...messages: readonly KvMessage[]): this {
     for (const message of messages) this.handle({ type: 'message', from, message })
     return this
   }
@@ -151,14 +151,14 @@ export class OneNode {
   }
 
   /** Returns the messages that the last action sent, with their receivers. */
-  get sent(): readonly (Message & { readonly to: string })[] {
+  get sent(): readonly (KvMessage & { readonly to: string })[] {
     return this.effects.flatMap((effect) =>
-      effect.type === 'send' ? [{ ...(effect.message as Message), to: effect.to }] : [],
+      effect.type === 'send' ? [{ ...(effect.message as KvMessage), to: effect.to }] : [],
     )
   }
 
   /** Returns the messages of one type that the last action sent. */
-  sentOf<Type extends Message['type']>(type: Type): readonly (Extract<Message, { type: Type }> & { to: string })[] {
+  sentOf<Type extends KvMessage['type']>(type: Type): readonly (Extract<KvMessage, { type: Type }> & { to: string })[] {
     return this.sent.filter((message) => message.type === type) as never
   }
 

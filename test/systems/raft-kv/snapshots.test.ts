@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { applyCommand, emptyMachine, type Machine } from '../../../systems/raft-kv/machine/machine.ts'
+import { applyCommand, emptyMachine, type KvMachine } from '../../../systems/raft-kv/machine/machine.ts'
 import type { Entry } from '../../../systems/raft-kv/raft/log.ts'
 import type { InstallSnapshot } from '../../../systems/raft-kv/raft/messages.ts'
 import { configurationOf } from '../../../systems/raft-kv/raft/state.ts'
@@ -7,7 +7,7 @@ import { accepted, change, entries, snapshotAt, termsOf, write } from './made.ts
 import { OneNode } from './one-node.ts'
 
 /** Returns the state machine that results from applying these entries. */
-function machineOf(made: readonly Entry[]): Machine {
+function machineOf(made: readonly Entry[]): KvMachine {
   let machine = emptyMachine()
   for (const [i, entry] of made.entries())
     if (entry.type === 'command') machine = applyCommand(machine, i + 1, entry.command, entry.session).machine

@@ -3,7 +3,7 @@ import { byIndex } from '../../../systems/sql/access.ts'
 import { sqlClient } from '../../../systems/sql/client.ts'
 import { type Rows, ServerError } from '../../../systems/sql/connection.ts'
 import { ON_CONFLICT } from '../../../systems/sql/tables.ts'
-import { type TransactionOptions, transaction } from '../../../systems/sql/transaction.ts'
+import { type SqlTxnOptions, transaction } from '../../../systems/sql/transaction.ts'
 
 const REQUEST = {
   f: 'transaction',
@@ -17,7 +17,7 @@ const REQUEST = {
  * Opens a client on a fake server that calls `trouble` for every message that contains `word`. `sent` records the first
  * word of each message.
  */
-function session(word: string, trouble: () => Promise<readonly Rows[]>, options: Partial<TransactionOptions> = {}) {
+function session(word: string, trouble: () => Promise<readonly Rows[]>, options: Partial<SqlTxnOptions> = {}) {
   const sent: string[] = []
   const connection = {
     async send(sql: string) {

@@ -6,7 +6,7 @@ import { DEFAULTS } from '../../../core/defaults.ts'
 import { overrideWarnings, programsAsWritten } from '../../../runtime/docker/compose/compose-file.ts'
 import { dependenciesIn } from './repository.ts'
 
-export type Subject = {
+export type FoundSystem = {
   readonly system: string
   /** The compose file with the system's servers, and their number. */
   readonly compose?: { readonly file: string; readonly servers: number }
@@ -14,12 +14,12 @@ export type Subject = {
   readonly notes: readonly string[]
 }
 
-type Found = Omit<Subject, 'notes'> & { readonly because: string }
+type Found = Omit<FoundSystem, 'notes'> & { readonly because: string }
 
 /** Compose looks for its file in this order. */
 const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
-export function findSubject(chosen: string | undefined): Subject {
+export function findSubject(chosen: string | undefined): FoundSystem {
   const file = COMPOSE_FILES.find((name) => existsSync(name))
   const all = [...(file === undefined ? [] : serversIn(file)), ...clientLibraries()]
   const found = all.find(({ system }) => system === (chosen ?? system))

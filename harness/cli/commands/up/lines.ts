@@ -20,10 +20,10 @@ const PLACE = { file: 'input' }
 const PLAN_PATH = /^(\.{0,2}\/.*|\S+)\.(ya?ml|json|m?[jt]s)(:\w+)?$/
 
 /** An answer has a text for people, and the fields that `--json` prints. */
-export type Answer = { readonly text: string; readonly fields?: object; readonly error?: unknown }
+export type LineAnswer = { readonly text: string; readonly fields?: object; readonly error?: unknown }
 
 /** A line may fail after some of its steps, so the answer has both the steps and the error. */
-export async function executeLine(session: Session, line: string): Promise<Answer> {
+export async function executeLine(session: Session, line: string): Promise<LineAnswer> {
   const { servers, faults } = session
   if (line === '' || line.startsWith('#')) return { text: '' }
   if (line === 'help') return { text: HELP, fields: { help: HELP } }
@@ -77,7 +77,7 @@ function wordsOf(line: string): readonly string[] {
   return words
 }
 
-async function statusOf(session: Session): Promise<Answer> {
+async function statusOf(session: Session): Promise<LineAnswer> {
   const { cluster } = session.servers
   const leader = await session.currentLeader()
   const asked = cluster.nodes.map(async (name) => {

@@ -4,7 +4,7 @@
  * be stored together.
  */
 import { operationOf } from '../../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, proved, refuted, unknown } from '../../../../checkers/raft/facts/sentences.ts'
+import { proved, type Ruling, refuted, unknown } from '../../../../checkers/raft/facts/sentences.ts'
 import type { NoteRecorder, Script } from '../../../contracts/script.ts'
 import { kill, now, ready, SCRIPT_KEY, start, succeed } from '../../../contracts/script-steps.ts'
 import type { History } from '../../../core/history/history.ts'
@@ -35,7 +35,7 @@ export function* writeAfterRestart(node: string, tell: NoteRecorder): Script {
  * Checks that the first write after the crash gets the revision that follows the last write before it. The script must
  * have recorded these two writes as `before` and `after`, with no other write between them.
  */
-export function revisionContinues(notes: ScriptNotes, history: History): Finding {
+export function revisionContinues(notes: ScriptNotes, history: History): Ruling {
   const before = operationOf(notes, history, 'before')?.completion
   const after = operationOf(notes, history, 'after')?.completion
   if (before?.type !== 'ok' || after?.type !== 'ok')

@@ -4,7 +4,7 @@
  * the entry. The script sends slow transactions, so that nearly every commit falls into that window.
  */
 import { named, operationOf } from '../../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown, witnessed } from '../../../../checkers/raft/facts/sentences.ts'
 import type { Completion } from '../../../contracts/client.ts'
 import {
   type DirectedScenario,
@@ -115,7 +115,7 @@ function* fillUntilSlow(node: string): Step<number> {
   throw new NotReached(`a write that compares ${keys} keys is still too fast`)
 }
 
-function killedWhileBusy(notes: ScriptNotes, history: History): Finding {
+function killedWhileBusy(notes: ScriptNotes, history: History): Ruling {
   const ends = named(notes, 'slow-').flatMap((name) => operationOf(notes, history, name)?.completion ?? [])
   const [acknowledged, open] = ['ok', 'info'].map((wanted) => ends.filter(({ type }) => type === wanted).length)
   const sentence = `slow writes at the kills: ${acknowledged} acknowledged, ${open} open`
@@ -123,7 +123,7 @@ function killedWhileBusy(notes: ScriptNotes, history: History): Finding {
   return acknowledged === 0 || open === 0 ? refuted(sentence, proofs) : proved(sentence, proofs)
 }
 
-function writesSurvive(notes: ScriptNotes, history: History): Finding {
+function writesSurvive(notes: ScriptNotes, history: History): Ruling {
   for (const name of named(notes, 'slow-')) {
     const write = operationOf(notes, history, name)?.completion
     if (write?.type !== 'ok') continue

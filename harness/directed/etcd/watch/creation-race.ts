@@ -4,7 +4,7 @@
  */
 import type { DirectedScenario, Script, ScriptContext } from '../../../contracts/script.ts'
 import { begin, finish, ready } from '../../../contracts/script-steps.ts'
-import type { StreamResult, Watched } from '../../../core/watch.ts'
+import type { StreamResult, WatchResult } from '../../../core/watch.ts'
 import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, ON_WATCHES, puts, stream } from './steps.ts'
 
@@ -55,6 +55,6 @@ function* script({ nodes, tell }: ScriptContext): Script {
   }
 }
 
-function lacksPrevious({ messages }: Watched): boolean {
+function lacksPrevious({ messages }: WatchResult): boolean {
   return messages.some((message) => 'events' in message && message.events.some((event) => event[3] === null))
 }

@@ -3,7 +3,7 @@
  * `watch`.
  */
 import { operationOf } from '../../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown, witnessed } from '../../../../checkers/raft/facts/sentences.ts'
+import { fact, proved, type Ruling, refuted, unknown, witnessed } from '../../../../checkers/raft/facts/sentences.ts'
 import { watchChecker } from '../../../../checkers/watch/watch.ts'
 import { DEFAULT_BUDGET } from '../../../contracts/checker.ts'
 import type { Fact } from '../../../core/fact.ts'
@@ -13,13 +13,13 @@ import {
   deliveredThrough,
   type StreamRequest,
   type StreamResult,
-  type Watched,
   type WatchMessage,
+  type WatchResult,
 } from '../../../core/watch.ts'
 import { WATCH_SCHEMA } from '../../../workloads/watch/schema.ts'
 
 /** Returns the watches of the named stream, or an empty list if the stream did not complete ok. */
-export function watchesOf(notes: ScriptNotes, history: History, name = 'watch'): readonly Watched[] {
+export function watchesOf(notes: ScriptNotes, history: History, name = 'watch'): readonly WatchResult[] {
   const completion = operationOf(notes, history, name)?.completion
   return completion?.type === 'ok' ? (completion.value as StreamResult).watches : []
 }
@@ -38,7 +38,7 @@ export function watchGuarantees(notes: ScriptNotes, history: History): Fact {
   return fact('held', 'watch-guarantees', checked(notes, history))
 }
 
-function checked(notes: ScriptNotes, history: History): Finding {
+function checked(notes: ScriptNotes, history: History): Ruling {
   const run = { schema: WATCH_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
   const { anomalies, reason, stats } = watchChecker.check(history, run, DEFAULT_BUDGET)
   const [first] = anomalies

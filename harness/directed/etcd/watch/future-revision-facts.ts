@@ -4,10 +4,10 @@
  */
 import { operationOf } from '../../../../checkers/raft/facts/client-facts.ts'
 import {
-  type Finding,
   fact,
   inTrace,
   proved,
+  type Ruling,
   refuted,
   unknown,
   witnessed,
@@ -34,7 +34,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fa
   const completion = watch?.completion
   const watched = completion?.type === 'ok' ? (completion.value as unknown as Watched) : undefined
   const op = completion?.index ?? 0
-  const judged = (judge: (watched: Watched) => Finding): Finding =>
+  const judged = (judge: (watched: Watched) => Ruling): Ruling =>
     watched === undefined ? unknown('the watch was not answered') : judge(watched)
   return [
     fact(
@@ -75,7 +75,7 @@ export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fa
   ]
 }
 
-function begunEarly({ created, canceled }: Watched, start: number, op: number): Finding {
+function begunEarly({ created, canceled }: Watched, start: number, op: number): Ruling {
   if (created === null || canceled !== null) return unknown(`the watch was not created: ${canceled ?? 'no answer'}`)
   const proofs = [{ op, shows: `created at revision ${created}` }]
   return created < start
@@ -87,7 +87,7 @@ export function snapshotWhileWatching(
   { roles }: ScriptNotes,
   { raft }: ScriptEvidence,
   watch: { readonly invocation: ClientOp; readonly completion: ClientOp | undefined } | undefined,
-): Finding {
+): Ruling {
   if (raft.trace === undefined || watch?.completion === undefined)
     return unknown('there is no trace, or no end of the watch')
   const { invocation, completion } = watch
@@ -103,7 +103,7 @@ export function snapshotWhileWatching(
       ])
 }
 
-function noneBelow(revisions: readonly number[], start: number, what: string, op: number): Finding {
+function noneBelow(revisions: readonly number[], start: number, what: string, op: number): Ruling {
   const below = revisions.filter((revision) => revision < start)
   const proofs = [{ op, shows: below.slice(0, 10).join(', ') }]
   return below.length === 0
@@ -125,7 +125,7 @@ function expected(history: History, start: number, until: number): readonly numb
   return revisions
 }
 
-function exactly({ events }: Watched, wanted: readonly number[], op: number): Finding {
+function exactly({ events }: Watched, wanted: readonly number[], op: number): Ruling {
   const from = wanted[0] ?? 0
   const got = events.map(([revision]) => revision).filter((revision) => revision >= from)
   const proofs = [{ op, shows: got.slice(0, 30).join(', ') }]

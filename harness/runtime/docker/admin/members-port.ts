@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Member, Membership } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { messageOf } from '../../../core/errors.ts'
-import type { Servers, Timing } from './servers.ts'
+import type { NodeServers, Timing } from './servers.ts'
 
 /**
  * After this many starts, a learner is removed and added again, because a server that is killed during its first start
@@ -23,7 +23,7 @@ const STARTS_MAX = 3
 
 export class MembersPort {
   readonly #cluster: Membership
-  readonly #servers: Servers
+  readonly #servers: NodeServers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
   #wanted: readonly string[]
@@ -35,7 +35,7 @@ export class MembersPort {
   #lastError = 'none'
   #working: Promise<void> | undefined
 
-  constructor(nodes: readonly string[], cluster: Membership, servers: Servers, timing: Timing) {
+  constructor(nodes: readonly string[], cluster: Membership, servers: NodeServers, timing: Timing) {
     this.#wanted = nodes
     this.#cluster = cluster
     this.#servers = servers

@@ -13,14 +13,14 @@ import { InTurn } from '../in-turn.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, replaceServer } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
-import type { Replacement, Servers } from './servers.ts'
+import type { NodeServers, Replacement } from './servers.ts'
 
 /** The grace period between SIGTERM and SIGKILL. */
 const STOP_SECONDS = 5
 
 export type ServerOf = (node: DockerNode, replacement: Replacement) => { setting: NodeSetting; spec: ContainerSpec }
 
-export class ServerContainers implements Servers {
+export class ServerContainers implements NodeServers {
   readonly #nodes: readonly DockerNode[]
   readonly #serverOf: ServerOf
   readonly #signal: AbortSignal

@@ -10,7 +10,7 @@ export type Replacement = {
   readonly keepsData: boolean
 }
 
-export interface Servers {
+export interface NodeServers {
   /** Returns true if a fault has killed or paused the node. Only that fault may start it again. */
   isDown(node: string): boolean
   isRunning(node: string): Promise<boolean>

@@ -7,18 +7,18 @@ import type { Versioning } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { messageOf } from '../../../core/errors.ts'
 import { InTurn } from '../in-turn.ts'
-import type { Servers, Timing } from './servers.ts'
+import type { NodeServers, Timing } from './servers.ts'
 
-export type Direction = { readonly from: string; readonly to: string }
+export type VersionChange = { readonly from: string; readonly to: string }
 
 export class VersionPort {
   readonly #nodes: readonly string[]
   readonly #cluster: Versioning
-  readonly #servers: Servers
+  readonly #servers: NodeServers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
   readonly #turns = new InTurn()
-  #direction: Direction
+  #direction: VersionChange
   /** The nodes that already run the target version, in the order of their restarts. */
   #done: string[] = []
   /** The most recently restarted node, until it has reported its new version. */
@@ -26,7 +26,13 @@ export class VersionPort {
   /** A description of the features that the system enabled when it finalized the upgrade. */
   #finalized: string | undefined
 
-  constructor(nodes: readonly string[], direction: Direction, cluster: Versioning, servers: Servers, timing: Timing) {
+  constructor(
+    nodes: readonly string[],
+    direction: VersionChange,
+    cluster: Versioning,
+    servers: NodeServers,
+    timing: Timing,
+  ) {
     this.#nodes = nodes
     this.#direction = direction
     this.#cluster = cluster

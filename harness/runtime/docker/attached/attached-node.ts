@@ -15,7 +15,7 @@ import { statusOf } from '../engine/engine-errors.ts'
 import { execIn } from '../exec.ts'
 import { ATTACHED_LABEL, type Labels } from '../labels.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
-import { type Addresses, type AttachedContainer, addressesOf } from './examination.ts'
+import { type AttachedContainer, addressesOf, type NodeAddresses } from './examination.ts'
 import { REMOVE_RULES, REMOVE_RULES_AT_THE_END } from './network-rules.ts'
 
 export type HelperSetting = {
@@ -75,7 +75,7 @@ export class AttachedNode implements PortNode {
   readonly ownCpu?: CpuLimit
   clientPort: number | undefined
   readonly #networkId: string
-  #addresses: Addresses
+  #addresses: NodeAddresses
   /** The start time of the user's container when the helper joined its network namespace. */
   #startedAt: string
   #isOffline = false

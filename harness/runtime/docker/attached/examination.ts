@@ -18,14 +18,14 @@ type Endpoint = Pick<
   'NetworkID' | 'IPAddress' | 'Gateway' | 'GlobalIPv6Address'
 >
 
-export type Addresses = {
+export type NodeAddresses = {
   /** The container's address on the network over which peers and clients reach it. */
   readonly address: string
   /** The container's addresses on all other networks, which peers may use too. */
   readonly otherAddresses: readonly string[]
 }
 
-export type AttachedContainer = Addresses & {
+export type AttachedContainer = NodeAddresses & {
   readonly id: string
   readonly name: string
   /** The node's name, if it is not that of the container. */
@@ -87,7 +87,7 @@ export function nameOf({ Name }: Pick<Inspected, 'Name'>): string {
   return Name.replace(/^\//, '')
 }
 
-export function addressesOf({ NetworkSettings }: Pick<Inspected, 'NetworkSettings'>, networkId: string): Addresses {
+export function addressesOf({ NetworkSettings }: Pick<Inspected, 'NetworkSettings'>, networkId: string): NodeAddresses {
   const endpoints = Object.values(NetworkSettings.Networks)
   const others = endpoints.filter(({ NetworkID, IPAddress }) => NetworkID !== networkId && IPAddress !== '')
   return {

@@ -24,7 +24,7 @@ export async function attempt(to: Address, withinMs: number): Promise<ConnectRes
 }
 
 /** An idle connection that is opened before a fault and stands in for the clients' existing connections. */
-export class Witness {
+export class IdleConnection {
   readonly #socket: Socket
   #isReset = false
 
@@ -37,9 +37,9 @@ export class Witness {
   }
 
   /** Opens the connection, or returns undefined if the node does not accept it. */
-  static async open(to: Address, withinMs: number): Promise<Witness | undefined> {
+  static async open(to: Address, withinMs: number): Promise<IdleConnection | undefined> {
     const { end, socket } = await open(to, withinMs)
-    if (end === 'connected') return new Witness(socket)
+    if (end === 'connected') return new IdleConnection(socket)
     socket.destroy()
     return undefined
   }

@@ -14,8 +14,8 @@ import { nodeNamed } from '../node-named.ts'
 import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { destroySockets } from '../ports/sockets.ts'
-import { attempt, Witness } from './attempts.ts'
-import { type Finding, objections } from './findings.ts'
+import { attempt, IdleConnection } from './attempts.ts'
+import { type LinkFinding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
 
 /**
@@ -47,7 +47,7 @@ export class ClientLinksPort {
    * The installed packet rules, keyed by rule and node. A stall or reset rule maps to the probe connection that was
    * opened before it was installed.
    */
-  readonly #ruled = new Map<string, Witness | undefined>()
+  readonly #ruled = new Map<string, IdleConnection | undefined>()
   readonly #turns = new InTurn()
 
   /** `grudges` knows which links between nodes are cut, and `badLinks` which are slow or lossy. */
@@ -106,7 +106,10 @@ export class ClientLinksPort {
     const { source, port } = this.#wayTo(node)
     if (wanted) {
       const hitsOnlyOld = rule === 'stall' || rule === 'reset'
-      this.#ruled.set(key, hitsOnlyOld ? await Witness.open({ address: node.address, port }, ANSWER_MS) : undefined)
+      this.#ruled.set(
+        key,
+        hitsOnlyOld ? await IdleConnection.open({ address: node.address, port }, ANSWER_MS) : undefined,
+      )
       await this.#setRules(node, addedRule(rule, this.#wayTo(node)))
     } else {
       // The connections must end before the rule does, or TCP would send the dropped replies again.
@@ -120,12 +123,12 @@ export class ClientLinksPort {
     }
   }
 
-  async #look(rule: ClientRule, node: LinkNode): Promise<Finding> {
+  async #look(rule: ClientRule, node: LinkNode): Promise<LinkFinding> {
     // Count only the packets that match the rule from now on, except for the reset rule. A connection is reset only
     // once, and that may have happened already.
     const before = rule === 'reset' ? 0 : await this.#packetsMet(rule, node)
     const to = { address: node.address, port: this.#wayTo(node).port }
-    const witness = rule === 'mute' ? await Witness.open(to, ANSWER_MS) : this.#ruled.get(`${rule} ${node.name}`)
+    const witness = rule === 'mute' ? await IdleConnection.open(to, ANSWER_MS) : this.#ruled.get(`${rule} ${node.name}`)
     const isOver = async () =>
       rule === 'reset' ? witness?.isReset === true : (await this.#packetsMet(rule, node)) > before
     witness?.sendByte()

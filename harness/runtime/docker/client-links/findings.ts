@@ -2,7 +2,7 @@
 import type { ConnectResult } from './attempts.ts'
 import type { ClientRule } from './rules.ts'
 
-export type Finding = {
+export type LinkFinding = {
   readonly newConnection: ConnectResult
   readonly oldConnection: 'none' | 'open' | 'reset'
   readonly packetsMet: number
@@ -17,19 +17,19 @@ export type Finding = {
  * Returns the reasons why the rule is not in force at these nodes, or an empty list if it is. A server that is still
  * starting has no connections to stall or reset, so it is ignored as long as another server has some.
  */
-export function objections(rule: ClientRule, found: readonly (readonly [string, Finding])[]): readonly string[] {
+export function objections(rule: ClientRule, found: readonly (readonly [string, LinkFinding])[]): readonly string[] {
   const serving = rule === 'cut' ? found : found.filter(([, finding]) => !isStarting(finding))
   if (serving.length === 0) return ['no server takes connections']
   return serving.flatMap(([name, finding]) => objectionsAt(rule, finding).map((text) => `${name}: ${text}`))
 }
 
-function isStarting({ newConnection, oldConnection }: Finding): boolean {
+function isStarting({ newConnection, oldConnection }: LinkFinding): boolean {
   return newConnection === 'refused' && oldConnection === 'none'
 }
 
 function objectionsAt(
   rule: ClientRule,
-  { newConnection, oldConnection, packetsMet, unheard }: Finding,
+  { newConnection, oldConnection, packetsMet, unheard }: LinkFinding,
 ): readonly string[] {
   const wrong = unheard.map((name) => `${name} does not get through either`)
   if (packetsMet === 0) wrong.push('the rule met no packet')

@@ -14,7 +14,7 @@ export type Invocation = {
   readonly signal?: AbortSignal
 }
 
-export type Ended = { readonly isOk: boolean; readonly stdout: string; readonly output: string }
+export type ComposeResult = { readonly isOk: boolean; readonly stdout: string; readonly output: string }
 
 const INSTALL_COMPOSE =
   'Install Docker Compose 2 or later, as `docker compose` or `docker-compose`: the package docker-compose-plugin of Docker, or docker-compose of conda-forge.'
@@ -39,7 +39,7 @@ export async function findCompose(): Promise<ComposeProgram> {
 }
 
 /** Resolves when compose has ended, also with a failure. It rejects with the signal's reason after an abort. */
-export async function runCompose(args: readonly string[], invocation: Invocation = {}): Promise<Ended> {
+export async function runCompose(args: readonly string[], invocation: Invocation = {}): Promise<ComposeResult> {
   const { command } = await findCompose()
   const { variables, host, input, signal } = invocation
   const engine = host !== undefined && { DOCKER_HOST: host, DOCKER_CONTEXT: undefined }

@@ -8,14 +8,14 @@ import { UsageError } from '../../../core/errors.ts'
 import { FIRST_PORT_LABEL, type Labels, READY_PORT_LABEL } from '../labels.ts'
 import { addressIn } from '../subnets.ts'
 import { addressesInFiles, readdressed } from './addresses.ts'
-import { type Copy, copyFor, kindOf, pathOf, privateMount } from './mounts.ts'
+import { copyFor, kindOf, type MountCopy, pathOf, privateMount } from './mounts.ts'
 import {
   type ComposeConfig,
   type ComposeService,
   escaped,
   extensionOf,
-  type Member,
   membersOf,
+  type ProjectMember,
 } from './project-config.ts'
 
 export type ProjectPlace = {
@@ -23,7 +23,7 @@ export type ProjectPlace = {
   readonly name: string
   readonly subnet: string
   readonly labels: Labels
-  readonly copies: readonly Copy[]
+  readonly copies: readonly MountCopy[]
 }
 
 export type IsolatedProject = {
@@ -83,7 +83,7 @@ export function requireIsolable(config: ComposeConfig, called: readonly string[]
 }
 
 /** Returns the project without those spare services that ordeal cannot isolate, and a warning for each of them. */
-export function withoutObstacles(whole: ComposeConfig, isSpare: (member: Member) => boolean) {
+export function withoutObstacles(whole: ComposeConfig, isSpare: (member: ProjectMember) => boolean) {
   const spare = membersOf(whole).flatMap((member) => (!member.isOneShot && isSpare(member) ? member.service : []))
   const obstacleOf = (name: string) =>
     obstaclesIn(whole.services[name] ?? {}, false)[0] ?? addressesInFiles(whole, name, false)[0]
@@ -118,7 +118,7 @@ export function isolateProject(config: ComposeConfig, place: ProjectPlace): Isol
   const members = membersOf(config)
   const images = builtImages(config, place.name)
   const labels = Object.fromEntries(Object.entries(place.labels).map(([key, text]) => [key, escaped(text)]))
-  const addressOf = (member: Member) => addressIn(place.subnet, members.indexOf(member))
+  const addressOf = (member: ProjectMember) => addressIn(place.subnet, members.indexOf(member))
   const changes: string[] = []
   const services = members.map((member) => {
     const image = images.get(member.service)
@@ -168,7 +168,12 @@ export function isolateProject(config: ComposeConfig, place: ProjectPlace): Isol
 /** These keys are dropped, or replaced by others. Ordeal itself starts the services in the order of `depends_on`. */
 const DROPPED = ['ports', 'network_mode', 'links', 'depends_on', 'profiles', 'scale', 'tty', 'x-ordeal']
 
-function serviceOf(service: ComposeService, member: Member, members: readonly Member[], place: ProjectPlace) {
+function serviceOf(
+  service: ComposeService,
+  member: ProjectMember,
+  members: readonly ProjectMember[],
+  place: ProjectPlace,
+) {
   const { build, deploy, volumes, volumes_from: from, pid, ipc } = service
   const { ready } = extensionOf(member.service, service)
   const port = typeof ready === 'number' ? ready : undefined
@@ -196,11 +201,11 @@ function serviceOf(service: ComposeService, member: Member, members: readonly Me
 }
 
 /** Replaces the name of a service in a reference by that of its first replica. */
-function withMember(reference: string, members: readonly Member[], service = /(?<=^service:).*/): string {
+function withMember(reference: string, members: readonly ProjectMember[], service = /(?<=^service:).*/): string {
   return reference.replace(service, (name) => members.find((each) => each.service === name)?.name ?? name)
 }
 
-function buildOf(build: NonNullable<ComposeService['build']>, members: readonly Member[], place: ProjectPlace) {
+function buildOf(build: NonNullable<ComposeService['build']>, members: readonly ProjectMember[], place: ProjectPlace) {
   const contexts = Object.entries(build.additional_contexts ?? {}).map(([name, at]) => [name, withMember(at, members)])
   return {
     ...without(build, ['tags', 'cache_to']),
@@ -232,14 +237,14 @@ function firstPortOf({ ports = [], expose = [] }: ComposeService): number | unde
  * The restart policy is kept, because a service that exits when it loses a peer relies on it, even after exit code 0.
  * Only `always` is weakened, since a restart of the engine would then bring back a node that a fault has killed.
  */
-function restartOf({ restart = 'no', deploy }: ComposeService, { isOneShot }: Member): string {
+function restartOf({ restart = 'no', deploy }: ComposeService, { isOneShot }: ProjectMember): string {
   const policy = deploy?.restart_policy === undefined ? restart : (deploy.restart_policy.condition ?? 'any')
   if (policy.startsWith('on-failure')) return policy
   return isOneShot || ['no', 'none'].includes(policy) ? 'no' : 'unless-stopped'
 }
 
 /** Returns the names by which the other services may know this container in the user's own project. */
-function aliasesOf({ name: project, services }: ComposeConfig, { service, replica }: Member): readonly string[] {
+function aliasesOf({ name: project, services }: ComposeConfig, { service, replica }: ProjectMember): readonly string[] {
   const { container_name: own = `${project}-${service}-${replica}`, networks = {} } = services[service] ?? {}
   const linked = Object.values(services)
     .flatMap(({ links = [] }) => links.map((link) => link.split(':')))
@@ -251,7 +256,7 @@ function aliasesOf({ name: project, services }: ComposeConfig, { service, replic
  * Returns the names that belong to exactly one other node. The engine's DNS forgets a container that has stopped, whereas the
  * name of a crashed machine still resolves, and some servers wait a minute for a name that does not.
  */
-function namesOfPeers(config: ComposeConfig, member: Member, members: readonly Member[]) {
+function namesOfPeers(config: ComposeConfig, member: ProjectMember, members: readonly ProjectMember[]) {
   const names = members.flatMap((owner) => {
     const { hostname = owner.name } = config.services[owner.service] ?? {}
     return [...new Set([hostname, owner.name, ...aliasesOf(config, owner)])].map((name) => [name, owner] as const)
@@ -261,7 +266,7 @@ function namesOfPeers(config: ComposeConfig, member: Member, members: readonly M
 }
 
 /** An alias may name different services on different networks. Returns such aliases, with the services they mean to this container. */
-function sharedAliases({ services }: ComposeConfig, { service }: Member, members: readonly Member[]) {
+function sharedAliases({ services }: ComposeConfig, { service }: ProjectMember, members: readonly ProjectMember[]) {
   const names = members.flatMap((owner) =>
     Object.entries(services[owner.service]?.networks ?? {}).flatMap(([network, each]) =>
       [owner.service, ...(each?.aliases ?? [])].map((alias) => ({ alias, owner, network })),

@@ -11,9 +11,9 @@ import type { Labels } from '../labels.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { runOnce } from '../run-once.ts'
 import { isWithin } from '../search/places.ts'
-import { type ComposeConfig, escaped, type Mount, unescaped } from './project-config.ts'
+import { type ComposeConfig, type ComposeMount, escaped, unescaped } from './project-config.ts'
 
-export type Copy = {
+export type MountCopy = {
   readonly source: string
   readonly kind: 'folder' | 'file' | 'missing'
   /** The volume's key under `volumes` in the compose file. */
@@ -27,7 +27,7 @@ const OF_THE_MACHINE = /^\/(proc|sys|dev|(usr\/)?lib\/modules|var\/lib\/(docker|
 const COPY_MS = 300_000
 
 /** Returns the outermost mounted paths in which a service may write, or in which the engine would create a folder. */
-export function copiesOf({ services }: ComposeConfig): readonly Copy[] {
+export function copiesOf({ services }: ComposeConfig): readonly MountCopy[] {
   const binds = Object.values(services)
     .flatMap(({ volumes = [] }) => volumes.filter(({ type }) => type === 'bind'))
     .map((mount) => ({ path: pathOf(mount), isReadOnly: mount.read_only === true }))
@@ -40,12 +40,12 @@ export function copiesOf({ services }: ComposeConfig): readonly Copy[] {
     .map((source, i) => ({ source, kind: kindOf(source), volume: `ordeal-copy-${i + 1}` }))
 }
 
-export function copyFor(mount: Mount, copies: readonly Copy[]): Copy | undefined {
+export function copyFor(mount: ComposeMount, copies: readonly MountCopy[]): MountCopy | undefined {
   return mount.type === 'bind' ? copies.find(({ source }) => isWithin(pathOf(mount), source)) : undefined
 }
 
 /** Redirects a mount to its private copy. A bind mount without a copy becomes read-only. */
-export function privateMount(mount: Mount, copies: readonly Copy[]): Mount {
+export function privateMount(mount: ComposeMount, copies: readonly MountCopy[]): ComposeMount {
   const copy = copyFor(mount, copies)
   if (copy === undefined) return mount.type === 'bind' ? { ...mount, read_only: true } : mount
   const { source, kind, volume, folder = '' } = copy
@@ -67,10 +67,10 @@ export function privateMount(mount: Mount, copies: readonly Copy[]): Mount {
  */
 export async function makeCopies(
   docker: Docker,
-  copies: readonly Copy[],
+  copies: readonly MountCopy[],
   { name, labels, image }: { readonly name: string; readonly labels: Labels; readonly image: string },
-): Promise<readonly Copy[]> {
-  const made: Copy[] = []
+): Promise<readonly MountCopy[]> {
+  const made: MountCopy[] = []
   for (const copy of copies) {
     const Name = `${name}_${copy.volume}`
     await docker.createVolume({ Name, Labels: { ...labels } })
@@ -98,13 +98,13 @@ export async function makeCopies(
 }
 
 /** Links are resolved, because a link in a copy could otherwise lead a writable mount back to the user's files. */
-export function pathOf({ source = '' }: Mount): string {
+export function pathOf({ source = '' }: ComposeMount): string {
   const real = (path: string): string =>
     existsSync(path) ? realpathSync(path) : join(real(dirname(path)), basename(path))
   return real(unescaped(source))
 }
 
-export function kindOf(path: string): Copy['kind'] {
+export function kindOf(path: string): MountCopy['kind'] {
   if (!existsSync(path)) return 'missing'
   return statSync(path).isDirectory() ? 'folder' : 'file'
 }

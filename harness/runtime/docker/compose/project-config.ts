@@ -6,7 +6,7 @@ type Named<Value> = { readonly [name: string]: Value }
 /** Keys that ordeal does not know are passed on to compose as they are. */
 type Open<Known> = Readonly<Partial<Known>> & Named<unknown>
 
-export type Mount = Open<{ type: string; source: string; target: string; read_only: boolean }>
+export type ComposeMount = Open<{ type: string; source: string; target: string; read_only: boolean }>
 
 type Hook = Open<{
   command: string[]
@@ -43,7 +43,7 @@ export type ComposeService = Open<{
   links: readonly string[]
   ports: readonly Open<{ target: number; published: string; protocol: string }>[]
   expose: readonly (string | number)[]
-  volumes: readonly Mount[]
+  volumes: readonly ComposeMount[]
   configs: readonly Open<{ source: string }>[]
   extra_hosts: readonly string[]
   post_start: readonly Hook[]
@@ -64,7 +64,7 @@ export type ComposeConfig = Open<{
 }
 
 /** One container of a project. Its name is that of its service, with a number if the service has replicas. */
-export type Member = {
+export type ProjectMember = {
   readonly name: string
   readonly service: string
   readonly replica: number
@@ -104,7 +104,7 @@ export function mayKeepData({ volumes = [] }: ComposeService): boolean {
 }
 
 /** Returns the project's containers, in the order of their services. Throws UsageError COMPOSE_FILE. */
-export function membersOf({ services }: ComposeConfig): readonly Member[] {
+export function membersOf({ services }: ComposeConfig): readonly ProjectMember[] {
   const awaited = Object.values(services)
     .flatMap(({ depends_on = {} }) => Object.entries(depends_on))
     .flatMap(([name, { condition }]) => (condition === 'service_completed_successfully' ? name : []))

@@ -11,14 +11,14 @@ import { allDone } from '../in-turn.ts'
 import { CLUSTER_LABEL, type Labels } from '../labels.ts'
 import { isWithin } from '../search/places.ts'
 import { containerOf } from './isolate-project.ts'
-import { type ComposeConfig, escaped, type Member } from './project-config.ts'
+import { type ComposeConfig, escaped, type ProjectMember } from './project-config.ts'
 import { type DiskMount, type Placement, placeVolumes, type VolumeUse } from './project-volumes.ts'
 
 type CreatedProject = {
   readonly docker: Docker
   readonly name: string
   readonly labels: Labels
-  readonly members: readonly Member[]
+  readonly members: readonly ProjectMember[]
   readonly onWarning: (line: string) => void
 }
 
@@ -51,7 +51,7 @@ export async function moveOntoDisks(
 }
 
 function usesOf(
-  { name: member, isOneShot: isJob }: Member,
+  { name: member, isOneShot: isJob }: ProjectMember,
   { Mounts, HostConfig }: Docker.ContainerInspectInfo,
   named: readonly Docker.VolumeInspectInfo[],
 ): readonly VolumeUse[] {

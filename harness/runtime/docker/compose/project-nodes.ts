@@ -8,7 +8,7 @@ import { filesOf, servicesNeeded } from './addresses.ts'
 import { regionOf, standInOf } from './eventbridge.ts'
 import { requireIsolable, withoutObstacles } from './isolate-project.ts'
 import { pathOf } from './mounts.ts'
-import { type ComposeConfig, extensionOf, type Member, programIn } from './project-config.ts'
+import { type ComposeConfig, extensionOf, type ProjectMember, programIn } from './project-config.ts'
 import { textOf } from './project-secrets.ts'
 
 /** The services that the user has chosen for the clients, all that `--port` names, and those of `--others`. */
@@ -20,7 +20,7 @@ const TOOLS = /^(grafana|prometheus|haproxy|nginx|traefik|envoy|postgres|mysql|r
 /** Returns the nodes with their roles, beginning with those that get clients. Throws UsageError ATTACH or COMPOSE_FILE. */
 export function nodesOfProject(
   config: ComposeConfig,
-  members: readonly Member[],
+  members: readonly ProjectMember[],
   { chosen, withPort, without }: Named,
   system?: UsersCluster,
   hasOwnClients = false,
@@ -45,7 +45,7 @@ export function nodesOfProject(
     const mayBeMember = needed.has(name) && called.some((server) => areAlike(config, name, server))
     return mayBeMember || declared(name).needed === true ? {} : { kind: 'bystander' }
   }
-  const isCalled = ({ service }: Member) => withClients.includes(service)
+  const isCalled = ({ service }: ProjectMember) => withClients.includes(service)
   const isSpare = (name: string) => kindOf(name).kind === 'bystander' && !needed.has(name) && hasOwnClients
   const kept = withoutObstacles(config, ({ service }) => isSpare(service)).config
   requireIsolable(kept, system ? [] : called)

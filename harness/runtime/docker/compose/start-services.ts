@@ -8,9 +8,9 @@ import { EnvironmentError, withHint } from '../../../core/errors.ts'
 import { awaitReady, type ReadinessOptions } from '../../readiness.ts'
 import { healthQuestion } from '../attached/health.ts'
 import { QUIET_MS, serverQuestions } from '../server-questions.ts'
-import { type ComposeConfig, extensionOf, type Member } from './project-config.ts'
+import { type ComposeConfig, extensionOf, type ProjectMember } from './project-config.ts'
 
-export type Created = Member & { readonly server: Docker.Container }
+export type Created = ProjectMember & { readonly server: Docker.Container }
 
 type Starting = Pick<ReadinessOptions, 'onProgress'> & {
   readonly signal: AbortSignal

@@ -43,7 +43,7 @@ export function diskCommandLine({ store, mountpoint, strict, writebackMs, commit
 }
 
 /** `sync` is fsync, fdatasync or msync of a file or a folder, or the sync that ends a write with O_SYNC or O_DSYNC. */
-export type DiskCall = 'read' | 'write' | 'sync' | 'rename'
+export type FuseCall = 'read' | 'write' | 'sync' | 'rename'
 
 /**
  * Limits a command to the files that match, as in a shell, except that `*` also matches slashes. A glob that does not
@@ -75,12 +75,12 @@ export type DiskCommands = {
   /** Sets whether the server is being killed. While it is, any signal ends a blocked or delayed file call without further effect. */
   killing: { takes: { readonly now: boolean }; gives: Nothing }
   /** Makes each of these calls take `delayUs` longer. Among several faults the longest delay applies. */
-  slow: { takes: Fault & Files & { readonly calls: readonly DiskCall[]; readonly delayUs: number }; gives: Nothing }
+  slow: { takes: Fault & Files & { readonly calls: readonly FuseCall[]; readonly delayUs: number }; gives: Nothing }
   /**
    * Fails the next `count` of these calls with EIO, or all of them without `count`. As on Linux, the pages of a failed
    * sync stay readable but never reach the disk, each open handle reports the failure once, and later syncs succeed.
    */
-  fail: { takes: Fault & Files & { readonly calls: readonly DiskCall[]; readonly count?: number }; gives: Nothing }
+  fail: { takes: Fault & Files & { readonly calls: readonly FuseCall[]; readonly count?: number }; gives: Nothing }
   /** Makes syncs succeed without making anything durable. */
   lie: { takes: Fault & Files; gives: Nothing }
   /** Fails with ENOSPC whatever needs a new block. Overwriting and writing into preallocated space still work. */
@@ -103,7 +103,7 @@ export type DiskCommands = {
   watch: {
     takes: Files & {
       readonly trigger: number
-      readonly call: DiskCall
+      readonly call: FuseCall
       readonly nth?: number
       readonly hold?: 'before' | 'after'
       readonly holdMs?: number
@@ -136,12 +136,12 @@ export type Dropped = {
   readonly fileCount: number
   readonly nameCount: number
   /** The files that lost data, at most 50, with the largest loss first. */
-  readonly files: readonly DroppedFile[]
+  readonly files: readonly DroppedData[]
   /** The undone creations, removals and renames, at most 50. The contents of an undone folder are not listed separately. */
   readonly names: readonly UndoneName[]
 }
 
-export type DroppedFile = {
+export type DroppedData = {
   /** The file's path when the power failed or, if the file had been deleted, the path that the power loss restored. */
   readonly path: string
   /** The sum of `tailBytes` and `overwrittenBytes`. It is 0 if only a truncation was undone. */
@@ -167,7 +167,7 @@ export type UndoneName =
 
 export type DiskStats = {
   /** The number of file system calls of each kind since the start. Reads served from the kernel's cache are not counted. */
-  readonly calls: { readonly [call in DiskCall]: number }
+  readonly calls: { readonly [call in FuseCall]: number }
   /** The amount of data that is not yet durable. The bytes are counted in whole pages. */
   readonly unsynced: { readonly files: number; readonly bytes: number; readonly names: number }
   readonly isCut: boolean

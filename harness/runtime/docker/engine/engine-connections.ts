@@ -15,7 +15,7 @@ import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { engineFailed, statusOf } from './engine-errors.ts'
 
-export type Patience = {
+export type EngineTimeouts = {
   /**
    * The interval at which idle requests are checked. An engine that does not answer a ping within this time counts as
    * dead.
@@ -25,7 +25,7 @@ export type Patience = {
   readonly buildMs: number
 }
 
-export const PATIENCE: Patience = { pingMs: 5_000, callMs: 120_000, buildMs: 1_800_000 }
+export const PATIENCE: EngineTimeouts = { pingMs: 5_000, callMs: 120_000, buildMs: 1_800_000 }
 
 /** A request that dockerode passes to `dial` of docker-modem. */
 type Call = {
@@ -46,7 +46,7 @@ type Modem = { dial(call: Call, answered: Answered): void }
  * responding, and with ENGINE_FAILED when it returns an error or breaks the connection. Every request passes here, so
  * no error of the engine can be mistaken for a bug in ordeal.
  */
-export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Docker {
+export function withDeadlines(docker: Docker, patience: EngineTimeouts = PATIENCE): Docker {
   const modem = docker.modem as Modem
   const dial = modem.dial.bind(modem)
   modem.dial = (call, answered) => {
@@ -97,7 +97,7 @@ export function whileAnswering<Result>(
   docker: Docker,
   what: string,
   work: Promise<Result>,
-  { pingMs, callMs: allowedMs }: Patience = PATIENCE,
+  { pingMs, callMs: allowedMs }: EngineTimeouts = PATIENCE,
 ): Promise<Result> {
   const { promise: silent, reject } = Promise.withResolvers<never>()
   const stopWatching = watch(
@@ -120,7 +120,7 @@ async function answersPing(docker: Docker): Promise<boolean> {
   }
 }
 
-function allowedSilenceMs({ path, options }: Call, { pingMs, callMs, buildMs }: Patience): number {
+function allowedSilenceMs({ path, options }: Call, { pingMs, callMs, buildMs }: EngineTimeouts): number {
   if (path === PING) return pingMs
   if (path.startsWith('/build?')) return buildMs
   return options?.follow === true || /\/(wait|events)\b/.test(path) ? Number.POSITIVE_INFINITY : callMs

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path'
 import type Docker from 'dockerode'
-import { type DataStep, type Obstacle, type Outcome, Outcomes } from '../../../core/faults/mishaps.ts'
+import { type DataStep, type MishapOutcome, type Obstacle, Outcomes } from '../../../core/faults/mishaps.ts'
 import { allDone } from '../in-turn.ts'
 import type { DockerNode } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
@@ -51,7 +51,7 @@ export class DataPort extends Outcomes {
     return dataMounts(own, others.flat(), folder)
   }
 
-  async #change(name: string, { do: what, folder }: DataStep): Promise<Outcome> {
+  async #change(name: string, { do: what, folder }: DataStep): Promise<MishapOutcome> {
     const { server, helper } = nodeNamed(this.#nodes, name)
     const [own, { Config, Name }, mounts] = await Promise.all([
       server.inspect(),

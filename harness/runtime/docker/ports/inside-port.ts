@@ -1,7 +1,7 @@
 /** Implements the faults that run a command in a server's own container, or kill some of its processes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../../core/errors.ts'
-import { type InsideStep, type Obstacle, type Outcome, Outcomes } from '../../../core/faults/mishaps.ts'
+import { type InsideStep, type MishapOutcome, type Obstacle, Outcomes } from '../../../core/faults/mishaps.ts'
 import { noteSecret, PLACEHOLDER } from '../../../core/hide-secrets.ts'
 import { restoreSecrets } from '../../../core/secrets.ts'
 import { execIn } from '../exec.ts'
@@ -60,7 +60,7 @@ export class InsidePort extends Outcomes {
     return { why: 'it has no shell', hint: 'Give the command as a list of a program and its arguments.' }
   }
 
-  async #kill(node: DockerNode, name: string): Promise<Outcome> {
+  async #kill(node: DockerNode, name: string): Promise<MishapOutcome> {
     const { server } = node
     const result = await joining(node, async () => {
       const { State, HostConfig } = await server.inspect()
@@ -80,7 +80,7 @@ export class InsidePort extends Outcomes {
   }
 }
 
-async function run({ server }: DockerNode, stored: readonly string[]): Promise<Outcome> {
+async function run({ server }: DockerNode, stored: readonly string[]): Promise<MishapOutcome> {
   // Register the secrets that the command uses, since it may print one whose variable name does not look like that of a secret.
   for (const [, name = ''] of stored.join(' ').matchAll(PLACEHOLDER)) noteSecret(name, process.env[name] ?? '')
   const command = stored.map((word) => restoreSecrets(word, process.env))

@@ -39,7 +39,7 @@ export type ProbeNode = {
 export type ProbedPair = Pair & { readonly count: number }
 
 /** The parameters of probing: the UDP port, the interval between probes to each peer, and the probe size. */
-export type Sending = { readonly port: number; readonly intervalUs: number; readonly bytes: number }
+export type ProbeSettings = { readonly port: number; readonly intervalUs: number; readonly bytes: number }
 
 export class LinkProber {
   readonly nodes: readonly ProbeNode[]
@@ -61,7 +61,10 @@ export class LinkProber {
    * Starts probing the pairs. Resolves, once sending has begun, with a function that reads the arrivals so far, keyed
    * by `pairName`.
    */
-  async probe(pairs: readonly ProbedPair[], sending: Sending): Promise<() => Promise<ReadonlyMap<string, Arrivals>>> {
+  async probe(
+    pairs: readonly ProbedPair[],
+    sending: ProbeSettings,
+  ): Promise<() => Promise<ReadonlyMap<string, Arrivals>>> {
     const run = ++this.#runs
     // Send each node's link daemon a harmless command, which starts it if necessary, so that all are listening before
     // any probe is sent.
@@ -126,7 +129,7 @@ export async function untilQuiet(
 /** Returns the command that makes a daemon send its probes. It is exported for its test. */
 export function probeLine(
   run: number,
-  { port, intervalUs, bytes }: Sending,
+  { port, intervalUs, bytes }: ProbeSettings,
   to: readonly { readonly address: string; readonly count: number }[],
 ): string {
   const targets = to.map(({ address, count }) => `${address}:${count}`).join(' ')

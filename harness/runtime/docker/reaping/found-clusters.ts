@@ -5,7 +5,14 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
-import { type Liveness, livenessOf, lookAt, type Machine, type Seen, thisMachine } from '../../host/process-identity.ts'
+import {
+  livenessOf,
+  lookAt,
+  type Machine,
+  type PidState,
+  type ProcessLife,
+  thisMachine,
+} from '../../host/process-identity.ts'
 import { tolerating } from '../engine/engine-errors.ts'
 import {
   ATTACHED_LABEL,
@@ -82,7 +89,7 @@ const LOOK_AGAIN_MS = 100
  * Returns all clusters in the engine. If a cluster's creator on this machine is dead but its lease container still
  * runs, it first waits up to two seconds for that container to stop.
  */
-export async function findSettledClusters(docker: Docker, place: Place): Promise<readonly FoundCluster[]> {
+export async function findSettledClusters(docker: Docker, place: LocalHost): Promise<readonly FoundCluster[]> {
   const deadline = performance.now() + ENDING_MS
   for (;;) {
     const clusters = await findClusters(docker)
@@ -139,16 +146,20 @@ function leaseState(container: ContainerObject | undefined): LeaseState {
  * - `left behind`: that process is dead. `isOwn` is true if it ran on this machine.
  * - `unknown`: there is no evidence either way.
  */
-export type Standing =
+export type Ownership =
   | { readonly state: 'in use' | 'unknown' }
   | { readonly state: 'left behind'; readonly isOwn: boolean }
 
 /**
  * The local machine and its processes, as used to judge whether a cluster's creator is alive. Tests substitute a fake.
  */
-export type Place = { readonly machine: Machine; readonly look: (pid: number) => Seen; readonly isEngineLocal: boolean }
+export type LocalHost = {
+  readonly machine: Machine
+  readonly look: (pid: number) => PidState
+  readonly isEngineLocal: boolean
+}
 
-export function thisPlace(docker: Docker): Place {
+export function thisPlace(docker: Docker): LocalHost {
   return { machine: thisMachine(), look: lookAt, isEngineLocal: isLocal(docker) }
 }
 
@@ -160,7 +171,7 @@ function isLocal({ modem }: Docker): boolean {
   return (modem as { readonly socketPath?: unknown }).socketPath !== undefined
 }
 
-export function standingOf(cluster: FoundCluster, place: Place): Standing {
+export function standingOf(cluster: FoundCluster, place: LocalHost): Ownership {
   if (cluster.lease === 'held') return { state: 'in use' }
   const liveness = makerLiveness(cluster, place)
   if (liveness === 'alive') return { state: 'in use' }
@@ -168,7 +179,7 @@ export function standingOf(cluster: FoundCluster, place: Place): Standing {
   return { state: 'left behind', isOwn: liveness === 'dead' }
 }
 
-function makerLiveness({ maker, containers }: FoundCluster, { machine, look, isEngineLocal }: Place): Liveness {
+function makerLiveness({ maker, containers }: FoundCluster, { machine, look, isEngineLocal }: LocalHost): ProcessLife {
   if (maker === undefined || !isEngineLocal) return 'elsewhere'
   const liveness = livenessOf(maker, maker.startedAtMs, machine, look)
   // If the creator seems to have died in an earlier boot but its containers still run, treat it as being on another

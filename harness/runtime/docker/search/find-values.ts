@@ -6,8 +6,8 @@ import { type ContainerFile, filesOf } from '../container-files.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import type { DockerNode } from '../node.ts'
 import { writtenExtents } from '../written-extents.ts'
-import { type Change, changedPlaces, type Mount, mountedPlaces, type Place } from './places.ts'
-import { type Scan, scanFor } from './scan.ts'
+import { changedPlaces, type FileChange, type Mount, mountedPlaces, type SearchPlace } from './places.ts'
+import { type Scanner, scanFor } from './scan.ts'
 
 type Node = Pick<DockerNode, 'name' | 'server' | 'helper'>
 
@@ -62,12 +62,12 @@ function notSearched(node: string, cause: unknown, isOverLimit: boolean): Enviro
 
 class NodeSearch {
   readonly #node: Node
-  readonly #scan: Scan
+  readonly #scan: Scanner
   readonly #bytesMax: number
   readonly #found = new Map<string, readonly FoundValue[]>()
   #bytes = 0
 
-  constructor(node: Node, scan: Scan, bytesMax: number) {
+  constructor(node: Node, scan: Scanner, bytesMax: number) {
     this.#node = node
     this.#scan = scan
     this.#bytesMax = bytesMax
@@ -80,13 +80,13 @@ class NodeSearch {
   async run(mounts: readonly Mount[], others: readonly Mount[], hasOwnLayer: boolean): Promise<readonly FoundValue[]> {
     // Without changes the engine answers `null`, which dockerode passes on as bytes.
     const answer: unknown = hasOwnLayer ? await this.#node.server.changes() : []
-    const changes: readonly Change[] = Array.isArray(answer) ? answer : []
+    const changes: readonly FileChange[] = Array.isArray(answer) ? answer : []
     for (const place of [...mountedPlaces(mounts, others), ...changedPlaces(changes, mounts)])
       await this.#searchPlace(place).catch((error) => this.#unlessVanished(error))
     return [...this.#found.values()].flat()
   }
 
-  async #searchPlace(place: Place): Promise<void> {
+  async #searchPlace(place: SearchPlace): Promise<void> {
     for await (const { name, content } of this.#filesAt(place)) {
       if (place.kind === 'modified' && name !== '') return
       const file = posix.join(place.path, name)
@@ -97,7 +97,7 @@ class NodeSearch {
   }
 
   /** Yields the files at a path. On meeting a large file in a mount, it starts over and skips unwritten space if that is faster. */
-  async *#filesAt({ path, kind }: Place): AsyncGenerator<ContainerFile> {
+  async *#filesAt({ path, kind }: SearchPlace): AsyncGenerator<ContainerFile> {
     const { server } = this.#node
     let hasLargeFile = false
     for await (const file of filesOf(server, path)) {

@@ -7,10 +7,10 @@ export type Mount = Pick<
 >
 
 /** A difference between a container's files and its image. The engine also lists every folder above it as modified. */
-export type Change = { readonly Path: string; readonly Kind: number }
+export type FileChange = { readonly Path: string; readonly Kind: number }
 const [MODIFIED, ADDED] = [0, 1]
 
-export type Place = {
+export type SearchPlace = {
   readonly path: string
   /** How the path differs from the image. A `modified` folder is not searched, because its unchanged files come from the image. */
   readonly kind: 'mount' | 'added' | 'modified'
@@ -18,7 +18,7 @@ export type Place = {
 }
 
 /** Returns a node's writable mounts, except paths that other nodes can write too, and except tmpfs mounts, which Docker cannot read. */
-export function mountedPlaces(mounts: readonly Mount[], others: readonly Mount[]): readonly Place[] {
+export function mountedPlaces(mounts: readonly Mount[], others: readonly Mount[]): readonly SearchPlace[] {
   const shared = others.filter(isStorage).map(sourceOf)
   return mounts.filter(isStorage).flatMap((mount) => {
     const path = mount.Destination
@@ -31,7 +31,7 @@ export function mountedPlaces(mounts: readonly Mount[], others: readonly Mount[]
 }
 
 /** Returns the fewest paths that cover all changed files in the container's writable layer. None of the paths contains a mount. */
-export function changedPlaces(changes: readonly Change[], mounts: readonly Mount[]): readonly Place[] {
+export function changedPlaces(changes: readonly FileChange[], mounts: readonly Mount[]): readonly SearchPlace[] {
   const parents = new Set(changes.map(({ Path }) => parentOf(Path)))
   const unmounted = changes.filter(
     ({ Path }) => !mounts.some(({ Destination }) => isWithin(Destination, Path) || isWithin(Path, Destination)),

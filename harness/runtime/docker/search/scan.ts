@@ -5,9 +5,9 @@ import { spellingsOf } from './spellings.ts'
 type Match = Pick<FoundValue, 'value' | 'encoding' | 'offset'>
 
 /** Returns the first match of each value in each encoding, in the order of their offsets. */
-export type Scan = (content: AsyncIterable<Buffer>) => Promise<readonly Match[]>
+export type Scanner = (content: AsyncIterable<Buffer>) => Promise<readonly Match[]>
 
-export function scanFor(values: readonly FoundValue['value'][]): Scan {
+export function scanFor(values: readonly FoundValue['value'][]): Scanner {
   const spellings = values.flatMap(spellingsOf).map(({ pattern, ...spelling }) => ({
     ...spelling,
     key: JSON.stringify(spelling),

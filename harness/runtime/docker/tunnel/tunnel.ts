@@ -10,7 +10,7 @@ import { constants } from 'node:os'
 import type { PeerTunnel } from '../../../contracts/peer-proxy.ts'
 import { LOOPBACK, type ServerAddress } from '../../../core/server-address.ts'
 import { Entrances } from '../../entrances/entrances.ts'
-import { addRoute, type Probe, type Route } from '../../route-table.ts'
+import { addRoute, type Route, type RouteProbe } from '../../route-table.ts'
 import type { Channel } from './channel.ts'
 import type { Relay } from './relay.ts'
 
@@ -71,7 +71,7 @@ export class Tunnel implements Route, PeerTunnel {
     })
   }
 
-  probe(target: ServerAddress): Probe {
+  probe(target: ServerAddress): RouteProbe {
     return this.#relay.probe(target)
   }
 

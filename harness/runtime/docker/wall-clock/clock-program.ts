@@ -5,8 +5,11 @@ import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew
 import { ExecSession } from '../kept-exec.ts'
 import { planPatch } from './patch.ts'
 
-export type Reading = { readonly offsetUs: number; readonly ratePpm: number }
-type Clocks = { readonly wall: Reading; readonly monotonic: { readonly jumpedUs: number; readonly ratePpm: number } }
+export type ClockReading = { readonly offsetUs: number; readonly ratePpm: number }
+type Clocks = {
+  readonly wall: ClockReading
+  readonly monotonic: { readonly jumpedUs: number; readonly ratePpm: number }
+}
 /** The clock readings of a server's processes at the engine's time `nowUs`, and the errors of the processes that could not be read. */
 export type Readings = {
   readonly nowUs: number

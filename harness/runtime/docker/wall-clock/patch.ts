@@ -9,13 +9,13 @@ import { STUB_AARCH64 } from './stub-aarch64.ts'
 import { STUB_X86_64 } from './stub-x86_64.ts'
 
 /** Bytes to write into the vDSO image, at the offset `at` from its start. */
-export type Write = { readonly at: number; readonly bytes: Buffer }
-export type Patch = { readonly stub: Write; readonly hooks: readonly Write[] }
+export type PatchBytes = { readonly at: number; readonly bytes: Buffer }
+export type Patch = { readonly stub: PatchBytes; readonly hooks: readonly PatchBytes[] }
 
 /** A vDSO clock function, with two offsets into the injected code: its replacement, and the call to the original function. */
 type Hooked = { readonly name: string; readonly entry: number; readonly original?: number }
 /** Machine code that redirects a clock function. Without `atOriginal`, the replacement gets the real time by a slower system call. */
-type Redirection = { readonly hook: Write; readonly atEntry?: Buffer; readonly atOriginal: Buffer | undefined }
+type Redirection = { readonly hook: PatchBytes; readonly atEntry?: Buffer; readonly atOriginal: Buffer | undefined }
 type Processor = {
   readonly stub: string
   readonly hooked: readonly [Hooked, ...Hooked[]]

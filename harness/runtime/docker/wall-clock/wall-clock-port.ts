@@ -16,7 +16,7 @@ import {
 import type { Json } from '../../../core/json.ts'
 import { allDone } from '../in-turn.ts'
 import type { HelperKind } from '../ports/stop-signals.ts'
-import type { Reading } from './clock-program.ts'
+import type { ClockReading } from './clock-program.ts'
 import { MonotonicClockPort } from './monotonic-clock-port.ts'
 import { type ClockNode, NodeClock } from './node-clock.ts'
 
@@ -110,7 +110,7 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
   // The states that must be observed: true is the clock with this fault's skew, and false is the clock without it. A
   // strobe alternates, so it must show both.
   const wanted = skew.periodUs === 0 ? [true] : [true, false]
-  const seen = new Map<boolean, readonly Reading[]>()
+  const seen = new Map<boolean, readonly ClockReading[]>()
   for (let count = 1; ; count++) {
     const others = [...node.skews].filter(([other]) => other !== fault).map(([, other]) => other)
     const { nowUs, clocks, failures } = await node.read()
@@ -129,7 +129,7 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
  * Returns true if the clock of each of a node's processes has the offset and rate that these skews add up to. Returns
  * false if there are no readings, as for a dead node.
  */
-function areClose(readings: readonly Reading[], skews: readonly SkewSince[], nowUs: number): boolean {
+function areClose(readings: readonly ClockReading[], skews: readonly SkewSince[], nowUs: number): boolean {
   const [offsetUs, ratePpm] = [offsetAt(skews, nowUs), rateOf(skews)]
   return (
     readings.length > 0 &&
@@ -137,7 +137,7 @@ function areClose(readings: readonly Reading[], skews: readonly SkewSince[], now
   )
 }
 
-function detailOf(failures: readonly string[], readings: readonly Reading[]): Json {
+function detailOf(failures: readonly string[], readings: readonly ClockReading[]): Json {
   const clocks = readings.map(({ offsetUs, ratePpm }) => ({ offsetMs: offsetUs / 1_000, ratePpm }))
   return failures.length === 0 ? clocks : { clocks, failures }
 }

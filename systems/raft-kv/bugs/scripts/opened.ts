@@ -7,7 +7,7 @@ import type { ScriptContext } from '../../../../harness/contracts/script.ts'
 import { opening, READ, write } from '../../../../harness/contracts/script-opening.ts'
 import { leaderAmong, type Step, succeed } from '../../../../harness/contracts/script-steps.ts'
 
-export type Opened = {
+export type Lineup = {
   readonly L: string
   readonly F: string
   readonly G: string
@@ -15,7 +15,7 @@ export type Opened = {
   readonly index: number
 }
 
-export function* opened(context: ScriptContext): Step<Opened> {
+export function* opened(context: ScriptContext): Step<Lineup> {
   const { leader: L, others, term, index } = yield* opening(context)
   const [F = '', G = ''] = others
   context.tell.role('F', F)

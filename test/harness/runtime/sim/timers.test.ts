@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { NodeClock } from '../../../../harness/runtime/sim/clock.ts'
+import { SimClock } from '../../../../harness/runtime/sim/clock.ts'
 import { Timers } from '../../../../harness/runtime/sim/timers.ts'
 
 describe('the timer set of a simulated node', () => {
   it('queues only one event for a timer that is repeatedly postponed, and fires it at the last deadline', () => {
-    const timers = new Timers(new NodeClock(0))
+    const timers = new Timers(new SimClock(0))
     const timer = timers.set('election', 10)
     if (timer === undefined) throw new Error('the first setting queues an event')
     expect(timers.set('election', 20)).toBeUndefined()
@@ -14,7 +14,7 @@ describe('the timer set of a simulated node', () => {
   })
 
   it('queues a new event for a timer that is moved earlier, and ignores the old event', () => {
-    const timers = new Timers(new NodeClock(0))
+    const timers = new Timers(new SimClock(0))
     const timer = timers.set('election', 30)
     expect(timers.set('election', 10)).toBe(timer)
     if (timer === undefined) throw new Error('the first setting queues an event')
@@ -25,7 +25,7 @@ describe('the timer set of a simulated node', () => {
   })
 
   it('ignores an obsolete event even if the timer was set again for a later time', () => {
-    const timers = new Timers(new NodeClock(0))
+    const timers = new Timers(new SimClock(0))
     const timer = timers.set('election', 30)
     timers.set('election', 10)
     if (timer === undefined) throw new Error('the first setting queues an event')
@@ -36,7 +36,7 @@ describe('the timer set of a simulated node', () => {
   })
 
   it('does not fire a cancelled timer, but fires it when set again', () => {
-    const timers = new Timers(new NodeClock(0))
+    const timers = new Timers(new SimClock(0))
     const timer = timers.set('election', 10)
     timers.cancel('election')
     if (timer === undefined) throw new Error('the first setting queues an event')

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Deframer, type Frame, frameOf, UnknownFrame } from '../../../../systems/etcd/peer-proxy/frames.ts'
+import { Deframer, frameOf, type PeerFrame, UnknownFrame } from '../../../../systems/etcd/peer-proxy/frames.ts'
 
 const u64 = (value: number | bigint) => {
   const bytes = Buffer.alloc(8)
@@ -64,7 +64,7 @@ describe('the parser of a rafthttp message stream', () => {
 })
 
 describe('the parser of a rafthttp msgappv2 stream', () => {
-  const kinds = (frames: readonly Frame[]) => frames.map(({ kind }) => kind)
+  const kinds = (frames: readonly PeerFrame[]) => frames.map(({ kind }) => kind)
 
   it('returns heartbeats, entries and complete messages however the bytes are split into chunks', () => {
     fc.assert(

@@ -10,7 +10,7 @@ import { memberServer } from '../../../../systems/etcd/peer-proxy/member-server.
 import { Members } from '../../../../systems/etcd/peer-proxy/members.ts'
 import { encodeMessage } from '../../../../systems/etcd/peer-proxy/peer-message.ts'
 import { TraceLog } from '../../../../systems/etcd/peer-proxy/trace-log.ts'
-import { Traffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
+import { PeerTraffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
 
 const STREAM = '/raft/stream/message/2'
 const HEADERS = { 'X-Server-From': '2', 'X-Raft-To': '1' }
@@ -36,7 +36,7 @@ async function proxied(member: RequestListener) {
     { name: 'n2', address: '127.0.0.1:1' },
   ]
   const trace = new TraceLog()
-  const traffic = new Traffic(['n1', 'n2'], trace, () => 0)
+  const traffic = new PeerTraffic(['n1', 'n2'], trace, () => 0)
   const port = await listening(memberServer({ name: 'n1', target, members: new Members(nodes), traffic, trace }))
   const ask = (path: string) =>
     new Promise<IncomingMessage>((resolve, reject) => {

@@ -9,7 +9,7 @@ import {
 } from '../../../../systems/etcd/peer-proxy/peer-message.ts'
 import { Stream } from '../../../../systems/etcd/peer-proxy/stream.ts'
 import { TraceLog } from '../../../../systems/etcd/peer-proxy/trace-log.ts'
-import { Traffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
+import { PeerTraffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
 import { bytes, number } from '../wal/wal-writer.ts'
 
 const u64 = (value: number) => {
@@ -47,7 +47,7 @@ const entriesFrame = (term: number, commit: number, ...indexes: readonly number[
 
 function proxied(rules: readonly MessageRule[] = []) {
   const trace = new TraceLog()
-  const traffic = new Traffic(['n1', 'n2'], trace, () => 0)
+  const traffic = new PeerTraffic(['n1', 'n2'], trace, () => 0)
   traffic.rules = rules
   const written: Uint8Array[] = []
   const stream = new Stream(

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { MessageRule } from '../../../../harness/core/faults/message-rule.ts'
 import type { PeerMessage } from '../../../../systems/etcd/peer-proxy/peer-message.ts'
 import { TraceLog } from '../../../../systems/etcd/peer-proxy/trace-log.ts'
-import { Traffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
+import { PeerTraffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'
 
 const entries = (...indexes: readonly number[]) => indexes.map((index) => ({ term: 1, index, bytes: new Uint8Array() }))
 const append = (commit: number, ...indexes: readonly number[]): PeerMessage => ({
@@ -22,7 +22,7 @@ const heartbeat = (commit: number): PeerMessage => ({ ...append(commit), type: 8
 function proxy(recordsMax?: number) {
   const trace = new TraceLog(recordsMax)
   let now = 0
-  const traffic = new Traffic(['n1', 'n2', 'n3'], trace, () => ++now)
+  const traffic = new PeerTraffic(['n1', 'n2', 'n3'], trace, () => ++now)
   const delivered: (readonly [to: string, entries: readonly number[] | 'whole'])[] = []
   const send = (message: PeerMessage, from = 'n1', to = 'n2') =>
     traffic.message(message, from, to, (changed) =>

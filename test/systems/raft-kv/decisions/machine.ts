@@ -1,12 +1,12 @@
 /** Lists test cases for the rules of the state machine: sessions, locks and transactions. */
-import type { Command, CommandIdentity, MicroOp } from '../../../../systems/raft-kv/machine/command.ts'
+import type { CommandIdentity, KvCommand, MicroOp } from '../../../../systems/raft-kv/machine/command.ts'
 import { applyCommand, emptyMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import { RAFT_RULES, type Rules } from '../../../../systems/raft-kv/raft/rules.ts'
 import { append, stamp } from '../machine/session-steps.ts'
 import { type Decision, nodeWith } from './decision.ts'
 
 /** Applies the commands to a machine that remembers two sessions, and returns the last one's result or error code. */
-function lastResult(replaced: Partial<Rules>, ...steps: readonly (readonly [Command, CommandIdentity?])[]): unknown {
+function lastResult(replaced: Partial<Rules>, ...steps: readonly (readonly [KvCommand, CommandIdentity?])[]): unknown {
   let machine = emptyMachine({ sessions: 2, events: 10 })
   let last: unknown
   for (const [i, [command, session]] of steps.entries()) {
@@ -17,9 +17,9 @@ function lastResult(replaced: Partial<Rules>, ...steps: readonly (readonly [Comm
   return last
 }
 
-const acquire = (owner: string): Command => ({ type: 'acquire', lock: 'l', owner })
-const release = (owner: string, fence: number): Command => ({ type: 'release', lock: 'l', owner, fence })
-const txn = (...ops: readonly MicroOp[]): Command => ({ type: 'txn', compares: [], ops })
+const acquire = (owner: string): KvCommand => ({ type: 'acquire', lock: 'l', owner })
+const release = (owner: string, fence: number): KvCommand => ({ type: 'release', lock: 'l', owner, fence })
+const txn = (...ops: readonly MicroOp[]): KvCommand => ({ type: 'txn', compares: [], ops })
 
 export const MACHINE_DECISIONS: readonly Decision[] = [
   {

@@ -3,7 +3,7 @@
  * conflict.
  */
 import fc from 'fast-check'
-import type { Command, CommandIdentity, Compare, MicroOp } from '../../../../systems/raft-kv/machine/command.ts'
+import type { CommandIdentity, Compare, KvCommand, MicroOp } from '../../../../systems/raft-kv/machine/command.ts'
 
 const key = fc.constantFrom('a', 'b', 'c')
 const value = fc.integer({ min: -2, max: 4 })
@@ -22,8 +22,8 @@ const compare: fc.Arbitrary<Compare> = fc.oneof(
   fc.tuple(key, fence).map(([k, revision]): Compare => ['revision', k, revision]),
 )
 
-const command: fc.Arbitrary<Command> = fc.oneof(
-  fc.constant<Command>({ type: 'no-op' }),
+const command: fc.Arbitrary<KvCommand> = fc.oneof(
+  fc.constant<KvCommand>({ type: 'no-op' }),
   fc.record({ type: fc.constant('write'), key, value }),
   fc.record({ type: fc.constant('append'), key, value }),
   fc.record({ type: fc.constant('cas'), key, from: value, to: value }),
@@ -34,7 +34,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     compares: fc.array(compare, { maxLength: 1 }),
     ops: fc.array(microOp, { minLength: 1, maxLength: 4 }),
   }),
-) as fc.Arbitrary<Command>
+) as fc.Arbitrary<KvCommand>
 
 /**
  * Generates any session data that a client might send, including repeated and out-of-order serials and premature
@@ -47,7 +47,7 @@ const session: fc.Arbitrary<CommandIdentity> = fc.record({
   openedAt: fc.nat(20),
 })
 
-export type LoggedCommand = { readonly command: Command; readonly session: CommandIdentity | undefined }
+export type LoggedCommand = { readonly command: KvCommand; readonly session: CommandIdentity | undefined }
 
 export const log: fc.Arbitrary<readonly LoggedCommand[]> = fc.array(
   fc.record({ command, session: fc.option(session, { nil: undefined }) }),

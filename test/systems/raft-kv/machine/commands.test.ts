@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
-import { bytesOf, type Command } from '../../../../systems/raft-kv/machine/command.ts'
-import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
+import { bytesOf, type KvCommand } from '../../../../systems/raft-kv/machine/command.ts'
+import { applyCommand, emptyMachine, type KvMachine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 
 /** Applies the commands to an empty machine as log entries 1, 2, and so on. */
-function applied(...commands: readonly Command[]): { readonly machine: Machine; readonly values: readonly Json[] } {
+function applied(...commands: readonly KvCommand[]): { readonly machine: KvMachine; readonly values: readonly Json[] } {
   let machine = emptyMachine()
   const values = commands.map((command, i) => {
     const done = applyCommand(machine, i + 1, command, undefined)
@@ -14,11 +14,11 @@ function applied(...commands: readonly Command[]): { readonly machine: Machine; 
   return { machine, values }
 }
 
-const write = (value: number, key = 'k'): Command => ({ type: 'write', key, value })
-const cas = (from: number, to: number): Command => ({ type: 'cas', key: 'k', from, to })
-const append = (value: number, key = 'k'): Command => ({ type: 'append', key, value })
-const acquire = (owner: string): Command => ({ type: 'acquire', lock: 'k', owner })
-const release = (owner: string, fence: number): Command => ({ type: 'release', lock: 'k', owner, fence })
+const write = (value: number, key = 'k'): KvCommand => ({ type: 'write', key, value })
+const cas = (from: number, to: number): KvCommand => ({ type: 'cas', key: 'k', from, to })
+const append = (value: number, key = 'k'): KvCommand => ({ type: 'append', key, value })
+const acquire = (owner: string): KvCommand => ({ type: 'acquire', lock: 'k', owner })
+const release = (owner: string, fence: number): KvCommand => ({ type: 'release', lock: 'k', owner, fence })
 
 describe('raft-kv’s registers', () => {
   it('have the index of the entry that last changed them as their revision', () => {
@@ -111,7 +111,7 @@ describe('raft-kv’s locks', () => {
 
 describe('the estimated size of a raft-kv command', () => {
   it('grows with the length of its keys and the number of its values', () => {
-    const commands: readonly Command[] = [
+    const commands: readonly KvCommand[] = [
       { type: 'no-op' },
       write(1, 'key'),
       append(1, 'key'),

@@ -4,7 +4,7 @@ import { bytesOfWindow } from '../../../../systems/raft-kv/machine/events.ts'
 import { bytesOfMachine, digestOf } from '../../../../systems/raft-kv/machine/machine.ts'
 import {
   emptyStore,
-  type Store,
+  type KvStore,
   withAppended,
   withLock,
   withoutLock,
@@ -46,10 +46,10 @@ describe('the state machine’s digest', () => {
 
   it('and size do not depend on the order of unrelated changes', () => {
     const changes = [
-      (store: Store) => withRegister(store, 5, 'a', 1),
-      (store: Store) => withRegister(store, 6, 'b', 1),
-      (store: Store) => withAppended(withAppended(store, 7, 'a', 2), 8, 'a', 3),
-      (store: Store) => withLock(store, 'a', 'p1', 9),
+      (store: KvStore) => withRegister(store, 5, 'a', 1),
+      (store: KvStore) => withRegister(store, 6, 'b', 1),
+      (store: KvStore) => withAppended(withAppended(store, 7, 'a', 2), 8, 'a', 3),
+      (store: KvStore) => withLock(store, 'a', 'p1', 9),
     ]
     fc.assert(
       fc.property(fc.shuffledSubarray(changes, { minLength: 4 }), (shuffled) => {

@@ -3,7 +3,7 @@
  * scratch. Tests compare the real machine's incremental results with it.
  */
 import type { Json } from '../../../../harness/core/json.ts'
-import type { Command, CommandIdentity, Compare } from '../../../../systems/raft-kv/machine/command.ts'
+import type { CommandIdentity, Compare, KvCommand } from '../../../../systems/raft-kv/machine/command.ts'
 import { hashOf, hashOfText, hashSum, KIND } from '../../../../systems/raft-kv/machine/hash.ts'
 
 type Versioned<Value> = { revision: number; value: Value }
@@ -23,7 +23,7 @@ export class ReferenceStore {
     this.#maxSessions = maxSessions
   }
 
-  apply(index: number, command: Command, session: CommandIdentity | undefined): Json {
+  apply(index: number, command: KvCommand, session: CommandIdentity | undefined): Json {
     if (session === undefined) return this.#execute(index, command)
     let known = this.sessions.get(session.id)
     if (known === undefined) {
@@ -92,7 +92,7 @@ export class ReferenceStore {
     this.#forgotten = oldest[1].last
   }
 
-  #execute(index: number, command: Command): Json {
+  #execute(index: number, command: KvCommand): Json {
     if (command.type === 'no-op') return null
     if (command.type === 'txn') return this.#transact(index, command)
     if (command.type === 'write') return this.#change(index, 'w', command.key, command.value)
@@ -118,7 +118,7 @@ export class ReferenceStore {
     return { applied: true }
   }
 
-  #transact(index: number, { compares, ops }: Extract<Command, { type: 'txn' }>): Json {
+  #transact(index: number, { compares, ops }: Extract<KvCommand, { type: 'txn' }>): Json {
     const failed = compares.map((compare): Compare => [compare[0], compare[1], this.#seen(compare)] as Compare)
     const wrong = failed.filter((compare, i) => compare[2] !== compares[i]?.[2])
     if (wrong.length > 0) return { applied: false, failed: wrong }

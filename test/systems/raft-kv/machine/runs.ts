@@ -1,6 +1,6 @@
 /** Applies a log of commands to the state machine and to its reference model. */
 import type { Json } from '../../../../harness/core/json.ts'
-import { applyCommand, emptyMachine, type Machine } from '../../../../systems/raft-kv/machine/machine.ts'
+import { applyCommand, emptyMachine, type KvMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import type { Result } from '../../../../systems/raft-kv/machine/result.ts'
 import type { LoggedCommand } from './arbitraries.ts'
 import { ReferenceStore } from './reference-store.ts'
@@ -15,7 +15,7 @@ export function outcomeOf(result: Result): Json {
 export function run(
   entries: readonly LoggedCommand[],
   machine = start(),
-): { machine: Machine; results: readonly Json[] } {
+): { machine: KvMachine; results: readonly Json[] } {
   const results: Json[] = []
   for (const { command, session } of entries) {
     const applied = applyCommand(machine, machine.appliedIndex + 1, command, session)

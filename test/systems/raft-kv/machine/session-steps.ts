@@ -1,17 +1,17 @@
 /** Provides helpers that apply the log entries of client sessions in order and collect their results. */
 import type { Json } from '../../../../harness/core/json.ts'
-import type { Command, CommandIdentity } from '../../../../systems/raft-kv/machine/command.ts'
-import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
+import type { CommandIdentity, KvCommand } from '../../../../systems/raft-kv/machine/command.ts'
+import { applyCommand, emptyMachine, type KvMachine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import { MACHINE_RULES, type MachineRules } from '../../../../systems/raft-kv/machine/rules.ts'
 
-export const append = (value: number): Command => ({ type: 'append', key: 'k', value })
+export const append = (value: number): KvCommand => ({ type: 'append', key: 'k', value })
 export const stamp = (id: string, serial: number, ackedBelow = 0, openedAt = 0): CommandIdentity => ({
   id,
   serial,
   ackedBelow,
   openedAt,
 })
-export const items = (machine: Machine): Json =>
+export const items = (machine: KvMachine): Json =>
   (readMachine(machine, { type: 'read-list', key: 'k' }) as Json[])[1] ?? null
 
 /**
@@ -21,7 +21,7 @@ export const items = (machine: Machine): Json =>
 export function applySteps(
   steps: readonly (readonly [session: CommandIdentity, value: number])[],
   { sessions = 10, ...rules }: { readonly sessions?: number } & Partial<MachineRules> = {},
-): { readonly machine: Machine; readonly results: readonly Json[] } {
+): { readonly machine: KvMachine; readonly results: readonly Json[] } {
   let machine = emptyMachine({ sessions, events: 10 })
   const results = steps.map(([session, value], i) => {
     const applied = applyCommand(machine, i + 1, append(value), session, { ...MACHINE_RULES, ...rules })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Command } from '../../../../systems/raft-kv/machine/command.ts'
+import type { KvCommand } from '../../../../systems/raft-kv/machine/command.ts'
 import { applyCommand, emptyMachine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import { append, applySteps, items, stamp } from './session-steps.ts'
 
@@ -20,7 +20,7 @@ describe('client sessions (Raft dissertation, section 6.3)', () => {
   })
 
   it('also store refusals, so that a repeated compare-and-set is not tried again', () => {
-    const cas: Command = { type: 'cas', key: 'r', from: 1, to: 2 }
+    const cas: KvCommand = { type: 'cas', key: 'r', from: 1, to: 2 }
     const refused = applyCommand(emptyMachine(), 1, cas, stamp('a', 1))
     const written = applyCommand(refused.machine, 2, { type: 'write', key: 'r', value: 1 }, stamp('b', 1))
     const again = applyCommand(written.machine, 3, cas, stamp('a', 1))

@@ -5,7 +5,7 @@ import {
   applyCommand,
   digestOf,
   emptyMachine,
-  type Machine,
+  type KvMachine,
   readMachine,
 } from '../../../../systems/raft-kv/machine/machine.ts'
 import { parseRequest } from '../../../../systems/raft-kv/machine/request.ts'
@@ -29,17 +29,17 @@ it('answers the statements of the transactional workloads with statements', () =
 })
 
 function transact(
-  machine: Machine,
+  machine: KvMachine,
   index: number,
   ops: readonly MicroOp[],
   compares: readonly Compare[] = [],
-): { readonly machine: Machine; readonly value: Json } {
+): { readonly machine: KvMachine; readonly value: Json } {
   const { machine: after, result } = applyCommand(machine, index, { type: 'txn', compares, ops }, undefined)
   return { machine: after, value: result.type === 'ok' ? result.value : result.type }
 }
 
 /** Returns a machine with the register r = 5 at revision 1 and the list l = [1, 2] at revision 2. */
-function filled(): Machine {
+function filled(): KvMachine {
   const first = transact(emptyMachine(), 1, [['w', 'r', 5]])
   const second = transact(first.machine, 2, [
     ['append', 'l', 1],

@@ -1,13 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
-import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
+import { applyCommand, emptyMachine, type KvMachine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 
 /**
  * Returns a machine in which entry i has written the value i to the register k, or to another register for every third
  * entry.
  */
-function written(entries: number, events: number): Machine {
+function written(entries: number, events: number): KvMachine {
   let machine = emptyMachine({ sessions: 1, events })
   for (let index = 1; index <= entries; index++) {
     const key = index % 3 === 0 ? 'other' : 'k'
@@ -16,7 +16,7 @@ function written(entries: number, events: number): Machine {
   return machine
 }
 
-function watched(machine: Machine, revision: number, key = 'k'): Json {
+function watched(machine: KvMachine, revision: number, key = 'k'): Json {
   return readMachine(machine, { type: 'watch', key, revision })
 }
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { Member, Membership } from '../../../../../harness/contracts/administration.ts'
 import { MembersPort } from '../../../../../harness/runtime/docker/admin/members-port.ts'
-import type { Servers } from '../../../../../harness/runtime/docker/admin/servers.ts'
+import type { NodeServers } from '../../../../../harness/runtime/docker/admin/servers.ts'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const LONG_MS = 60_000
@@ -33,7 +33,7 @@ function rig(more: Partial<Membership> = {}) {
     transferLeadership: (node) => change(`transfer ${node}`, members).then(() => 'n1'),
     ...more,
   }
-  const servers: Servers = {
+  const servers: NodeServers = {
     isDown: (node) => node === state.down,
     isRunning: async () => state.failingStarts-- <= 0,
     kill: async (node) => void log.push(`kill ${node}`),

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import type { Versioning } from '../../../../../harness/contracts/administration.ts'
-import type { Servers } from '../../../../../harness/runtime/docker/admin/servers.ts'
+import type { NodeServers } from '../../../../../harness/runtime/docker/admin/servers.ts'
 import { VersionPort } from '../../../../../harness/runtime/docker/admin/version-port.ts'
 
 const NODES = ['n1', 'n2']
 
-async function steps(count: number, changed: Partial<Versioning & Servers> = {}) {
+async function steps(count: number, changed: Partial<Versioning & NodeServers> = {}) {
   const log: string[] = []
   const running = new Map<string, string | undefined>()
-  const cluster: Versioning & Servers = {
+  const cluster: Versioning & NodeServers = {
     versionOf: async (node) => running.get(node) ?? 'old',
     prepare: async (_, to) => void log.push(`prepare ${to}`),
     isDown: () => false,

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { type Finding, objections } from '../../../../../harness/runtime/docker/client-links/findings.ts'
+import { type LinkFinding, objections } from '../../../../../harness/runtime/docker/client-links/findings.ts'
 
-const STALLED: Finding = { newConnection: 'connected', oldConnection: 'open', packetsMet: 36, unheard: [] }
+const STALLED: LinkFinding = { newConnection: 'connected', oldConnection: 'open', packetsMet: 36, unheard: [] }
 /**
  * The result of probing a server that is still starting. It was measured on a RabbitMQ node 8 s after a kill and
  * restart.
  */
-const STARTING: Finding = { newConnection: 'refused', oldConnection: 'none', packetsMet: 0, unheard: [] }
+const STARTING: LinkFinding = { newConnection: 'refused', oldConnection: 'none', packetsMet: 0, unheard: [] }
 
 it('a stall of client connections is confirmed if all servers that accept connections are stalled', () => {
   expect(objections('stall', [['n2', STALLED]])).toEqual([])

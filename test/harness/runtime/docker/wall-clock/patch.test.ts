@@ -4,14 +4,14 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { functionsOf, paddingOf } from '../../../../../harness/runtime/docker/wall-clock/elf.ts'
-import { planPatch, type Write } from '../../../../../harness/runtime/docker/wall-clock/patch.ts'
+import { type PatchBytes, planPatch } from '../../../../../harness/runtime/docker/wall-clock/patch.ts'
 import { needs, tools } from '../../../../support/prerequisites.ts'
 import { ROOT } from '../../../../support/source-files.ts'
 import { SAMPLE_FUNCTIONS, sampleVdso } from './sample-vdso.ts'
 
 const CLOCK_AT = SAMPLE_FUNCTIONS['__vdso_clock_gettime']
 
-function written(image: Buffer, writes: readonly Write[]): Buffer {
+function written(image: Buffer, writes: readonly PatchBytes[]): Buffer {
   const after = Buffer.from(image)
   for (const { at, bytes } of writes) bytes.copy(after, at)
   return after
