@@ -1,5 +1,6 @@
 /** Puts the totals of a run into words, for the terminal, the pages and JUnit alike. */
-import { type Count, PROOFS, type Totals } from '../harness/core/results/totals.ts'
+import { namesLoss } from '../harness/core/results/lead-anomaly.ts'
+import type { Count, PROOFS, Totals } from '../harness/core/results/totals.ts'
 import { capitalized, count, counted, listed } from './format.ts'
 
 export const DAMAGES = [
@@ -55,8 +56,6 @@ export function countingHeadline(
 ): string | undefined {
   if (anomaly === 'duplicate' && duplicated !== undefined && duplicated.count > 1)
     return capitalized(`${amountText(duplicated)} ${noun}s were stored more than once`)
-  // Records that consumers saw before they were lost show only as inconsistent offsets.
-  const isLoss = PROOFS.lost.includes(anomaly) || anomaly === 'inconsistent-offsets'
-  if (!isLoss || !acknowledged?.isExact || lost === undefined || lost.count < 2) return undefined
+  if (!acknowledged?.isExact || lost === undefined || lost.count < 2 || !namesLoss(anomaly, true)) return undefined
   return capitalized(`${amountText(lost)} of ${count(acknowledged.count)} ${verb} ${noun}s were lost`)
 }

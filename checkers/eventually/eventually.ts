@@ -16,7 +16,7 @@ import { lossTimes } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { EVENTUALLY_ANOMALIES } from './declared.ts'
 import { type EffectsHistory, effectsHistory, type Input, namesNodes, placeText } from './effects-history.ts'
-import { lostIn, missingIn, overdueIn, STUCK, watchedMs, whyUnsettled } from './missing.ts'
+import { lostIn, missingIn, overdueIn, type Unsettled, watchedMs, whyUnsettled } from './missing.ts'
 import { recheckEventually } from './recheck.ts'
 import { whyRevived } from './revived.ts'
 import { type EffectFinding, type Scan, scan } from './scan.ts'
@@ -74,9 +74,15 @@ function whyWaiting({ brokers, rules }: EffectsHistory, missing: Input | undefin
   return place ? `messages still wait in ${place}` : undefined
 }
 
-function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string | undefined): Doubt | undefined {
+function reasonOf(
+  effects: EffectsHistory,
+  figures: EffectFigures,
+  unsettled: Unsettled | undefined,
+): Doubt | undefined {
   const { rules, inputs, final } = effects
   const { accepted, outstanding } = figures
+  const isStuck = typeof unsettled === 'object'
+  const doubt = isStuck ? `a consumer seems stuck: ${unsettled.stuck}` : unsettled
   // Requests of the final phase are sent after all faults have healed, so a run in which only those succeeded tested nothing.
   if (![...inputs.values()].some(({ outcome, invocation }) => outcome === 'ok' && invocation < final))
     return because('no-success', 'no input was accepted before the final phase')
@@ -87,10 +93,7 @@ function reasonOf(effects: EffectsHistory, figures: EffectFigures, doubt: string
   const why = doubt ?? 'no read began after the time limit'
   const advice = rules.withinMs === undefined && !rules.hasBrokerFacts ? ' (--set within=TIME sets a limit)' : ''
   const missing = `${outstanding} of ${accepted} accepted inputs may be lost or only late`
-  return because(
-    'delivery-pending',
-    why.startsWith(STUCK) ? `${why}${advice}, so ${missing}` : `${missing}, because ${why}${advice}`,
-  )
+  return because('delivery-pending', isStuck ? `${why}${advice}, so ${missing}` : `${missing}, because ${why}${advice}`)
 }
 
 function figuresOf(

@@ -5,7 +5,8 @@ import { NO_NAME } from '../../harness/core/history/history.ts'
 import { type EffectsHistory, type Input, namesNodes, placeText, type Read, type View } from './effects-history.ts'
 import type { EffectFinding, Scan } from './scan.ts'
 
-export const STUCK = 'a consumer seems stuck'
+/** Why effects may still come. `stuck` takes the place of that text if a consumer has done nothing at all since the last heal. */
+export type Unsettled = string | { readonly stuck: string }
 
 /** Returns the accepted requests whose results the last read lacks or, if the final phase has no read, that no read ever showed. */
 export function missingIn({ final, brokers }: EffectsHistory, { view, firstShown }: Scan): readonly Input[] {
@@ -31,7 +32,7 @@ export function whyUnsettled(
   effects: EffectsHistory,
   scans: readonly Scan[],
   run: Partial<RunFacts>,
-): string | undefined {
+): Unsettled | undefined {
   const { history, final, views, brokers } = effects
   if (final === Infinity) return 'the final phase was never reached'
   if (brokers !== undefined) {
@@ -67,7 +68,7 @@ export function watchedMs({ history, views, final, lastFaultNs }: EffectsHistory
 }
 
 /** Each node may queue work per key, as in an outbox, so every node and key that was used needs a test request after the last heal. */
-function probeDoubt(effects: EffectsHistory, scans: readonly Scan[]): string | undefined {
+function probeDoubt(effects: EffectsHistory, scans: readonly Scan[]): Unsettled | undefined {
   const { inputs, final, rules, history } = effects
   const accepted = [...inputs.values()].filter(({ outcome }) => outcome === 'ok')
   const isProbe = ({ invocation }: Input) => invocation > final
@@ -85,7 +86,7 @@ function probeDoubt(effects: EffectsHistory, scans: readonly Scan[]): string | u
     if (unseen === 0 || (rules.each === 'at-most-once' && unseen < probes.length)) continue
     const found = `${unseen} of ${probes.length} probes${placeText(effects, view)} showed no effect${nodeText(effects, view)}`
     const firstRead = view.reads.find(({ invocation }) => invocation > final)
-    return unseen === probes.length && changedAt === firstRead?.completion ? `${STUCK}: ${found}` : found
+    return unseen === probes.length && changedAt === firstRead?.completion ? { stuck: found } : found
   }
   return undefined
 }

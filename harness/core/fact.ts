@@ -39,6 +39,9 @@ export type Fact = {
   readonly isWitnessed?: true
 }
 
+/** These values of a fact's `symptom` show that an acknowledged write is gone. */
+export const LOSS_SYMPTOMS: readonly (string | undefined)[] = ['old-value', 'missing']
+
 /**
  * The outcome of a directed scenario:
  * - held: every fact is proved, and no checker found a violation.

@@ -2,7 +2,7 @@
  * Reduces attempts from outside to named clues. A clue is the name of a refuted fact, 'FACT held', 'lost in FORM' for a loss that only
  * the closing reads found, or a key of OBSERVED. Monitors and parsed logs are left out, since a user's store has neither.
  */
-import type { Fact } from '../../harness/core/fact.ts'
+import { type Fact, LOSS_SYMPTOMS } from '../../harness/core/fact.ts'
 import {
   type ScriptRecord,
   STALL_NAMES,
@@ -81,7 +81,7 @@ const STALLS: readonly string[] = [...STALL_NAMES, ...STALL_SIGNS.map((sign) => 
 
 function kindOf(failure: string, refuted: readonly Fact[]): (typeof FAILURES)[number] {
   const symptom = refuted.find(({ name }) => name === failure)?.symptom ?? generalName(failure)
-  if (['old-value', 'lost', 'missing'].includes(symptom)) return 'loss'
+  if (symptom === 'lost' || LOSS_SYMPTOMS.includes(symptom)) return 'loss'
   if (TERM_VIOLATIONS.some((name) => name === symptom)) return 'term'
   if (STALLS.includes(symptom)) return 'stall'
   return ['stale', 'stale-read'].includes(symptom) ? 'staleness' : 'other'

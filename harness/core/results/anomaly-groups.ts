@@ -1,5 +1,5 @@
 /** Each checker has its own name for a loss or a duplicate. In `expect` and `known`, the name of a group stands for all of them. */
-import type { Fact } from '../fact.ts'
+import { type Fact, LOSS_SYMPTOMS } from '../fact.ts'
 import type { Anomaly, CheckResult } from '../verdict.ts'
 import { showsLoss } from './lead-anomaly.ts'
 import { PROOFS } from './totals.ts'
@@ -28,6 +28,6 @@ export function groupedAnomaly(anomaly: Anomaly, result: CheckResult): Grouped<A
 }
 
 export function groupedFact(fact: Fact): Grouped<Fact> {
-  if (fact.symptom === 'old-value' || fact.symptom === 'missing') return { ...fact, group: ANY_LOSS }
+  if (LOSS_SYMPTOMS.includes(fact.symptom)) return { ...fact, group: ANY_LOSS }
   return fact.symptom === 'doubled' ? { ...fact, group: ANY_DUPLICATE } : fact
 }

@@ -52,8 +52,12 @@ const AFTER_LOSS = [
 const LOSS_INSIDE = ['committed-entry-lost', 'acknowledged-entry-lost', 'states-differ', 'received-but-gone']
 
 /** Records that consumers saw before they were lost show only as inconsistent offsets, and their checker counts them as lost. */
+export function namesLoss(name: string, hasCountedLosses: boolean): boolean {
+  return PROOFS.lost.includes(name) || (hasCountedLosses && name === 'inconsistent-offsets')
+}
+
 export function showsLoss({ name }: Anomaly, { lostAtMs }: CheckResult): boolean {
-  return PROOFS.lost.includes(name) || (lostAtMs !== undefined && name === 'inconsistent-offsets')
+  return namesLoss(name, lostAtMs !== undefined)
 }
 
 /** Returns the anomalies that come with the loss that this run found. Reports do not present them as further findings. */
