@@ -10,7 +10,7 @@ import type { WatchCluster } from '../contracts/watch.ts'
 import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
-import type { Traffic } from '../core/traffic.ts'
+import type { LinkTraffic } from '../core/traffic.ts'
 
 /**
  * A request that the nemesis yields to the code that runs it, such as "find the leader" or "perform this fault action".
@@ -58,7 +58,7 @@ export type Answer = {
   /** The result of waiting for availability. It is absent if the system cannot report which nodes are stuck. */
   readonly standing?: Standing
   /** The packet counts between the nodes. They are absent if the cluster cannot count packets. */
-  readonly traffic?: readonly Traffic[]
+  readonly traffic?: readonly LinkTraffic[]
 }
 
 /**

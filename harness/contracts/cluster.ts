@@ -12,7 +12,7 @@ import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts
 import type { TermSpan } from '../core/raft/terms.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
 import type { SystemFailure } from '../core/results/system-failure.ts'
-import type { Traffic } from '../core/traffic.ts'
+import type { LinkTraffic } from '../core/traffic.ts'
 import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { ServerProbe } from './configurable.ts'
 import type { NodeAddress } from './container-system.ts'
@@ -77,7 +77,7 @@ export interface AsyncCluster {
   /** Reports log lines, starts, exits and messages to the triggers of a plan. */
   readonly watch?: WatchCluster
   /** Returns the counts of the TCP packets between the nodes since the first call. It never rejects. Only containers have it. */
-  traffic?(): Promise<readonly Traffic[]>
+  traffic?(): Promise<readonly LinkTraffic[]>
   /** Returns a hash of each node's state. It is absent if the system computes no such hashes. */
   stateHashes?(): Promise<readonly StateHash[]>
   /**

@@ -2,7 +2,7 @@
 import type { ServiceLink, ServiceNode } from './results/crash-points.ts'
 
 /** Counts the packets from `caller` to a listening port of `callee`, and back. Packets that a network cut drops are counted too. */
-export type Traffic = {
+export type LinkTraffic = {
   readonly caller: string
   readonly callee: string
   readonly port: number
@@ -20,7 +20,7 @@ const NOTHING: Counts = { sent: 0, answered: 0 }
 const PACKETS_MIN = 6
 
 /** Returns the links between services that carried at least `PACKETS_MIN` packets, sorted by caller and then by callee. */
-export function linksOf(traffic: readonly Traffic[], services: readonly ServiceNode[]): readonly ServiceLink[] {
+export function linksOf(traffic: readonly LinkTraffic[], services: readonly ServiceNode[]): readonly ServiceLink[] {
   const busy = traffic.filter(({ sent, answered }) => sent + answered >= PACKETS_MIN)
   return services.flatMap((from) =>
     services.flatMap((to) =>
@@ -33,7 +33,7 @@ export function linksOf(traffic: readonly Traffic[], services: readonly ServiceN
 }
 
 /** Returns the number of packets from one node to another, whichever of them opened the connection. */
-export function packetsBetween(traffic: readonly Traffic[], from: string, to: string): number {
+export function packetsBetween(traffic: readonly LinkTraffic[], from: string, to: string): number {
   return traffic.reduce((sum, { caller, callee, sent, answered }) => {
     if (caller === from && callee === to) return sum + sent
     return caller === to && callee === from ? sum + answered : sum
@@ -41,7 +41,7 @@ export function packetsBetween(traffic: readonly Traffic[], from: string, to: st
 }
 
 /** Returns what was counted between two readings, without the links that were silent. */
-export function trafficSince(before: readonly Traffic[], now: readonly Traffic[]): readonly Traffic[] {
+export function trafficSince(before: readonly LinkTraffic[], now: readonly LinkTraffic[]): readonly LinkTraffic[] {
   const minus = (a: Counts = NOTHING, b: Counts = NOTHING) => ({
     sent: a.sent - b.sent,
     answered: a.answered - b.answered,

@@ -7,7 +7,7 @@ import { itemOfPoint, pointsOf, stallNsOf, USUAL_STALL_NS } from '../../core/cra
 import type { Action, PointChoice } from '../../core/plan/step.ts'
 import type { CrashPoint, ServiceLink, ServiceNode, TriedPoint } from '../../core/results/crash-points.ts'
 import { standInsOf } from '../../core/roles.ts'
-import { linksOf, packetsBetween, type Traffic } from '../../core/traffic.ts'
+import { type LinkTraffic, linksOf, packetsBetween } from '../../core/traffic.ts'
 import type { Task } from '../ask.ts'
 import type { Stage } from './actions.ts'
 import type { Interpreter } from './interpreter.ts'
@@ -222,6 +222,6 @@ export class PointSearch {
   }
 }
 
-function* traffic(): Task<readonly Traffic[]> {
+function* traffic(): Task<readonly LinkTraffic[]> {
   return (yield { ask: 'traffic' }).traffic ?? []
 }

@@ -7,7 +7,7 @@ import type { TypedOptions } from '../../core/option-rows.ts'
 import { OPTIONS } from '../../core/options.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
-import { type Chosen, type Misfit, misfitOf, type Tested, whyNot } from './form-needs.ts'
+import { type Chosen, type FormSubject, type Misfit, misfitOf, whyNot } from './form-needs.ts'
 
 /** Stands for all default scenarios. Suite files and vitest tests need this name, because they cannot leave the scenario out. */
 const ALL = 'all'
@@ -24,7 +24,7 @@ const ON_REQUEST: Misfit = {
  */
 export function chooseForms(
   typed: readonly string[],
-  tested: Tested,
+  tested: FormSubject,
   { by, powerLoss = false }: TypedOptions,
 ): { readonly chosen: readonly Chosen[]; readonly leftOut: readonly (Chosen & Misfit)[] } {
   const { name: system, runtime } = tested.system
@@ -72,7 +72,7 @@ function refusal(misfit: Chosen & Misfit): UsageError {
   return new UsageError(misfit.code, `${fullName(misfit)} ${misfit.reason}`, { hint: misfit.hint })
 }
 
-function noScenario(names: readonly string[], tested: Tested, way: ScenarioForm['by'] | undefined): UsageError {
+function noScenario(names: readonly string[], tested: FormSubject, way: ScenarioForm['by'] | undefined): UsageError {
   const { system } = tested
   const outside = SCENARIOS.flatMap(allForms).find(({ form }) => form.by === 'outside')
   const why = names.length === 0 && (way ?? 'outside') === 'outside' && outside && whyNot(tested, outside)
@@ -92,7 +92,7 @@ function noScenario(names: readonly string[], tested: Tested, way: ScenarioForm[
  * Returns the scenario variants that the system can run, except reproductions of upstream bugs. Black-box variants
  * ('outside') give the weakest evidence, so a system that has other variants runs them only on request.
  */
-function formsOfGuarantees(tested: Tested, way: ScenarioForm['by'] | undefined): readonly Chosen[] {
+function formsOfGuarantees(tested: FormSubject, way: ScenarioForm['by'] | undefined): readonly Chosen[] {
   const possible = SCENARIOS.filter(({ upstream }) => upstream === undefined)
     .flatMap(allForms)
     .filter((each) => whyNot(tested, each) === undefined)

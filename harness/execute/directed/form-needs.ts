@@ -16,7 +16,7 @@ import { workloadOn } from '../../workloads/index.ts'
 export type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm }
 
 /** A system, with what the user has chosen about its cluster. */
-export type Tested = {
+export type FormSubject = {
   readonly system: System
   readonly settings: Settings
   /** The number of nodes, if `--nodes` or a compose file fixes it. */
@@ -31,7 +31,7 @@ export type Misfit = { readonly code: string; readonly reason: string; readonly 
 const PROXIED: Settings = { peers: 'proxied' }
 
 /** Returns the reason why the system cannot run the scenario variant with any settings or number of nodes, or undefined if it can. */
-export function whyNot({ system, attached }: Tested, { scenario, form }: Chosen): string | undefined {
+export function whyNot({ system, attached }: FormSubject, { scenario, form }: Chosen): string | undefined {
   if (scenario.systems !== undefined && !scenario.systems.includes(system.name))
     return `it is about ${scenario.systems.join(', ')}`
   const missing = scenario.functions.filter((f) => !system.functions.includes(f) && !acceptsAnyFunction(system))
@@ -65,7 +65,7 @@ function defaultsOf(system: System): Settings {
   return resolveSettings(optionsOfSystem(system), {})
 }
 
-export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
+export function misfitOf(tested: FormSubject, chosen: Chosen): Misfit | undefined {
   const { system, settings, attached } = tested
   const { scenario, form } = chosen
   const against = Object.entries(neededBy(system, form)).find(([name, value]) => (settings[name] ?? value) !== value)
@@ -106,7 +106,7 @@ export function misfitOf(tested: Tested, chosen: Chosen): Misfit | undefined {
 }
 
 /** Returns the size of the cluster. A black-box scenario names only a minimum, so it takes the size that the system needs. */
-export function nodesFor({ system, nodes }: Tested, form: ScenarioForm): number {
+export function nodesFor({ system, nodes }: FormSubject, form: ScenarioForm): number {
   if (form.by !== 'outside') return nodes ?? form.nodes
   return nodes ?? system.roles?.length ?? Math.min(Math.max(form.nodes, system.nodes.min), system.nodes.max)
 }

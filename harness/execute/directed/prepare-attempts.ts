@@ -34,7 +34,7 @@ import {
 } from '../../scenario/scenario-options.ts'
 import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
 import { chooseForms, fullName, scenarioNamed } from './choose-forms.ts'
-import { backgroundWorkload, type Chosen, neededBy, nodesFor, type Tested } from './form-needs.ts'
+import { backgroundWorkload, type Chosen, type FormSubject, neededBy, nodesFor } from './form-needs.ts'
 import { storedProject, systemOfProject } from './own-project.ts'
 
 export type ScriptOptions = ScenarioOptions & {
@@ -107,7 +107,7 @@ function onVersionWithBug(form: PreparedAttempt): PreparedAttempt {
   return older && bug.isIn(older.spec.version ?? '') ? older : form
 }
 
-function testedBy(options: ScriptOptions): Omit<Tested, 'settings'> {
+function testedBy(options: ScriptOptions): Omit<FormSubject, 'settings'> {
   const named = () => systemAmong(options.ownSystems, options.system ?? DEFAULT_SYSTEM)
   if (options.project !== undefined) {
     refuseBesideProject(options)
@@ -219,7 +219,7 @@ function choicesOf(
 }
 
 function prepareAttempt(
-  tested: Tested,
+  tested: FormSubject,
   { scenario, form }: Chosen,
   options: ScriptOptions,
   choices: Pick<AttemptSpec, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'>,

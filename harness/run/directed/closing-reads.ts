@@ -10,7 +10,7 @@ import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { ScriptRecord, Stall } from '../../core/results/script-record.ts'
 import { missedBy, registerCalls } from './register-calls.ts'
-import { noteStall, problemOf, stallOf, type Watched, WRITING_SHARE } from './stall.ts'
+import { noteStall, problemOf, type StallParts, stallOf, WRITING_SHARE } from './stall.ts'
 
 const ELECTION_MS = 30_000
 /** A read that misses a write is repeated for this long, because a store may pass each read to another replica. */
@@ -30,7 +30,7 @@ export type Closing = Pick<ScriptRecord, 'divergence'> & {
   readonly outage?: Stall['outage']
 }
 
-export function* closingReads(parts: Watched): Steps<Closing> {
+export function* closingReads(parts: StallParts): Steps<Closing> {
   const reads: number[] = []
   const keys = sampleOf(parts.ops)
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
@@ -58,7 +58,7 @@ function disagree(ops: readonly Op[], reads: readonly number[]): boolean {
   return answers.some((same) => same.some(({ value }) => value !== same[0]?.value))
 }
 
-function* readAfterRestart(parts: Watched, keys: readonly string[], reads: number[]): Script {
+function* readAfterRestart(parts: StallParts, keys: readonly string[], reads: number[]): Script {
   yield* kill(...parts.members)
   yield* start(...parts.members)
   yield* readUnderEachLeader(parts, keys, reads)
@@ -78,7 +78,7 @@ function sampleOf(ops: readonly Op[]): readonly string[] {
   return [...new Set([SCRIPT_KEY, ...sampled])]
 }
 
-function* readUnderEachLeader({ members, ops }: Watched, keys: readonly string[], reads: number[]): Script {
+function* readUnderEachLeader({ members, ops }: StallParts, keys: readonly string[], reads: number[]): Script {
   function* readSample(among: readonly string[]): Script {
     const readers = [...new Set([yield* visibleCommit(among, ELECTION_MS), ...among])]
     const settledNs = (yield* now()) + SETTLING_MS * 1e6
@@ -112,7 +112,7 @@ function isMiss(ops: readonly Op[], key: string, operation: number): boolean {
 }
 
 /** Ends all cuts and delays, and returns undefined as soon as a write succeeds. */
-function* awaitService(parts: Watched): Steps<Omit<Closing, 'reads'> | undefined> {
+function* awaitService(parts: StallParts): Steps<Omit<Closing, 'reads'> | undefined> {
   const { watch, members } = parts
   function* healAndCommit(): Script {
     yield* cut({})

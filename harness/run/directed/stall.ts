@@ -20,7 +20,7 @@ const LAST_WRITE_MS = 10_000
 /** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
 
-export type Watched = {
+export type StallParts = {
   readonly conductor: ScriptConductor
   readonly watch: ServiceWatch
   readonly members: readonly string[]
@@ -29,7 +29,7 @@ export type Watched = {
 }
 
 /** Runs a script under the watch, and returns why it gave up, if it did. */
-export function* problemOf({ conductor, watch, members }: Watched, script: Script): Steps<string | undefined> {
+export function* problemOf({ conductor, watch, members }: StallParts, script: Script): Steps<string | undefined> {
   try {
     yield* conductor.run(script, () => watch.look(members, conductor))
     return undefined
@@ -43,7 +43,7 @@ export function* problemOf({ conductor, watch, members }: Watched, script: Scrip
  * Call this when a script has given up, before its faults are healed. An attempt waits out only one stall. If an injected packet delay may have
  * caused the outage, it returns that as a further reason for giving up.
  */
-export function* noteStall(parts: Watched): Steps<readonly NotReached[]> {
+export function* noteStall(parts: StallParts): Steps<readonly NotReached[]> {
   const { conductor, watch, members } = parts
   const majority = connectedMajority(members, conductor)
   if (majority === undefined || !watch.isSuspicious) return []
@@ -55,7 +55,7 @@ export function* noteStall(parts: Watched): Steps<readonly NotReached[]> {
 }
 
 /** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */
-export function* stallOf(parts: Watched, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
+export function* stallOf(parts: StallParts, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
   const { watch, members } = parts
   let stall: Stall | undefined
   watch.hasProbed = true
@@ -72,7 +72,7 @@ export function* stallOf(parts: Watched, majority: readonly string[], name: Stal
   return { status: 'found', sign: 'exit', sentence }
 }
 
-function* probe(parts: Watched, majority: readonly string[], name: StallName): Step<Stall | undefined> {
+function* probe(parts: StallParts, majority: readonly string[], name: StallName): Step<Stall | undefined> {
   const { conductor, watch, members, ops } = parts
   const marker = MARKER + ops.length
   yield { do: 'delay', links: {}, ms: 0 }

@@ -14,7 +14,7 @@ import {
   type PortOf,
   type StepOf,
 } from '../../contracts/ports.ts'
-import type { Traffic } from '../../core/traffic.ts'
+import type { LinkTraffic } from '../../core/traffic.ts'
 import { ClientLinksPort } from './client-links/client-links-port.ts'
 import type { ClientWay } from './client-links/rules.ts'
 import type { DiskPort } from './disk/disk-port.ts'
@@ -69,7 +69,7 @@ type Links = Handler<'links'> & {
 export type ClusterPorts = AsyncPorts & {
   /** Reapplies the active faults to a node that has a new network namespace, and perhaps a new address. */
   renew(node: string): Promise<void>
-  traffic(): Promise<readonly Traffic[]>
+  traffic(): Promise<readonly LinkTraffic[]>
   /** Closes the channels to the helper containers. No packet rule changes afterwards, even if a fault is still being applied. */
   close(): Promise<void>
 }

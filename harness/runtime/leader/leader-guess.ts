@@ -2,14 +2,14 @@
 import type { Completion } from '../../contracts/client.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
-import { type Traffic, trafficSince } from '../../core/traffic.ts'
+import { type LinkTraffic, trafficSince } from '../../core/traffic.ts'
 import { isEnough, type LinkGraph, largestStars, type Star, sendsMore } from './star.ts'
 
 /** Traffic is examined over the shortest window that has enough packets. The longest suffices for one heartbeat a second. */
 const WINDOW_MS = { shortest: 400, longest: 6_000 }
 
 /** What happened between two readings of the counters. `calls` has the operations that ended then, or were still open. */
-type Interval = { readonly fromMs: number; traffic: readonly Traffic[]; readonly calls: readonly Call[] }
+type Interval = { readonly fromMs: number; traffic: readonly LinkTraffic[]; readonly calls: readonly Call[] }
 type Call = { readonly node: string; outcome?: Completion['type'] }
 type Window = Omit<Interval, 'fromMs'>
 
@@ -21,7 +21,7 @@ export class LeaderGuess implements LinkGraph {
   readonly #grudges = new Map<number, Grudge>()
   /** The traffic and client calls between consecutive readings of the packet counters, newest first. */
   #intervals: Interval[] = []
-  #last: { readonly atMs: number; readonly totals: readonly Traffic[] } | undefined
+  #last: { readonly atMs: number; readonly totals: readonly LinkTraffic[] } | undefined
   #calls: Call[] = []
   #leader: string | undefined
   /** True once traffic has centred on one node without a fault or uneven load to explain it. Until then the store may be leaderless. */
@@ -81,7 +81,7 @@ export class LeaderGuess implements LinkGraph {
   }
 
   /** Takes a new reading of the counters, and guesses anew. */
-  noteTraffic(totals: readonly Traffic[], atMs: number): void {
+  noteTraffic(totals: readonly LinkTraffic[], atMs: number): void {
     const [last, calls] = [this.#last, this.#calls]
     this.#last = { atMs, totals }
     this.#calls = calls.filter(({ outcome }) => outcome === undefined)
@@ -93,7 +93,7 @@ export class LeaderGuess implements LinkGraph {
   }
 
   /** Leaves out the traffic on cut links, because the counters also count the packets that a partition drops. */
-  #linked(traffic: readonly Traffic[]): readonly Traffic[] {
+  #linked(traffic: readonly LinkTraffic[]): readonly LinkTraffic[] {
     return traffic.filter(({ caller, callee }) => this.areLinked(caller, callee))
   }
 

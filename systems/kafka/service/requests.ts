@@ -2,7 +2,7 @@
 import { Reader } from '@platformatic/kafka'
 import type { ServiceRequest } from '../../../harness/contracts/service-support.ts'
 
-export type Request = Pick<ServiceRequest, 'kind'> & {
+export type KafkaRequest = Pick<ServiceRequest, 'kind'> & {
   readonly acks?: number
   /** The topics that get records. From version 13 on, Produce gives their ids instead of their names. */
   readonly written?: readonly string[]
@@ -14,7 +14,7 @@ export type Request = Pick<ServiceRequest, 'kind'> & {
   readonly transactionalId?: string
 }
 
-type Fields = Omit<Request, 'kind'>
+type Fields = Omit<KafkaRequest, 'kind'>
 type Parse = (body: Reader, isCompact: boolean, version: number) => Fields
 
 const produce: Parse = (body, isCompact, version) => {
@@ -56,7 +56,9 @@ const names = (body: Reader, isCompact: boolean) => body.readArray(() => body.re
 
 export const subscriptionIn = (metadata: Buffer): string[] => names(Reader.from(metadata).skip(2), false)
 
-const APIS: { readonly [key: number]: readonly [kind: Request['kind'], firstCompactVersion: number, parse?: Parse] } = {
+const APIS: {
+  readonly [key: number]: readonly [kind: KafkaRequest['kind'], firstCompactVersion: number, parse?: Parse]
+} = {
   0: ['outputs', 9, produce],
   1: ['consume', 12], // Fetch
   8: ['commits', 8, groupOnly], // OffsetCommit
@@ -70,7 +72,7 @@ const APIS: { readonly [key: number]: readonly [kind: Request['kind'], firstComp
   88: ['consume', 0, groupOnly], // StreamsGroupHeartbeat
 }
 
-export function requestIn(frame: Buffer): Request {
+export function requestIn(frame: Buffer): KafkaRequest {
   const [kind, firstCompactVersion, parse] = APIS[frame.length < 8 ? -1 : frame.readInt16BE(4)] ?? ['other', 0]
   try {
     const [version, body] = [frame.readInt16BE(6), Reader.from(frame).skip(12)]

@@ -1,10 +1,10 @@
 /** Collects what the requests of a service's instances show about it. */
 import type { RequestReader } from '../../../harness/contracts/service-support.ts'
 import type { Habit } from '../../../harness/core/results/service.ts'
-import { type Request, requestIn } from './requests.ts'
+import { type KafkaRequest, requestIn } from './requests.ts'
 
 export type Group = {
-  protocol: Request['protocol']
+  protocol: KafkaRequest['protocol']
   readonly topics: Set<string>
   /** Each member's id leads to its instance. */
   readonly members: Map<string, symbol>
@@ -46,7 +46,10 @@ export class Traffic {
     return isTimed ? [...this.#habits, 'timed-commits'] : [...this.#habits]
   }
 
-  #learn({ acks, written, transactionalId, group: name, member, protocol, subscribed }: Request, by: symbol): void {
+  #learn(
+    { acks, written, transactionalId, group: name, member, protocol, subscribed }: KafkaRequest,
+    by: symbol,
+  ): void {
     if (acks === 0 || acks === 1) this.#habits.add(acks === 0 ? 'no-confirms' : 'leader-acks')
     for (const topic of written ?? []) this.written.add(topic)
     if (transactionalId) this.transactions.set(transactionalId, by)

@@ -7,8 +7,8 @@ import { NotConnected } from '../connection.ts'
 import { CLIENT_PORT, STORES_QUEUES_WITHIN_MS } from '../container.ts'
 import { queues } from '../management.ts'
 import { publishOptions } from './messages.ts'
-import { Nodes } from './nodes.ts'
-import type { Place } from './place.ts'
+import { Brokers } from './nodes.ts'
+import type { AmqpPlace } from './place.ts'
 import { QueueReader } from './queue-reader.ts'
 import { AmqpReader } from './reader.ts'
 import { Usage } from './usage.ts'
@@ -19,8 +19,8 @@ const RETRY_MS = 100
 const DECLARE_MS = 120_000
 const NOT_FOUND_TRIES = 20
 
-export function serviceBroker(hosts: readonly string[], from: Place, to: Place | undefined): ServiceBroker {
-  const nodes = new Nodes(() => hosts.map((address, i) => ({ name: `n${i + 1}`, address })))
+export function serviceBroker(hosts: readonly string[], from: AmqpPlace, to: AmqpPlace | undefined): ServiceBroker {
+  const nodes = new Brokers(() => hosts.map((address, i) => ({ name: `n${i + 1}`, address })))
   const usage = new Usage(from, to, (declaration) => declare(nodes, declaration))
   const [exchange, key] = from.kind === 'queue' ? ['', from.name] : [from.name, from.key ?? '']
   // If inputs and results share an exchange, a copy of an input must not pass for its result.
@@ -46,7 +46,7 @@ export function serviceBroker(hosts: readonly string[], from: Place, to: Place |
   }
 }
 
-function send(nodes: Nodes, exchange: string, key: string, input: Message): Promise<boolean> {
+function send(nodes: Brokers, exchange: string, key: string, input: Message): Promise<boolean> {
   const sent = nodes.use(async ({ channel, lost }) => {
     let isRouted = true
     channel.removeAllListeners('return').on('return', () => {
@@ -63,7 +63,7 @@ function send(nodes: Nodes, exchange: string, key: string, input: Message): Prom
 }
 
 /** Outlasts a fault, because a result that passed before its queue exists would look lost. */
-async function declare(nodes: Nodes, declaration: (channel: Channel) => Promise<unknown>): Promise<boolean> {
+async function declare(nodes: Brokers, declaration: (channel: Channel) => Promise<unknown>): Promise<boolean> {
   let misses = 0
   const outcome = await until({ withinMs: Infinity, everyMs: RETRY_MS }, async () => {
     if (nodes.isClosed || misses === NOT_FOUND_TRIES) return 'given up'

@@ -10,7 +10,7 @@ export const CONNECT_MS = 2_000
 const REQUEST_MS = 5_000
 const TIMED_OUT = Symbol('timed out')
 
-export class Nodes {
+export class Brokers {
   readonly #all: () => readonly NodeAddress[]
   readonly #vhost: string | undefined
   readonly #idle: AmqpConnection[] = []

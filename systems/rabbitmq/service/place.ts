@@ -1,9 +1,13 @@
 /** Parses the values of `--from` and `--to`. */
 import { UsageError } from '../../../harness/core/errors.ts'
 
-export type Place = { readonly kind: 'queue' | 'exchange'; readonly name: string; readonly key?: string | undefined }
+export type AmqpPlace = {
+  readonly kind: 'queue' | 'exchange'
+  readonly name: string
+  readonly key?: string | undefined
+}
 
-export function parsePlace(option: string, text: string): Place {
+export function parsePlace(option: string, text: string): AmqpPlace {
   const [isExchange, name = text, key] = /^exchange:([^:]*)(?::(.*))?$/s.exec(text) ?? []
   const fits = [name, key ?? ''].every((part) => Buffer.byteLength(part) <= 255)
   if (name !== '' && fits && (isExchange || !name.startsWith('amq.')))

@@ -4,7 +4,7 @@ import type { Message } from '../../../harness/contracts/service-support.ts'
 import type { AmqpConnection } from '../connection.ts'
 import { type QueueReport, queues } from '../management.ts'
 import { fromDelivery } from './messages.ts'
-import { CONNECT_MS, inTime, type Nodes } from './nodes.ts'
+import { type Brokers, CONNECT_MS, inTime } from './nodes.ts'
 
 /** A quorum queue takes a prefetch of 0 to mean 2 000 (rabbit_fifo_client.erl), so this is the highest. */
 const PREFETCH = 65_535
@@ -28,7 +28,7 @@ export class QueueReader {
   /** Messages at their delivery limit were last given back at this time, whereupon the queue drops them. */
   droppedMs: number = Number.NEGATIVE_INFINITY
   #holdsLastDelivery = false
-  readonly #nodes: Nodes
+  readonly #nodes: Brokers
   readonly #queue: string
   readonly #accepts: (delivery: Delivery) => boolean
   #connection: AmqpConnection | undefined
@@ -42,7 +42,7 @@ export class QueueReader {
   /** The queue may drop messages because ordeal left them there, so those that were seen still count. */
   #mayDrop = false
 
-  constructor(nodes: Nodes, queue: string, accepts: (delivery: Delivery) => boolean = () => true) {
+  constructor(nodes: Brokers, queue: string, accepts: (delivery: Delivery) => boolean = () => true) {
     this.#nodes = nodes
     this.#queue = queue
     this.#accepts = accepts

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Channel } from 'amqplib'
 import type { Habit } from '../../../harness/core/results/service.ts'
-import type { Place } from './place.ts'
+import type { AmqpPlace } from './place.ts'
 
 export const OWN_QUEUES = 'ordeal.results.'
 const QUORUM = { durable: true, arguments: { 'x-queue-type': 'quorum' } }
@@ -21,8 +21,8 @@ export class Usage {
   setsExpiration = false
   /** No queue was declared for the first time after this moment. */
   declaredMs = Number.NEGATIVE_INFINITY
-  readonly #from: Place | undefined
-  readonly #to: Place | undefined
+  readonly #from: AmqpPlace | undefined
+  readonly #to: AmqpPlace | undefined
   readonly #declare: (declaration: Declaration) => Promise<boolean>
   readonly #declared = { queue: new Map<string, Wait>(), exchange: new Map<string, Wait>() }
   readonly #boundKeys = new Map<string, Wait>()
@@ -30,7 +30,11 @@ export class Usage {
   readonly #transient = new Set<string>()
 
   /** `declare` never rejects, and resolves with false if it should be tried again at the next use. Without `from`, every queue is an input. */
-  constructor(from: Place | undefined, to: Place | undefined, declare: (declaration: Declaration) => Promise<boolean>) {
+  constructor(
+    from: AmqpPlace | undefined,
+    to: AmqpPlace | undefined,
+    declare: (declaration: Declaration) => Promise<boolean>,
+  ) {
     this.#from = from
     this.#to = to
     this.#declare = declare
@@ -59,7 +63,7 @@ export class Usage {
     if (!isDurable && name === this.#to?.name) this.#boundKeys.clear()
   }
 
-  use(kind: Place['kind'], name: string): Wait {
+  use(kind: AmqpPlace['kind'], name: string): Wait {
     this.used[kind].add(name)
     if (![this.#from, this.#to].some((place) => place?.kind === kind && place.name === name)) return undefined
     return this.#once(this.#declared[kind], name, (channel) =>
@@ -67,7 +71,7 @@ export class Usage {
     )
   }
 
-  bind(kind: Place['kind'], name: string, source: string): Wait {
+  bind(kind: AmqpPlace['kind'], name: string, source: string): Wait {
     if (this.#inputs.exchange.has(source)) this.#inputs[kind].add(name)
     return both(this.use(kind, name), this.use('exchange', source))
   }

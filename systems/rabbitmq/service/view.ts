@@ -5,7 +5,7 @@ import type { Leftover, Message, ServiceBroker } from '../../../harness/contract
 import { until } from '../../../harness/contracts/until.ts'
 import { ACCESS } from '../access.ts'
 import { bindings, exchanges, members, queuesNamed, queuesWithPolicies, queueTotals } from '../management.ts'
-import { Nodes } from './nodes.ts'
+import { Brokers } from './nodes.ts'
 import { QueueReader } from './queue-reader.ts'
 import { queuesAround, queuesOf, type ServiceQueue, type Topology } from './topology.ts'
 import type { Usage } from './usage.ts'
@@ -23,11 +23,11 @@ export function topicView(
   name: string,
 ): TopicView {
   const beganMs = performance.now()
-  const { readerOf, close } = borrow(readers, (vhost) => new Nodes(all, vhost))
-  async function survey<Answer>(work: (nodes: Nodes, queues: Queues) => Promise<Answer>): Promise<Answer> {
-    const [found, other] = await new Nodes(all).ask((host, deadlineMs) => queuesNamed(host, deadlineMs, name))
+  const { readerOf, close } = borrow(readers, (vhost) => new Brokers(all, vhost))
+  async function survey<Answer>(work: (nodes: Brokers, queues: Queues) => Promise<Answer>): Promise<Answer> {
+    const [found, other] = await new Brokers(all).ask((host, deadlineMs) => queuesNamed(host, deadlineMs, name))
     if (other !== undefined) throw new Error(`the vhosts ${found?.vhost} and ${other.vhost} both have a queue ${name}`)
-    const nodes = new Nodes(all, found?.vhost)
+    const nodes = new Brokers(all, found?.vhost)
     const queues = queuesAround(name, await topologyOf(nodes))
     if (found && !found.exclusive && queues.length === 0) throw new Error(`the queue ${name} does not answer`)
     return work(nodes, queues).finally(() => nodes.close())
@@ -60,7 +60,7 @@ export function topicView(
 }
 
 /** A service's requests show which queues are its own. What ordeal has read returns to them at once. */
-export function serviceView(nodes: Nodes, usage: Usage): Pick<ServiceBroker, 'backlog' | 'leftovers'> {
+export function serviceView(nodes: Brokers, usage: Usage): Pick<ServiceBroker, 'backlog' | 'leftovers'> {
   const { readerOf, close } = borrow(new Map(), () => nodes)
   return {
     backlog: async () => countDue(nodes, queuesOf(usage, await topologyOf(nodes))),
@@ -77,7 +77,7 @@ export function serviceView(nodes: Nodes, usage: Usage): Pick<ServiceBroker, 'ba
 }
 
 /** `close` gives back the messages of each reader that `readerOf` has returned. */
-function borrow(readers: Map<string, QueueReader>, nodesOf: (vhost?: string) => Nodes) {
+function borrow(readers: Map<string, QueueReader>, nodesOf: (vhost?: string) => Brokers) {
   const used = new Set<QueueReader>()
   const readerOf: ReaderOf = ({ vhost, name }) => {
     const key = JSON.stringify([vhost, name])
@@ -89,15 +89,15 @@ function borrow(readers: Map<string, QueueReader>, nodesOf: (vhost?: string) => 
   return { readerOf, close: async () => void (await Promise.all([...used].map((reader) => reader.close()))) }
 }
 
-function topologyOf(nodes: Nodes): Promise<Topology> {
+function topologyOf(nodes: Brokers): Promise<Topology> {
   return Promise.all([nodes.ask(queuesWithPolicies), nodes.ask(bindings), nodes.ask(exchanges)])
 }
 
-async function consumersOf(nodes: Nodes, { name }: ServiceQueue): Promise<number> {
+async function consumersOf(nodes: Brokers, { name }: ServiceQueue): Promise<number> {
   return (await nodes.use(({ channel }) => channel.checkQueue(name))).consumerCount
 }
 
-function countDue(nodes: Nodes, queues: Queues): Promise<number> {
+function countDue(nodes: Brokers, queues: Queues): Promise<number> {
   const due = queues.filter(({ kind }) => kind === 'due')
   return freshTotal(nodes, due, async (total) => total > 0)
 }
@@ -107,7 +107,7 @@ function hasMessages({ messages }: Leftover): boolean {
 }
 
 /** Returns a place for each queue, and why the absence of a message proves no loss, if it does not. */
-async function read(nodes: Nodes, queues: Queues, readerOf: ReaderOf, beganMs: number) {
+async function read(nodes: Brokers, queues: Queues, readerOf: ReaderOf, beganMs: number) {
   const first = await holdAll(nodes, queues, readerOf)
   const { places, unseen, isSteady } = first.isSteady ? first : await holdAll(nodes, queues, readerOf)
   const reasons = [
@@ -126,7 +126,7 @@ async function read(nodes: Nodes, queues: Queues, readerOf: ReaderOf, beganMs: n
  * Holds the messages of all queues at once, since a held message cannot expire and move. A message that arrives after
  * the broker has counted could hide one that a consumer holds, so none may arrive then.
  */
-async function holdAll(nodes: Nodes, queues: Queues, readerOf: ReaderOf) {
+async function holdAll(nodes: Brokers, queues: Queues, readerOf: ReaderOf) {
   const holdOne = async (queue: ServiceQueue): Promise<Leftover> => ({
     place: `the queue ${queue.name}`,
     kind: queue.kind,
@@ -155,7 +155,7 @@ async function holdAll(nodes: Nodes, queues: Queues, readerOf: ReaderOf) {
  * counts when asked. The others publish their totals at each tick (rabbit_quorum_queue.erl, rabbit_osiris_metrics.erl).
  */
 async function freshTotal(
-  nodes: Nodes,
+  nodes: Brokers,
   queues: Queues,
   isEnough: (total: number) => Promise<boolean>,
 ): Promise<number> {
@@ -177,7 +177,7 @@ async function freshTotal(
 }
 
 /** The total of a quorum queue includes the dead letters that their target has not confirmed yet. */
-async function totalOf(nodes: Nodes, queues: Queues): Promise<number> {
+async function totalOf(nodes: Brokers, queues: Queues): Promise<number> {
   const totals = await nodes.ask(queueTotals)
   let total = 0
   for (const { name, type } of queues) {
@@ -189,7 +189,7 @@ async function totalOf(nodes: Nodes, queues: Queues): Promise<number> {
 }
 
 /** Rejects if a quorum queue has no leader. RabbitMQ reports such a queue as empty and unused. */
-async function leaderTerm(nodes: Nodes, queue: string): Promise<number> {
+async function leaderTerm(nodes: Brokers, queue: string): Promise<number> {
   const reports = await nodes.ask((host, deadlineMs, vhost) => members(host, queue, deadlineMs, vhost))
   const [leader, rival] = reports.filter((member) => member['Raft State'] === 'leader')
   if (leader === undefined || rival !== undefined) throw new Error(`the queue ${queue} has no leader, or has two`)

@@ -3,7 +3,7 @@
  * own listening ports. That tells who opened a connection, includes connections that last a millisecond or are older than the run, and
  * leaves out clients and loopback, whose addresses are no peer's.
  */
-import type { Traffic } from '../../../core/traffic.ts'
+import type { LinkTraffic } from '../../../core/traffic.ts'
 import type { ChannelOf, HelperChannel } from '../helper-channel.ts'
 import { InTurn } from '../in-turn.ts'
 import type { LinkNode } from './links-port.ts'
@@ -44,7 +44,7 @@ export class TrafficCounter {
   }
 
   /** Returns the packets since the first call. It never rejects: a node whose helper is restarting keeps its earlier counts. */
-  async read(): Promise<readonly Traffic[]> {
+  async read(): Promise<readonly LinkTraffic[]> {
     this.#isCounting = true
     await Promise.allSettled(this.#counted.map((counted) => counted.turns.take(() => this.#update(counted))))
     return this.#counted.flatMap(({ node, ports, totals }) =>
