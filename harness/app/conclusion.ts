@@ -13,14 +13,15 @@ import type { Calm } from './calm-phase.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import { mistakeOf } from './mistakes.ts'
-import { areResultsRelayed, countOf, type Service } from './service.ts'
+import type { ServiceTest } from './service-test.ts'
 import type { Steps } from './steps.ts'
 
-export type Tested = { readonly service: Service; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
+export type Tested = { readonly service: ServiceTest; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
 
 export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
   const { service, calm, steps } = tested
-  const { instances, broker, quietMs, patienceMs } = service
+  const { broker, patienceMs } = service
+  const { instances, quietMs } = service.app
   const app: ServiceRecord = {
     calm: { inputs: calm.inputs, handled: calm.handled },
     steps: stepsWithDamage(tested, history),
@@ -41,9 +42,10 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
 }
 
 function stepsWithDamage({ service, steps, load }: Tested, history: History): readonly TriedStep[] {
-  const { ledger, broker, feed, scenario, forbidsDuplicates } = service
+  const { app, broker, feed, forbidsDuplicates } = service
+  const { ledger } = feed
   ledger.blame(steps.lastIndex, Infinity)
-  const damaged = damagedInputs(history, { effects: effectRulesOf(scenario.settings, true) })
+  const damaged = damagedInputs(history, { effects: effectRulesOf(app.scenario.settings, true) })
   const lost = damaged.flatMap(({ kind, number }) => (kind === 'lost' ? number : []))
   const twice = [...ledger.inputs.values()].filter(({ id, results }) => id > load.afterId && results > 1)
   const blamed = steps.tried.map((step, i) => ({
@@ -68,8 +70,8 @@ function stuck(stuckNs: number, patienceMs: number): Anomaly {
 }
 
 /** Returns the places that have inputs after `afterId` whose results are missing, each with the number of those. */
-function placesOfMissing({ service: { ledger }, load }: Tested, afterId: number) {
-  const isMissing = (id: number) => id > afterId && ledger.inputs.get(id)?.results === 0
+function placesOfMissing({ service: { feed }, load }: Tested, afterId: number) {
+  const isMissing = (id: number) => id > afterId && feed.ledger.inputs.get(id)?.results === 0
   const places = load.leftovers?.places ?? []
   return places
     .map((each) => ({ ...each, count: each.inputs.filter(isMissing).length }))
@@ -84,7 +86,7 @@ function withPlaces(doubt: Doubt, tested: Tested): Doubt {
 }
 
 function warningsOf(tested: Tested): readonly string[] {
-  const { instances, broker } = tested.service
+  const { app, broker } = tested.service
   const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
   return [
     ...tested.steps.warnings,
@@ -94,20 +96,20 @@ function warningsOf(tested: Tested): readonly string[] {
     ),
     broker.habits().includes('leader-acks') &&
       'The service takes a result for stored when only the leader has it. A failover can then lose results, which the steps do not force.',
-    instances.some(({ ignoredSigterm }) => ignoredSigterm) &&
+    app.instances.some(({ ignoredSigterm }) => ignoredSigterm) &&
       `The service still ran ${GRACE_MS / 1000} s after SIGTERM, so ordeal killed it.`,
-    instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand) &&
+    app.instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand) &&
       'The service outlived its command, and may still run. Start it directly, and not through a daemon as `docker run` does.',
   ].filter((warning) => warning !== false)
 }
 
 function notCheckedIn({ service, calm }: Tested): readonly string[] {
-  const { feed, broker } = service
+  const { app, feed, broker } = service
   return [
-    !areResultsRelayed(service) &&
+    !app.areResultsRelayed &&
       'The results did not pass through ordeal, so no step could hold them, and an early commit may have gone unnoticed.',
-    countOf(service, 'commits') === 0 &&
-      !broker.habits().includes('auto-ack') &&
+    app.count('commits') === 0 &&
+      !app.isAutoAcking &&
       'The service committed nothing to the brokers, so they cannot show which inputs it has given up.',
     calm.resultsEach > 1 &&
       `Even without faults, each input had at least ${calm.resultsEach} results. Ordeal did not check that none of them is missing.`,

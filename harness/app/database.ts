@@ -1,6 +1,6 @@
 /** Tells the writes to a database from a pool's health checks and other chatter, without knowing the database's protocol. */
 import type { RequestReader } from '../contracts/service-support.ts'
-import { idsIn } from './template.ts'
+import { idsIn } from './ids.ts'
 
 /** An output has the id of an input, as text or as an integer. While no request has shown one, as with TLS, every request counts. */
 export function databaseReader(isInput: (id: number) => boolean): RequestReader {

@@ -1,80 +1,110 @@
-/** Prepares the service's inputs at a pace that it can keep up with, and sends each of them once. */
+/** Gives the application new inputs at a steady pace, sends each of them once, and notes which have had their results. */
 import { randomInt } from 'node:crypto'
 import type { Completion } from '../contracts/client.ts'
-import type { Message, ServiceBroker } from '../contracts/service-support.ts'
+import { sleep, until } from '../contracts/until.ts'
 import { messageOf } from '../core/errors.ts'
-import { outputOf } from './commands.ts'
-import type { Ledger } from './ledger.ts'
-import { hasOneKey, IDS, messageFor, type Template } from './template.ts'
-import { until } from './until.ts'
+import { IDS } from './ids.ts'
+import { Ledger } from './ledger.ts'
 
-/** The service is behind if more inputs wait than this number plus those that it has recently handled. */
+/** The application is behind if more inputs wait than this number plus those that it has recently handled. */
 const WAITING_MIN = 20
-/** The feed then slows down, but never stops, because only a later result can show that the service has passed an input. */
+/** The feed then slows down, but never stops, because only a later result can show that the application has passed an input. */
 const TRICKLE = { leastMs: 500, mostMs: 10_000, shareOfWait: 0.2 }
 const BACKLOG_MAX = 100
 const ACCEPT_MS = 30_000
+const LOOK_AGAIN_MS = 25
+/** Each read gives all results, so the reads get rarer in a long run. */
+const PAUSE_MS_PER_RESULT = 0.05
 
-export type FeedParts = {
-  readonly broker: ServiceBroker
-  readonly ledger: Ledger
-  readonly template: Template
-  readonly encode: string | undefined
-  readonly signal: AbortSignal
+/** `--app` supplies the broker's functions (broker-inputs.ts), and a test supplies its own. */
+export type Inputs = {
+  send(id: number, partition: number): Promise<Completion>
+  /** Returns the id in each result so far. `isAtEnd` says that nothing which was written before this call can still appear. */
+  results(): Promise<{ readonly ids: readonly number[]; readonly isAtEnd: boolean }>
+  /** Does the slow part of a send in advance, so that a backlog can be sent at once. */
+  prepare?(id: number): Promise<void>
+  /** This is called before the first input. Without an answer, the inputs count as one partition. */
+  partitioning?(): Promise<Partitioning | undefined>
 }
 
+/** `partitionOf` is missing if the id does not choose the partition. */
+type Partitioning = { readonly partitions: readonly number[]; partitionOf?(id: number): number }
+
 export class Feed {
+  readonly ledger: Ledger = new Ledger()
   /** The inputs per second. At 0, the feed rests. */
   rate = 0
-  /** Why the last send failed, if it did. */
-  problem: string | undefined
+  /** While this is set, one of several partitions gets no input. */
+  keepsSpare = false
   /** The first input of the partition that was kept empty. */
   firstOfSpare: number | undefined
-  /** The ids of the encoded inputs by their bodies, since no search can find an id in those. A body that several inputs share has none. */
-  readonly encoded: Map<string, number | undefined> = new Map()
-  /** The partitions that get inputs, by turns. */
-  partitions: number[] = []
-  readonly #parts: FeedParts
-  readonly #prepared = new Map<number, { readonly message: Message; readonly partition: number }>()
+  /** The feed sends one input at a time, unless this says that the caller will `take` and `send` them. */
+  isTakenOver = false
+  /** Why the last send failed, and why the last read of the results did. */
+  sendProblem: string | undefined
+  readProblem: string | undefined
+  /** The start of the last read that reached the end. */
+  completeMs = 0
+  readonly #inputs: Inputs
+  readonly #signal: AbortSignal
+  /** The partition of each input that is prepared, but not yet sent. */
+  readonly #prepared = new Map<number, number>()
   readonly #due: number[] = []
-  #spare: number | undefined
+  #partitioning: Partitioning = { partitions: [0] }
+  #followsResults = false
   /** Ids do not come from the seed, because the rows of an earlier run would hide a loss. */
   #id = randomInt(IDS.min, IDS.max)
   #turn = 0
+  #preparedMs = -Infinity
+  #keptUpMs = performance.now()
 
-  constructor(parts: FeedParts) {
-    this.#parts = parts
+  constructor(inputs: Inputs, signal: AbortSignal) {
+    this.#inputs = inputs
+    this.#signal = signal
   }
 
-  /** Call this once the service has started, because it may add partitions to its input. */
-  choosePartitions(): void {
-    const { broker, template } = this.#parts
-    this.partitions = hasOneKey(template)
-      ? [broker.partitionOf(Buffer.from(template.key))]
-      : [...Array(broker.partitions).keys()]
-    this.#spare = this.partitions.length > 1 ? this.partitions.shift() : undefined
+  /** The partitions that get inputs, by turns. */
+  get partitions(): readonly number[] {
+    return this.#partitioning.partitions.filter((partition) => partition !== this.#spare)
   }
 
-  /** Prepares inputs until the test ends, or until `--encode` fails. */
+  /** Feeds the application until the signal aborts, or until an input cannot be made. */
   async run(): Promise<never> {
-    const { ledger, signal } = this.#parts
-    let [preparedMs, keptUpMs] = [-Infinity, performance.now()]
-    const isDue = (): boolean => {
-      const nowMs = performance.now()
-      const keepsUp = ledger.ahead <= WAITING_MIN + ledger.recentlyHandled
-      if (keepsUp) keptUpMs = nowMs
-      const trickleMs = Math.min(TRICKLE.mostMs, Math.max(TRICKLE.leastMs, (nowMs - keptUpMs) * TRICKLE.shareOfWait))
-      return (
-        this.rate > 0 &&
-        this.#due.length === 0 &&
-        nowMs - preparedMs >= Math.max(1000 / this.rate, keepsUp ? 0 : trickleMs)
-      )
-    }
+    const wait = { withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
+    const hasToSend = () => this.#due.length > 0 && !this.isTakenOver
+    await until(wait, () => this.rate > 0)
+    this.#partitioning = (await this.#inputs.partitioning?.()) ?? this.#partitioning
     for (;;) {
-      await until(signal, Infinity, isDue)
-      preparedMs = performance.now()
-      const id = await this.#prepare()
-      if (this.rate > 0) this.#due.push(id)
+      // The rate's own pause is waited out exactly, since polling would round it up.
+      if (this.rate > 0) await until({ ...wait, withinMs: this.#pauseLeftMs(1000 / this.rate) }, hasToSend)
+      await until(wait, () => hasToSend() || this.#isNextDue())
+      if (!hasToSend()) {
+        this.#preparedMs = performance.now()
+        const id = await this.#prepare()
+        if (this.rate > 0) this.#due.push(id)
+      }
+      if (hasToSend()) await this.send(this.take() as number)
+    }
+  }
+
+  /** Reads the results until the signal aborts. The feed then knows when the application is behind, and slows down. */
+  async followResults(pauseMs: number): Promise<never> {
+    this.#followsResults = true
+    for (;;) {
+      await this.readResults()
+      await sleep(Math.max(pauseMs, this.ledger.shown.length * PAUSE_MS_PER_RESULT), this.#signal)
+    }
+  }
+
+  async readResults(): Promise<void> {
+    const beganMs = performance.now()
+    try {
+      const { ids, isAtEnd } = await this.#inputs.results()
+      this.ledger.noteResults(ids)
+      if (isAtEnd) this.completeMs = beganMs
+      this.readProblem = undefined
+    } catch (error) {
+      this.readProblem = messageOf(error)
     }
   }
 
@@ -84,28 +114,18 @@ export class Feed {
   }
 
   async send(id: number): Promise<Completion> {
-    const { broker, ledger } = this.#parts
-    const { message, partition } = this.#prepared.get(id) as { message: Message; partition: number }
+    const partition = this.#prepared.get(id) as number
     this.#prepared.delete(id)
-    const input = ledger.noteSent(id, partition)
-    const failed = (type: 'fail' | 'info', code: string, why: string): Completion => {
-      this.problem = why
-      return { type, value: id, error: { code, message: why } }
-    }
-    try {
-      if (!(await broker.send(message, partition)))
-        return failed('fail', 'NOT_STORED', 'the broker did not take the input')
-    } catch (error) {
-      return failed('info', 'NO_ANSWER', messageOf(error))
-    }
-    this.problem = undefined
-    ledger.noteAccepted(input)
-    return { type: 'ok', value: id }
+    const input = this.ledger.noteSent(id, partition)
+    const completion = await this.#inputs.send(id, partition)
+    this.sendProblem = completion.type === 'ok' ? undefined : completion.error?.message
+    if (completion.type === 'ok') this.ledger.noteAccepted(input)
+    return completion
   }
 
-  /** Lets many inputs be sent at once, and returns whether the broker took them. A slow service gets fewer. */
+  /** Lets many inputs be sent without pauses, and returns whether any was accepted. A slow application gets fewer. */
   async sendBacklog(): Promise<boolean> {
-    const count = Math.min(BACKLOG_MAX, WAITING_MIN + this.#parts.ledger.recentlyHandled)
+    const count = Math.min(BACKLOG_MAX, WAITING_MIN + this.ledger.recentlyHandled)
     const ids: number[] = []
     while (ids.length < count) ids.push(await this.#prepare())
     return this.#deliver(ids)
@@ -113,33 +133,47 @@ export class Feed {
 
   /** One partition gets its first input while no instance runs. A consumer that begins at a partition's end skips that input. */
   async openSpare(): Promise<void> {
-    const spare = this.#spare
-    if (spare === undefined) return
-    this.#spare = undefined
-    this.firstOfSpare = await this.#prepare(spare)
+    if (this.#spare === undefined) return
+    this.firstOfSpare = await this.#prepare(this.#spare)
     await this.#deliver([this.firstOfSpare])
-    this.partitions.push(spare)
+    this.keepsSpare = false
   }
 
-  #deliver(ids: readonly number[]): Promise<boolean> {
-    const { ledger, signal } = this.#parts
+  get #spare(): number | undefined {
+    const { partitions } = this.#partitioning
+    return this.keepsSpare && partitions.length > 1 ? partitions[0] : undefined
+  }
+
+  #pauseLeftMs(pauseMs: number): number {
+    return this.#preparedMs + pauseMs - performance.now()
+  }
+
+  #isNextDue(): boolean {
+    const { ledger } = this
+    const keepsUp = !this.#followsResults || ledger.ahead <= WAITING_MIN + ledger.recentlyHandled
+    if (keepsUp) this.#keptUpMs = performance.now()
+    const behindMs = performance.now() - this.#keptUpMs
+    const trickleMs = Math.min(TRICKLE.mostMs, Math.max(TRICKLE.leastMs, behindMs * TRICKLE.shareOfWait))
+    if (this.rate === 0 || this.#due.length > 0) return false
+    return this.#pauseLeftMs(Math.max(1000 / this.rate, keepsUp ? 0 : trickleMs)) <= 0
+  }
+
+  async #deliver(ids: readonly number[]): Promise<boolean> {
+    const isAccepted = (id: number) => this.ledger.inputs.get(id)?.isAccepted === true
     this.#due.push(...ids)
-    return until(signal, ACCEPT_MS, () => ledger.inputs.get(ids.at(-1) as number)?.isAccepted === true)
+    const wait = { withinMs: ACCEPT_MS, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
+    await until(wait, () => isAccepted(ids.at(-1) as number))
+    return ids.some(isAccepted)
   }
 
-  /** Skips ids until the key belongs to the partition, since a service may rely on that. */
+  /** Skips ids until the key belongs to the partition, since an application may rely on that. */
   async #prepare(partition = this.partitions[this.#turn++ % this.partitions.length] as number): Promise<number> {
-    const { broker, template, encode, signal } = this.#parts
-    let message = messageFor(template, ++this.#id)
-    while (!hasOneKey(template) && broker.partitionOf(message.key) !== partition)
-      message = messageFor(template, ++this.#id)
+    const { partitionOf = () => partition } = this.#partitioning
+    do this.#id += 1
+    while (partitionOf(this.#id) !== partition)
     const id = this.#id
-    if (encode !== undefined) {
-      message = { ...message, body: await outputOf('--encode', encode, signal, message.body) }
-      const body = message.body.toString('latin1')
-      this.encoded.set(body, this.encoded.has(body) ? undefined : id)
-    }
-    this.#prepared.set(id, { message, partition })
+    await this.#inputs.prepare?.(id)
+    this.#prepared.set(id, partition)
     return id
   }
 }

@@ -22,6 +22,8 @@ export class Gate {
     commitsPassed: 0,
     overtaking: 0,
   }
+  /** The time at which the first request of each kind came. */
+  readonly firstMs: { [kind in ServiceRequest['kind']]?: number } = {}
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
   readonly #connections = new Set<Connection>()
@@ -54,6 +56,7 @@ export class Gate {
       for (const frame of framesOf(chunk)) {
         const request = reader.read(frame)
         if (!request.continues) this.counts[request.kind] += 1
+        this.firstMs[request.kind] ??= performance.now()
         connection.consumes ||= request.kind === 'consume'
         if (request.after !== undefined) await request.after
         this.#offer(connection, { ...request, frame })

@@ -1,7 +1,8 @@
 /** One instance of the user's service is a local process that reaches the brokers and its database only through its own entrances. */
 import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
-import type { FollowedInstance, ServiceBroker } from '../contracts/service-support.ts'
+import type { FollowedInstance } from '../contracts/service-support.ts'
+import { sleep, until } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 import { Entrances } from '../runtime/entrances/entrances.ts'
@@ -11,25 +12,33 @@ import { killMarked, MARK } from '../runtime/host/process-tree.ts'
 import { LocalServer, type OnProcess } from '../runtime/local/local-server.ts'
 import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
-import { filledIn, relayedBy } from './commands.ts'
+import { takesConnections } from '../runtime/takes-connections.ts'
+import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
 import { databaseReader } from './database.ts'
 import { Gate } from './gate.ts'
-import { until } from './until.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
 const RESTART_MS = 1_000
 /** Kubernetes too kills a process this long after its SIGTERM. */
 export const GRACE_MS = 30_000
-const CLOSE_MS = 5_000
+const CLOSE = { withinMs: 5_000, everyMs: 25 }
+const CONNECT_MS = 1_000
 
-export type InstanceParts = {
+export type Program = {
   readonly command: string
   readonly env?: { readonly [name: string]: string }
+  /** The servers to which the instance's connections are relayed. */
+  readonly addresses: readonly ServerAddress[]
   /** Returns the placeholders that lead the instance with this index to its entrances. */
   placeholders(entrances: readonly ServerAddress[], index: number): { [name: string]: string }
+  /** If this is set, an instance is ready only once it has asked for inputs. */
+  readonly mustConsume?: true
+}
+
+export type InstanceParts = Program & {
   readonly advertising: ContainerSystem['advertising']
   readonly watch: WatchCluster | undefined
-  readonly broker: Pick<ServiceBroker, 'addresses' | 'follow'>
+  readonly follow: () => FollowedInstance
   readonly isInput: (id: number) => boolean
   /** A temporary folder, and the run's folder of logs. */
   readonly folder: string
@@ -46,17 +55,17 @@ type Own = {
   readonly entrances: readonly Entrances[]
   readonly folder: string
   readonly port: number
+  readonly readyOnce: 'consumes' | 'listens' | 'connects'
 }
 
 /** Opens the entrances of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
-  const { command, env = {}, advertising, watch, broker, made } = parts
-  const [gate, followed, databases] = [
-    new Gate(),
-    broker.follow(),
-    relayedBy([command, ...Object.values(env)].join(' ')),
-  ]
-  const toBrokers = await Entrances.open(broker.addresses, {
+  const { command, env = {}, advertising, watch, made } = parts
+  const gate = new Gate()
+  const followed = parts.follow()
+  const allText = [command, ...Object.values(env)].join(' ')
+  const databases = relayedBy(allText)
+  const toBrokers = await Entrances.open(parts.addresses, {
     advertising,
     watch,
     requests() {
@@ -94,7 +103,11 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   )
   made.add(() => sealLog(server.log))
   made.add(() => server.remove().finally(() => killMarked(folder)))
-  return new Instance({ server, gate, followed, entrances: [toBrokers, toDatabases], folder, port }, parts.signal)
+  // A program that listens may connect only for its first request.
+  const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
+  const readyOnce = parts.mustConsume ? 'consumes' : usually
+  const entrances = [toBrokers, toDatabases]
+  return new Instance({ server, gate, followed, entrances, folder, port, readyOnce }, parts.signal)
 }
 
 export class Instance {
@@ -134,8 +147,15 @@ export class Instance {
     return this.gate.counts.consume > this.#before.consume
   }
 
-  get hasConnected(): boolean {
-    return this.gate.counts.toServers > this.#before.toServers
+  async whyNotReady(): Promise<string | undefined> {
+    const { readyOnce, port } = this.#own
+    if (readyOnce === 'consumes') return this.consumes ? undefined : 'it has not asked for inputs yet'
+    if (readyOnce === 'connects')
+      return this.gate.counts.toServers > this.#before.toServers ? undefined : 'it has not connected yet'
+    return takesConnections({ host: LOOPBACK, port }, CONNECT_MS).then(
+      () => undefined,
+      () => 'it does not listen yet',
+    )
   }
 
   get port(): number {
@@ -187,13 +207,13 @@ export class Instance {
     const isOwnExit = this.#shouldRun
     if (isOwnExit) this.exits += 1
     this.#cleanedUp = this.#cleanUp()
-    await Promise.all([this.#cleanedUp, isOwnExit && until(this.#signal, RESTART_MS)])
+    await Promise.all([this.#cleanedUp, isOwnExit && sleep(RESTART_MS, this.#signal)])
     if (isOwnExit && this.#shouldRun) await this.start()
   }
 
   async #cleanUp(): Promise<void> {
     killMarked(this.#own.folder)
-    if (!(await until(this.#signal, CLOSE_MS, () => this.connections === 0))) this.hasOutlivedCommand = true
+    if (!(await until({ ...CLOSE, signal: this.#signal }, () => this.connections === 0))) this.hasOutlivedCommand = true
     else for (const timeout of await this.#own.followed.expire()) this.shortened.add(timeout)
   }
 }

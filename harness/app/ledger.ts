@@ -22,6 +22,9 @@ export class Ledger {
   /** The id in each result, as last read. */
   shown: readonly number[] = []
   newestId = 0
+  firstSentMs: number = Infinity
+  /** The last time at which a read showed no result at all. */
+  withoutResultsMs = 0
   changedMs = 0
   slowestMs = 0
   /** For each partition in use, its newest input with a result, and the time at which it last had a new result. */
@@ -31,6 +34,7 @@ export class Ledger {
   noteSent(id: number, partition: number): Input {
     const input = { id, partition, sentMs: performance.now(), isAccepted: false, results: 0 }
     this.inputs.set(id, input)
+    this.firstSentMs = Math.min(this.firstSentMs, input.sentMs)
     this.newestId = Math.max(this.newestId, id)
     if (!this.#partitions.has(partition)) this.#partitions.set(partition, { handledId: 0, movedMs: 0 })
     return input
@@ -46,6 +50,7 @@ export class Ledger {
     const nowMs = performance.now()
     const byInput = Map.groupBy(shown, (id) => id)
     this.shown = shown
+    if (shown.length === 0) this.withoutResultsMs = nowMs
     for (const input of this.inputs.values()) {
       const results = byInput.get(input.id)?.length ?? 0
       if (results > input.results) this.#noteResult(input, nowMs)

@@ -5,13 +5,13 @@ import { type Leftovers, READ_LEFTOVERS } from '../core/service.ts'
 import { sequence } from '../generator/sequence.ts'
 import { isClient, pending } from '../generator/steps.ts'
 import { inStages, type Stages, single } from '../run/closing/stages.ts'
-import type { Service } from './service.ts'
+import type { Feed } from './feed.ts'
 
 const LOOK_AGAIN_NS = 20e6
 /** A read lists all results, so reads get rarer as the list grows, and the history grows only with time. */
 const READ_EVERY_NS = { least: 500e6, perResult: 0.5e6 }
 
-export type Ending = {
+export type LastSteps = {
   /** Waits, while inputs still flow, until the service works. */
   recover(nowNs: () => number): Promise<void>
   end(): Promise<Leftovers>
@@ -23,37 +23,38 @@ export class Load {
   /** The inputs up to this id came before the history. */
   readonly afterId: number
   leftovers: Leftovers | undefined
-  readonly #service: Service
+  readonly #feed: Feed
   #readNs = 0
   #nowNs = 0
 
-  constructor(service: Service) {
-    this.#service = service
-    this.afterId = service.ledger.newestId
+  constructor(feed: Feed) {
+    this.#feed = feed
+    this.afterId = feed.ledger.newestId
+    feed.isTakenOver = true
   }
 
   readonly client: AsyncClient = {
     invoke: async ({ f, value }) => {
-      const { feed, ledger, results } = this.#service
+      const feed = this.#feed
       if (f === 'add') return feed.send(value as number)
       if (f === READ_LEFTOVERS) return { type: 'ok', value: this.leftovers ?? null }
-      if (results.problem !== undefined && this.leftovers?.unsettled !== null)
-        return { type: 'fail', value, error: { code: 'NOT_READ', message: results.problem } }
-      return { type: 'ok', value: ledger.shown.filter((id) => id > this.afterId) }
+      if (feed.readProblem !== undefined && this.leftovers?.unsettled !== null)
+        return { type: 'fail', value, error: { code: 'NOT_READ', message: feed.readProblem } }
+      return { type: 'ok', value: feed.ledger.shown.filter((id) => id > this.afterId) }
     },
     close: async () => {},
   }
 
   /** Sends the inputs that are due and records the results, until `isOver` holds and no input is left. */
   flow(isOver: () => boolean = () => false): Generator {
-    const { feed, ledger } = this.#service
+    const feed = this.#feed
     const flow: Generator = {
       next: ({ timeNs, free }) => {
         this.#nowNs = timeNs
         const worker = free.find(isClient)
         if (worker === undefined) return pending(flow, undefined)
         if (timeNs >= this.#readNs) {
-          this.#readNs = timeNs + Math.max(READ_EVERY_NS.least, ledger.shown.length * READ_EVERY_NS.perResult)
+          this.#readNs = timeNs + Math.max(READ_EVERY_NS.least, feed.ledger.shown.length * READ_EVERY_NS.perResult)
           return { type: 'op', op: { worker, f: 'read', value: null }, next: flow }
         }
         const id = feed.take()
@@ -65,15 +66,15 @@ export class Load {
     return flow
   }
 
-  final(ending: Ending): Generator {
-    return inStages((nowNs) => this.#finalStages(ending, nowNs))
+  final(lastSteps: LastSteps): Generator {
+    return inStages((nowNs) => this.#finalStages(lastSteps, nowNs))
   }
 
-  *#finalStages({ recover, end, fail }: Ending, beganNs: number): Stages {
+  *#finalStages({ recover, end, fail }: LastSteps, beganNs: number): Stages {
     this.#nowNs = beganNs
     let hasRecovered = false
     recover(() => this.#nowNs).then(() => {
-      this.#service.feed.rate = 0
+      this.#feed.rate = 0
       hasRecovered = true
     }, fail)
     yield this.flow(() => hasRecovered)

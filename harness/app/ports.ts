@@ -1,27 +1,29 @@
 /** Injects the faults that hit a service's instances, and passes all others on to the brokers' cluster. */
 import { type AsyncPorts, type Measurement, noSuchPort, type StepOf } from '../contracts/ports.ts'
+import { until } from '../contracts/until.ts'
+import type { App } from './app.ts'
 import type { Instance } from './instance.ts'
-import { countOf, type Target } from './service.ts'
-import { until } from './until.ts'
-import { SLOWEST_COMMIT_MS } from './waits.ts'
 
-export function portsWithInstances(ofBrokers: AsyncPorts, service: Target): AsyncPorts {
+/** Kafka Connect commits only every 60 s. */
+export const SLOWEST_COMMIT_MS = 70_000
+
+export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts {
   const measured = new Map<number, Measurement>()
   const instancesIn = (part: object) =>
-    service.instances.filter(({ name }) => 'nodes' in part && (part.nodes as string[]).includes(name))
+    app.instances.filter(({ name }) => 'nodes' in part && (part.nodes as string[]).includes(name))
   return {
     ...ofBrokers,
     names: [...ofBrokers.names, 'requests'],
     async perform(step) {
       const hit = instancesIn(step)
       if (hit.length === 0) {
-        await service.broker.awaitStored?.()
+        await app.traffic?.awaitStored?.()
         return ofBrokers.perform(step)
       }
-      if (step.port === 'requests') measured.set(step.fault, await actOnRequests(service, step, hit))
+      if (step.port === 'requests') measured.set(step.fault, await actOnRequests(app, step, hit))
       else if (step.port === 'shutdown') {
         await Promise.all(hit.map((each) => each.shutDown()))
-        if (hit.length === service.instances.length) await service.feed.openSpare?.()
+        if (hit.length === app.instances.length) await Promise.all(app.feeds.map((feed) => feed.openSpare()))
       } else if (step.port === 'process' && step.do !== 'power') {
         const { do: what } = step
         await Promise.all(
@@ -39,15 +41,13 @@ export function portsWithInstances(ofBrokers: AsyncPorts, service: Target): Asyn
   }
 }
 
-async function actOnRequests(
-  service: Target,
-  step: StepOf<'requests'>,
-  hit: readonly Instance[],
-): Promise<Measurement> {
+async function actOnRequests(app: App, step: StepOf<'requests'>, hit: readonly Instance[]): Promise<Measurement> {
   const total = (count: (instance: Instance) => number) => hit.reduce((sum, each) => sum + count(each), 0)
   switch (step.do) {
-    case 'backlog':
-      return { holds: await service.feed.sendBacklog(), detail: null }
+    case 'backlog': {
+      const accepted = await Promise.all(app.feeds.map((feed) => feed.sendBacklog()))
+      return { holds: accepted.includes(true), detail: null }
+    }
     case 'disconnect':
     case 'fail-outputs': {
       const connections = total((each) => each.disconnect(step.do === 'fail-outputs'))
@@ -68,13 +68,9 @@ async function actOnRequests(
       const held = () => total(({ gate }) => gate.heldBy(fault))
       for (const { gate } of hit) gate.hold(fault, kind)
       // The phase without faults has waited for both kinds of request.
-      if (countOf(service, kind) === 0)
-        return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
-      await until(
-        service.signal,
-        service.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, service.quietMs),
-        () => held() > 0,
-      )
+      if (app.count(kind) === 0) return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
+      const withinMs = app.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, app.quietMs)
+      await until({ withinMs, signal: app.signal }, () => held() > 0)
       return { holds: held() > 0, detail: { held: held() } }
     }
   }

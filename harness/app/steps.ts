@@ -2,13 +2,14 @@
 
 import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { ServiceSupport } from '../contracts/service-support.ts'
+import { sleep, until } from '../contracts/until.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import type { TriedStep } from '../core/results/service.ts'
 import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
-import { areResultsRelayed, countOf, type Service, type Target } from './service.ts'
+import type { App } from './app.ts'
 import { asTask, type StepStage } from './step-stage.ts'
-import { until } from './until.ts'
 import type { Recovery } from './waits.ts'
 
 const SHORT_HOLD_MS = 1_000
@@ -16,7 +17,7 @@ const SHORT_HOLD_MS = 1_000
 const SLOW_RECOVERY_S = 60
 const TIMER_MARGIN = 1.3
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
-const FAILOVER_MS = { every: 500, most: 20_000 }
+const FAILOVER = { everyMs: 500, withinMs: 20_000 }
 
 const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
   disconnect: 'outputs',
@@ -26,7 +27,6 @@ const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
 
 export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
 
-type Subject = Target & Pick<Service, 'support'>
 /** Waits until the service works again after the step with this index. */
 export type AwaitRecovery = (step: number, signal: AbortSignal) => Promise<Recovery>
 
@@ -37,12 +37,14 @@ export class Steps implements ServiceSteps {
   failure: Doubt | undefined
   /** A text for the status line. */
   doing: string | undefined
-  readonly #service: Subject
+  readonly #app: App
+  readonly #support: ServiceSupport
   readonly #cluster: Pick<AsyncCluster, 'leader'>
   readonly #awaitRecovery: AwaitRecovery
 
-  constructor(service: Subject, cluster: Pick<AsyncCluster, 'leader'>, awaitRecovery: AwaitRecovery) {
-    this.#service = service
+  constructor(app: App, support: ServiceSupport, cluster: Pick<AsyncCluster, 'leader'>, awaitRecovery: AwaitRecovery) {
+    this.#app = app
+    this.#support = support
     this.#cluster = cluster
     this.#awaitRecovery = awaitRecovery
   }
@@ -50,8 +52,8 @@ export class Steps implements ServiceSteps {
   readonly taskOf: ServiceSteps['taskOf'] = (plan, ...rest) =>
     asTask((stage) => this.run(plan.serviceSteps ?? [], stage), plan, ...rest)
 
-  async run(names: readonly StepName[], stage: StepStage): Promise<void> {
-    const service = { ...this.#service, signal: AbortSignal.any([this.#service.signal, stage.over]) }
+  async run(names: readonly StepName[], given: StepStage): Promise<void> {
+    const stage = { ...given, over: AbortSignal.any([this.#app.signal, given.over]) }
     const steps = names.map(
       (name): Step => ({ name, outcome: 'not-tried', why: 'the run ended first', commitsPassed: 0, overtaking: 0 }),
     )
@@ -62,10 +64,10 @@ export class Steps implements ServiceSteps {
         // Each further step might have to wait out the same standstill.
         if (this.failure !== undefined || steps.some(({ stuckNs }) => stuckNs !== undefined))
           step.why = 'the service had stopped working'
-        else await this.#try(step, service, stage)
+        else await this.#try(step, stage)
       }
     } catch (error) {
-      if (!stage.over.aborted) throw error
+      if (!given.over.aborted) throw error
     }
     this.doing = undefined
   }
@@ -73,9 +75,9 @@ export class Steps implements ServiceSteps {
   /** Waits for the service after the last fault, also after the faults of the user's own plan. */
   async finish(nowNs: () => number): Promise<void> {
     if (this.tried.length === 0)
-      this.tried.push({ name: 'faults', outcome: 'reached', beganNs: 0, ...passedIn(this.#service) })
+      this.tried.push({ name: 'faults', outcome: 'reached', beganNs: 0, ...passedIn(this.#app) })
     const last = this.tried[this.lastIndex]
-    if (this.failure === undefined && last !== undefined) await this.#recover(last, this.#service, nowNs)
+    if (this.failure === undefined && last !== undefined) await this.#recover(last, { nowNs, over: this.#app.signal })
   }
 
   get lastIndex(): number {
@@ -96,50 +98,50 @@ export class Steps implements ServiceSteps {
     ]
   }
 
-  async #try(step: Step, service: Subject, stage: StepStage): Promise<void> {
-    const before = passedIn(service)
+  async #try(step: Step, stage: StepStage): Promise<void> {
+    const before = passedIn(this.#app)
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
-    const why = await this.#injectFaults(step, service, stage)
-    const after = passedIn(service)
+    const why = await this.#injectFaults(step, stage)
+    const after = passedIn(this.#app)
     step.commitsPassed = after.commitsPassed - before.commitsPassed
     step.overtaking = after.overtaking - before.overtaking
-    service.signal.throwIfAborted()
+    stage.over.throwIfAborted()
     const held = HELD[step.name]
     if (why !== undefined) step.why = why
     else {
-      step.outcome = held !== undefined && countOf(service, held) === 0 ? 'nothing-to-hold' : 'reached'
+      step.outcome = held !== undefined && this.#app.count(held) === 0 ? 'nothing-to-hold' : 'reached'
       delete step.why
     }
     await stage.act({ do: 'heal', what: 'all' })
     this.doing = `waiting for the service to work after step ${this.lastIndex + 1}`
-    if (this.failure === undefined) await this.#recover(step, service, stage.nowNs)
+    if (this.failure === undefined) await this.#recover(step, stage)
   }
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #injectFaults(step: Step, service: Subject, stage: StepStage): Promise<string | undefined> {
+  async #injectFaults(step: Step, stage: StepStage): Promise<string | undefined> {
     const { name } = step
-    const { scenario, support, signal } = service
+    const app = this.#app
     const held = HELD[name]
-    if (held === 'outputs' && bypassesRelay(service))
+    if (held === 'outputs' && bypassesRelay(app))
       return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
     if (held !== undefined) {
-      const longMs = Math.max(support.holdMs, TIMER_MARGIN * service.commitEveryMs)
+      const longMs = Math.max(this.#support.holdMs, TIMER_MARGIN * app.commitEveryMs)
       if (!(await inject(stage, `hold-${held}`))) return `no ${held} came that could be held`
-      await until(signal, scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS))
+      await sleep(app.scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS), stage.over)
     }
-    if (name === 'disconnect') return this.#disconnect(step, service, stage)
-    if (name === 'kill-brokers') return this.#killBrokers(service, stage)
+    if (name === 'disconnect') return this.#disconnect(step, stage)
+    if (name === 'kill-brokers') return this.#killBrokers(stage)
     if (name === 'shutdown' && !(await inject(stage, 'backlog'))) return 'the broker did not take the backlog'
     const hasEnded = await inject(stage, name === 'shutdown' ? 'graceful-stop' : 'kill')
     return hasEnded ? undefined : "the service's connections outlived its command, so the program itself was not hit"
   }
 
   /** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
-  async #disconnect(step: Step, service: Subject, stage: StepStage): Promise<string | undefined> {
-    if (service.support.acksNeedConnection && service.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
+  async #disconnect(step: Step, stage: StepStage): Promise<string | undefined> {
+    if (this.#support.acksNeedConnection && this.#app.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
       await inject(stage, 'fail-outputs')
       await stage.act({ do: 'heal', what: 'all' })
-      await this.#recover(step, service, stage.nowNs)
+      await this.#recover(step, stage)
       delete step.recoveredNs
       if (this.failure !== undefined || step.stuckNs !== undefined) return undefined
       await inject(stage, 'hold-outputs')
@@ -147,18 +149,22 @@ export class Steps implements ServiceSteps {
     return (await inject(stage, 'disconnect')) ? undefined : 'the service had no connection'
   }
 
-  async #killBrokers({ support, scenario, signal }: Subject, stage: StepStage): Promise<string | undefined> {
+  async #killBrokers(stage: StepStage): Promise<string | undefined> {
+    const { victims } = this.#support
     const leader = await this.#cluster.leader?.()
-    if (!(await inject(stage, 'kill', support.victims))) return 'no measurement confirmed the kill'
-    const endMs = performance.now() + (support.victims === 'leader' && scenario.nodes >= 3 ? FAILOVER_MS.most : 0)
-    do await until(signal, FAILOVER_MS.every)
-    while (performance.now() < endMs && ((await this.#cluster.leader?.()) ?? leader) === leader)
+    if (!(await inject(stage, 'kill', victims))) return 'no measurement confirmed the kill'
+    await sleep(FAILOVER.everyMs, stage.over)
+    if (victims === 'leader' && this.#app.scenario.nodes >= 3)
+      await until(
+        { ...FAILOVER, signal: stage.over },
+        async () => ((await this.#cluster.leader?.()) ?? leader) !== leader,
+      )
     return undefined
   }
 
-  async #recover(step: Step, service: Subject, nowNs: () => number): Promise<void> {
+  async #recover(step: Step, { nowNs, over }: Pick<StepStage, 'nowNs' | 'over'>): Promise<void> {
     const beganNs = nowNs()
-    const { wasStuck, doubt } = await this.#awaitRecovery(this.lastIndex, service.signal)
+    const { wasStuck, doubt } = await this.#awaitRecovery(this.lastIndex, over)
     this.failure = doubt
     const seconds = Math.floor((nowNs() - beganNs) / 1e9)
     if (seconds >= SLOW_RECOVERY_S && doubt === undefined && !wasStuck)
@@ -167,7 +173,7 @@ export class Steps implements ServiceSteps {
       )
     if (doubt === undefined) step.recoveredNs ??= nowNs()
     if (wasStuck)
-      step.stuckNs = nowNs() - Math.round((performance.now() - (service.instances[0]?.startedMs ?? 0)) * 1e6)
+      step.stuckNs = nowNs() - Math.round((performance.now() - (this.#app.instances[0]?.startedMs ?? 0)) * 1e6)
   }
 }
 
@@ -176,13 +182,13 @@ function inject(stage: StepStage, family: string, nodes: string = APP): Promise<
 }
 
 /** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
-function bypassesRelay(service: Subject): boolean {
+function bypassesRelay(app: App): boolean {
   return (
-    !areResultsRelayed(service) &&
-    service.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
+    !app.areResultsRelayed &&
+    app.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
   )
 }
 
-function passedIn(service: Subject): Pick<Step, 'commitsPassed' | 'overtaking'> {
-  return { commitsPassed: countOf(service, 'commitsPassed'), overtaking: countOf(service, 'overtaking') }
+function passedIn(app: App): Pick<Step, 'commitsPassed' | 'overtaking'> {
+  return { commitsPassed: app.count('commitsPassed'), overtaking: app.count('overtaking') }
 }

@@ -1,4 +1,4 @@
-/** Makes the service's inputs from the user's template, and finds their ids in its results. */
+/** Makes the service's inputs from the user's template. */
 import { existsSync, statSync } from 'node:fs'
 import type { Message } from '../contracts/service-support.ts'
 import { UsageError } from '../core/errors.ts'
@@ -8,11 +8,6 @@ import { readUsersText } from '../plugins/data-file.ts'
 const ID = '{id}'
 const USUAL = `{"id": ${ID}}`
 const FRONT_MATTER = /^\s*---[ \t]*\n([\s\S]*?)(?<=\n)---[ \t]*(?:\n|$)/
-
-/** An id has nine digits, so it fits a 32-bit integer, and can be found in a text of any format. */
-export const IDS = { min: 100_000_000, max: 900_000_000 }
-/** Zeros may pad an id, as in a UUID. The nine decimals of a timestamp are no id. */
-const ID_IN_TEXT = /(?<!\d|:\d\d\.)0*([1-9]\d{8})(?!\d)/g
 
 export type Template = { readonly body: string; readonly key: string; readonly headers: Message['headers'] }
 
@@ -50,11 +45,4 @@ export function messageFor({ body, key, headers }: Template, id: number): Messag
     key: Buffer.from(filled(key)),
     headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, filled(value)])),
   }
-}
-
-/** Returns the inputs that the body names or, if it names none, those in the key and the headers. */
-export function idsIn({ body, key, headers }: Message, isInput: (id: number) => boolean): readonly number[] {
-  const search = (text: string) => [...new Set(text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id)))].filter(isInput)
-  const inBody = search(body.toString('latin1'))
-  return inBody.length > 0 ? inBody : search([key?.toString('latin1'), ...Object.values(headers)].join(' '))
 }

@@ -14,6 +14,8 @@ export type ApplicationSupport = {
   view?(topic: string): TopicView
   /** Returns how many partitions the topic has. With `wanted`, a missing topic is first created with that many. */
   partitions?(topic: string, wanted?: number): Promise<number>
+  /** Returns how many messages each partition has ever got, and the partition to which a producer usually sends a key. */
+  partitioning?(topic: string): Promise<{ readonly sizes: readonly number[]; partitionOf(key: Buffer): number }>
   /** Begins to follow the requests of the instances of `app()`. It declares and creates nothing for them. */
   followApp?(): Pick<ServiceBroker, 'follow' | 'habits' | 'close'>
   /** A system without `view` may return the bodies of all messages, and leave them in the topic. It rejects unless it has seen them all. */

@@ -12,7 +12,7 @@ export type Wait = {
 }
 
 const EVERY_MS = 100
-const SILENT_MS = 2_000
+export const SILENT_MS = 2_000
 
 /**
  * Calls `look` until it returns a truthy value or the time is up, and returns its last value. An error of `look` ends the wait.
@@ -21,21 +21,25 @@ const SILENT_MS = 2_000
  * @example
  * const leader = await until({ withinMs: 5_000, signal }, () => cluster.leader())
  */
-export async function until<Value>(wait: Wait, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
-  const { withinMs, everyMs = EVERY_MS, signal, progress } = wait
+export function until<Value>(wait: Wait, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
+  const { withinMs, everyMs = EVERY_MS, signal } = wait
   const endMs = performance.now() + withinMs
   const leftMs = () => Math.max(0, endMs - performance.now())
-  const announcement = progress && setTimeout(() => progress.show(progress.text), SILENT_MS)
-  try {
+  const poll = async (): Promise<Awaited<Value>> => {
     for (;;) {
       signal?.throwIfAborted()
       const value = await look(leftMs())
       if (value || leftMs() === 0) return value
       await sleep(Math.min(everyMs, leftMs()), signal)
     }
-  } finally {
-    clearTimeout(announcement)
   }
+  return announced(wait, poll())
+}
+
+/** Shows the text of a wait if the promise takes long. This serves work that consists of several waits. */
+export function announced<Value>({ progress }: Pick<Wait, 'progress'>, waiting: Promise<Value>): Promise<Value> {
+  const announcement = progress && setTimeout(() => progress.show(progress.text), SILENT_MS)
+  return waiting.finally(() => clearTimeout(announcement))
 }
 
 /** Waits for this long. It rejects with the signal's own reason, where Node's version would wrap that in an AbortError. */

@@ -5,7 +5,7 @@ import type { LiveCluster, NodeAddress } from '../../harness/contracts/container
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { FindLeader } from '../leader/find-leader.ts'
 import { ACCESS } from './access.ts'
-import { following, prepare } from './service/broker.ts'
+import { following, partitionOf, prepare } from './service/broker.ts'
 import { Cluster } from './service/cluster.ts'
 import { Traffic } from './service/traffic.ts'
 import { topicView } from './service/view.ts'
@@ -37,6 +37,14 @@ export function applicationSupport(
       Cluster.use(hosts(), async (brokers) => {
         if (wanted === undefined && !(await brokers.partitions()).some((at) => at.topic === topic)) return 0
         return (await prepare(brokers, topic, wanted)).length
+      }),
+    partitioning: (topic) =>
+      Cluster.use(hosts(), async (brokers) => {
+        const partitions = (await brokers.partitions(topic)).toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+        const sizes = await Promise.all(
+          partitions.map((each) => brokers.firstOffsetSince(each, Number.MAX_SAFE_INTEGER)),
+        )
+        return { sizes, partitionOf: (key) => partitionOf(key, sizes.length) }
       }),
     followApp: () => following(new Cluster(hosts()), new Traffic()),
   }

@@ -33,7 +33,7 @@ export async function connect(hosts: readonly string[], from: string, to: string
     get partitions() {
       return inputs.length
     },
-    partitionOf: (key) => (murmur2(key) & 0x7fffffff) % inputs.length,
+    partitionOf: (key) => partitionOf(key, inputs.length),
     async send(input, partition) {
       const target = await inputAt(partition).catch(() => undefined)
       return target !== undefined && send(cluster, input, target)
@@ -43,6 +43,11 @@ export async function connect(hosts: readonly string[], from: string, to: string
     leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
     ...following(cluster, traffic),
   }
+}
+
+/** This is the rule of Kafka's Java client. */
+export function partitionOf(key: Buffer, partitions: number): number {
+  return (murmur2(key) & 0x7fffffff) % partitions
 }
 
 export function following(cluster: Cluster, traffic: Traffic): Pick<ServiceBroker, 'follow' | 'habits' | 'close'> {

@@ -3,6 +3,7 @@ import { appendFile } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
+const COMMIT_EVERY_MS = 3_000
 const [address, style, file, databasePort] = process.argv.slice(2)
 if (style === 'file' && databasePort) connect(Number(databasePort), '127.0.0.1')
 
@@ -16,17 +17,23 @@ const insert = (id) =>
 function serve(isFirst) {
   const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
   const send = (letter, id) => socket.write(`${letter}${id}\n`)
-  if (isFirst || style !== 'no-resubscribe') send('S', '000000000')
+  if (isFirst || style !== 'no-resubscribe') send(style === 'starts-at-latest' ? 'L' : 'S', '000000000')
+  const received = []
+  if (style === 'timed-commits')
+    setInterval(() => {
+      for (const id of received.splice(0)) send('A', id)
+    }, COMMIT_EVERY_MS)
   const lines = createInterface({ input: socket }).on('error', () => {})
   lines.on('line', (line) => {
     const id = line.slice(1)
-    if (line.startsWith('C')) return style !== 'early-ack' && send('A', id)
+    if (line.startsWith('C')) return style !== 'early-ack' && style !== 'timed-commits' && send('A', id)
     if (style === 'filter' && id % 5 === 0) return send('A', id)
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
     if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
     if (style === 'ignores-errors') return insert(id).on('close', () => send('A', id))
     if (style === 'early-ack') send('A', id)
+    if (style === 'timed-commits') received.push(id)
     send('P', id)
   })
   socket.on('close', () => (style === 'exits' ? process.exit(1) : setTimeout(serve, 50, false)))

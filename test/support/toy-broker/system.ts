@@ -1,6 +1,7 @@
 /**
  * A queue in the test's own process, against which `--app` runs without containers. A service sends S to subscribe, P to publish, A to
  * acknowledge, and D or W to move an input to the dead letters or to another queue. It gets I for an input, R for a redelivery and C for a confirm.
+ * Even and odd ids form two partitions. L subscribes as S does, but skips what waits in a partition that has never had an acknowledgement.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
@@ -9,11 +10,14 @@ import { defineSystem } from '../../../harness/index.ts'
 
 export const toyService = (style) => `'${process.execPath}' '${import.meta.dirname}/service.mjs' {brokers} ${style}`
 
-const KINDS = { S: 'consume', P: 'outputs', A: 'commits' }
+const KINDS = { S: 'consume', L: 'consume', P: 'outputs', A: 'commits' }
 const messageOf = (id) => ({ body: Buffer.from(id), headers: {} })
+const partitionOf = (id) => Number(String(id)) % 2
 
 async function connect() {
   const [ready, lists, consumers] = [[], { P: [], D: [], W: [] }, new Map()]
+  const sizes = [0, 0]
+  const committed = new Set()
   let turn = 0
   const deliver = () => {
     for (const line of consumers.size === 0 ? [] : ready.splice(0)) {
@@ -28,7 +32,9 @@ async function connect() {
     lines.on('line', (line) => {
       const [letter, id] = [line[0], line.slice(1)]
       lists[letter]?.push(messageOf(id))
-      if (letter === 'S') consumers.set(socket, open)
+      if (letter === 'A') committed.add(partitionOf(id))
+      if (letter === 'L') ready.push(...ready.splice(0).filter((each) => committed.has(partitionOf(each.slice(1)))))
+      if (KINDS[letter] === 'consume') consumers.set(socket, open)
       else if (letter === 'P') socket.write(`C${id}\n`)
       else open.delete(id)
       deliver()
@@ -44,10 +50,14 @@ async function connect() {
   const reader = { lengthOf: () => 11, read: (frame) => ({ kind: KINDS[String(frame)[0]] ?? 'other' }) }
   return {
     addresses: [{ host: '127.0.0.1', port: server.address().port }],
-    partitions: 1,
-    partitionOf: () => 0,
+    partitions: 2,
+    partitionOf,
+    sizes,
+    unacknowledged: () => [...consumers.values()].flatMap((open) => [...open]),
     async send({ body }) {
-      ready.push(`I${/\d{9}/.exec(String(body))[0]}`)
+      const [id] = /\d{9}/.exec(String(body))
+      sizes[partitionOf(id)] += 1
+      ready.push(`I${id}`)
       deliver()
       return true
     },
@@ -89,4 +99,33 @@ export const toyBroker = {
     checkPlace() {},
     connect,
   },
+}
+
+/** Returns the same broker as a system for `cluster()`, and the functions with which a test sends to it and reads its results. */
+export async function toyCluster() {
+  const broker = await connect()
+  const [{ host, port }] = broker.addresses
+  const view = {
+    backlogs: async () => [{ consumers: 1, left: (await broker.backlog()) + broker.unacknowledged().length }],
+    async read() {
+      const [{ messages }, ...elsewhere] = await broker.leftovers()
+      return { messages: [...messages, ...broker.unacknowledged().map(messageOf)], elsewhere }
+    },
+    close: async () => {},
+  }
+  const applicationSupport = async (_, __, { stopped }) => {
+    stopped.addEventListener('abort', broker.close)
+    return {
+      connectionString: () => `${host}:${port}`,
+      view: () => view,
+      partitioning: async () => ({ sizes: [...broker.sizes], partitionOf }),
+      followApp: () => ({ ...broker, close: async () => {} }),
+    }
+  }
+  return {
+    system: { ...toyBroker, applicationSupport },
+    send: (id) => broker.send(messageOf(id)),
+    finalRead: async () => (await broker.results()).messages.map(({ body }) => body),
+    idOf: (body) => body.slice(-9),
+  }
 }

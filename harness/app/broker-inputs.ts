@@ -1,0 +1,103 @@
+/** For `--app`, ordeal itself sends the inputs to the broker, and reads the results from the broker or with the user's command. */
+import type { Completion } from '../contracts/client.ts'
+import type { Message, ServiceBroker } from '../contracts/service-support.ts'
+import { messageOf } from '../core/errors.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { outputOf } from './commands.ts'
+import type { Inputs } from './feed.ts'
+import { idsIn } from './ids.ts'
+import { hasOneKey, messageFor, readTemplate, type Template } from './template.ts'
+
+type Options = Pick<Scenario, 'message' | 'encode' | 'decode' | 'results'>
+
+export class BrokerInputs implements Inputs {
+  /** The body of the last result that names no input. */
+  nameless: Buffer | undefined
+  readonly #broker: ServiceBroker
+  readonly #options: Options
+  readonly #template: Template
+  readonly #signal: AbortSignal
+  readonly #sent = new Set<number>()
+  readonly #prepared = new Map<number, Message>()
+  /** The ids of the encoded inputs by their bodies, since no search can find an id in those. A body that several inputs share has none. */
+  readonly #encoded = new Map<string, number | undefined>()
+  readonly #decoded = new Map<string, Buffer>()
+  readonly #idsOfResults = new WeakMap<Message, readonly number[]>()
+
+  constructor(broker: ServiceBroker, options: Options, signal: AbortSignal) {
+    this.#broker = broker
+    this.#options = options
+    this.#template = readTemplate(options.message)
+    this.#signal = signal
+  }
+
+  readonly partitioning: NonNullable<Inputs['partitioning']> = async () => {
+    const broker = this.#broker
+    // This refreshes the number of partitions, since the service may have added some to its input.
+    await broker.leaderOf(0).catch(() => undefined)
+    const partitionOf = (id: number) => broker.partitionOf(messageFor(this.#template, id).key)
+    if (hasOneKey(this.#template)) return { partitions: [partitionOf(0)] }
+    return { partitions: [...Array(broker.partitions).keys()], partitionOf }
+  }
+
+  async prepare(id: number): Promise<void> {
+    const { encode } = this.#options
+    let message = messageFor(this.#template, id)
+    if (encode !== undefined) {
+      message = { ...message, body: await outputOf('--encode', encode, this.#signal, message.body) }
+      const body = message.body.toString('latin1')
+      this.#encoded.set(body, this.#encoded.has(body) ? undefined : id)
+    }
+    this.#prepared.set(id, message)
+  }
+
+  async send(id: number, partition: number): Promise<Completion> {
+    const message = this.#prepared.get(id) as Message
+    this.#prepared.delete(id)
+    this.#sent.add(id)
+    try {
+      if (await this.#broker.send(message, partition)) return { type: 'ok', value: id }
+      return { type: 'fail', value: id, error: { code: 'NOT_STORED', message: 'the broker did not take the input' } }
+    } catch (error) {
+      return { type: 'info', value: id, error: { code: 'NO_ANSWER', message: messageOf(error) } }
+    }
+  }
+
+  async results(): ReturnType<Inputs['results']> {
+    const { results } = this.#options
+    const { messages, isAtEnd } =
+      results === undefined
+        ? await this.#broker.results()
+        : { messages: linesOf(await outputOf('--results', results, this.#signal)), isAtEnd: true }
+    const ids: number[] = []
+    for (const message of messages) ids.push(...(this.#idsOfResults.get(message) ?? (await this.#identify(message))))
+    return { ids, isAtEnd }
+  }
+
+  /** Returns the inputs that a message names, which may be an encoded input itself. */
+  inputsIn(message: Message): readonly number[] {
+    const id = this.#encoded.get(message.body.toString('latin1'))
+    return id === undefined ? idsIn(message, (each) => this.#sent.has(each)) : [id]
+  }
+
+  async #identify(result: Message): Promise<readonly number[]> {
+    const body = await this.#decode(result.body)
+    const ids = idsIn({ ...result, body }, (id) => this.#sent.has(id))
+    if (ids.length === 0) this.nameless = body
+    this.#idsOfResults.set(result, ids)
+    return ids
+  }
+
+  async #decode(body: Buffer): Promise<Buffer> {
+    const { decode } = this.#options
+    if (decode === undefined || body.length === 0) return body
+    const text = body.toString('latin1')
+    const decoded = this.#decoded.get(text) ?? (await outputOf('--decode', decode, this.#signal, body))
+    this.#decoded.set(text, decoded)
+    return decoded
+  }
+}
+
+function linesOf(output: Buffer): readonly Message[] {
+  return (output.toString().match(/\S.*/g) ?? []).map((line) => ({ body: Buffer.from(line), headers: {} }))
+}

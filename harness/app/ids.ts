@@ -1,0 +1,14 @@
+/** Every input that ordeal sends has an id, which ordeal finds again in results and in requests to a database. */
+import type { Message } from '../contracts/service-support.ts'
+
+/** An id has nine digits, so it fits a 32-bit integer, and can be found in a text of any format. */
+export const IDS = { min: 100_000_000, max: 900_000_000 }
+/** Zeros may pad an id, as in a UUID. The nine decimals of a timestamp are no id. */
+const ID_IN_TEXT = /(?<!\d|:\d\d\.)0*([1-9]\d{8})(?!\d)/g
+
+/** Returns the inputs that the body names or, if it names none, those in the key and the headers. */
+export function idsIn({ body, key, headers }: Message, isInput: (id: number) => boolean): readonly number[] {
+  const search = (text: string) => [...new Set(text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id)))].filter(isInput)
+  const inBody = search(body.toString('latin1'))
+  return inBody.length > 0 ? inBody : search([key?.toString('latin1'), ...Object.values(headers)].join(' '))
+}

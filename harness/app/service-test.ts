@@ -1,0 +1,62 @@
+/** The parts of a run with `--app`, and their start. */
+
+import type { ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
+import { effectRulesOf } from '../core/eventually.ts'
+import { APP, instancesOf } from '../core/service.ts'
+import type { App } from './app.ts'
+import { BrokerInputs } from './broker-inputs.ts'
+import { brokerPlaceholders } from './commands.ts'
+import { Feed } from './feed.ts'
+import type { Program } from './instance.ts'
+
+const READ_EVERY_MS = { ofBroker: 250, ofCommand: 500 }
+
+export type ServiceTest = {
+  readonly app: App
+  readonly broker: ServiceBroker
+  readonly inputs: BrokerInputs
+  readonly feed: Feed
+  /** It aborts when the test ends, or the phase for which this value was made. */
+  readonly signal: AbortSignal
+  readonly patienceMs: number
+  readonly forbidsDuplicates: boolean
+  /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
+  start: { readonly consumers: number; readonly timeMs: number }
+}
+
+/** Connects to the brokers at these hosts, and gives the application its instances and its feed, which both wait for their start. */
+export async function prepareTest(app: App, support: ServiceSupport, hosts: readonly string[]): Promise<ServiceTest> {
+  const { scenario, made, signal } = app
+  const broker = await support.connect(hosts, scenario.from ?? '', scenario.to)
+  app.follow(() => broker)
+  const program: Program = {
+    command: scenario.app ?? '',
+    addresses: broker.addresses,
+    placeholders: (all, i) => brokerPlaceholders(support, [...all.slice(i), ...all.slice(0, i)]),
+    mustConsume: true,
+  }
+  await app.add(program, APP, instancesOf(scenario).length)
+  const inputs = new BrokerInputs(broker, scenario, signal)
+  const feed = new Feed(inputs, signal)
+  feed.keepsSpare = true
+  app.feeds.push(feed)
+  const readEveryMs = scenario.results === undefined ? READ_EVERY_MS.ofBroker : READ_EVERY_MS.ofCommand
+  const running = Promise.all([feed.run().catch(app.fail), feed.followResults(readEveryMs).catch(app.fail)])
+  made.add(() => running)
+  const { each, quietMs } = effectRulesOf(scenario.settings, true)
+  app.quietMs = quietMs
+  return {
+    app,
+    broker,
+    inputs,
+    feed,
+    signal,
+    patienceMs: scenario.recoveryMs ?? support.patienceMs,
+    forbidsDuplicates: each === 'exactly-once',
+    start: { consumers: app.instances.length, timeMs: 0 },
+  }
+}
+
+export function consumersOf({ app }: ServiceTest): number {
+  return app.instances.filter(({ consumes }) => consumes).length
+}

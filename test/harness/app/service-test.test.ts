@@ -1,0 +1,154 @@
+/** Runs the parts of `--app` on a broker in memory, with a clock that skips every wait. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { App } from '../../../harness/app/app.ts'
+import { BrokerInputs } from '../../../harness/app/broker-inputs.ts'
+import { tryWithoutFaults } from '../../../harness/app/calm-phase.ts'
+import { conclusionOf } from '../../../harness/app/conclusion.ts'
+import { databaseReader } from '../../../harness/app/database.ts'
+import { endService } from '../../../harness/app/ending.ts'
+import { Feed } from '../../../harness/app/feed.ts'
+import { Gate } from '../../../harness/app/gate.ts'
+import { IDS } from '../../../harness/app/ids.ts'
+import { Steps } from '../../../harness/app/steps.ts'
+import { awaitNewResults, awaitRecovery } from '../../../harness/app/waits.ts'
+import { sleep } from '../../../harness/contracts/until.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+
+const PATIENCE_MS = 5_000
+
+function skipWaits() {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }).setTimerTickMode('nextTimerAsync')
+  onTestFinished(() => void vi.useRealTimers())
+}
+
+/** Returns the test of a service without instances, whose feed runs. Each input for which `handles` holds has a result at once. */
+function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd = true, ...options } = {}) {
+  const messages = []
+  const results = []
+  const broker = {
+    partitions,
+    partitionOf: (key) => Number(String(key)) % partitions || 0,
+    leaderOf: async () => 0,
+    async send(message, partition) {
+      if (accepts && handles(partition)) results.push(message)
+      return accepts && messages.push(message) > 0
+    },
+    results: async () => ({ messages: [...results], isAtEnd }),
+    backlog: async () => 0,
+    leftovers: async () => [{ place: 'orders', kind: 'due', messages: messages.slice(0, 3) }],
+    habits: () => [],
+  }
+  const app = new App({ scenario: { rate: 20, nodes: 1, settings: {} }, servers: { nodes: [] } })
+  const inputs = new BrokerInputs(broker, options, app.signal)
+  const feed = new Feed(inputs, app.signal)
+  app.feeds.push(feed)
+  feed.rate = 20
+  const running = Promise.allSettled([feed.run(), feed.followResults(250)])
+  onTestFinished(() => app.stop().then(() => running))
+  return { app, broker, inputs, feed, signal: app.signal, start: { consumers: 0, timeMs: 0 }, patienceMs: PATIENCE_MS }
+}
+
+it.each([false, true])(
+  'doubts a calm phase without an accepted input (duplicates forbidden: %s)',
+  async (forbidsDuplicates) => {
+    skipWaits()
+    const { doubt } = await tryWithoutFaults({ ...fed({ accepts: false }), forbidsDuplicates })
+    expect(doubt).toMatchObject({
+      code: 'no-success',
+      sentence: expect.stringMatching(/accepted none of 4\d inputs .*did not take/),
+    })
+  },
+)
+
+it.each([
+  ['body', '---\nkey: same\n---\n{id}'],
+  ['key', '---\nkey: {id}\n---\nsame'],
+  ['headers', '---\nkey: same\norder: {id}\n---\nsame'],
+])('tells encoded leftovers apart by the id in their %s', async (_, message) => {
+  const service = fed({ message, encode: 'tr 0-9 a-j' })
+  const { inputs } = service.feed.ledger
+  await expect.poll(() => inputs.size, { timeout: 60_000 }).toBeGreaterThan(3)
+  const { places } = await endService(service, 0, false)
+  expect(places).toMatchObject([{ inputs: [...inputs.keys()].slice(0, 3), nameless: 0 }])
+})
+
+it.each([
+  [true, null],
+  [false, expect.stringContaining('the results could not be read to their end')],
+])("the brokers' facts count only if the results were read to their end (%s)", async (isAtEnd, unsettled) => {
+  skipWaits()
+  const service = fed({ isAtEnd })
+  service.feed.rate = 0
+  expect(await endService(service, 0, true)).toMatchObject({ unsettled })
+})
+
+it.each([
+  ['both partitions work', () => true, 'came'],
+  ['one partition works and the other is stuck', (partition) => partition === 1, 'stood still'],
+])('the wait for new results ends rightly if %s', async (_, handles, outcome) => {
+  skipWaits()
+  const service = fed({ partitions: 2, handles })
+  await sleep(1_000)
+  expect(await awaitNewResults(service, PATIENCE_MS)).toBe(outcome)
+})
+
+describe('a service that stands still until ordeal restarts it', () => {
+  async function recoveryOf(keepsExiting) {
+    skipWaits()
+    let isFresh = false
+    const service = fed({ handles: () => isFresh })
+    service.app.instances.push({
+      consumes: true,
+      get startedMs() {
+        return keepsExiting ? performance.now() - 1_000 : -PATIENCE_MS
+      },
+      server: { lastLines: () => [] },
+      kill: async () => {},
+      start: async () => (isFresh = true),
+    })
+    return awaitRecovery(service, 0)
+  }
+
+  it('is stuck if its instance ran all the time', async () => {
+    expect(await recoveryOf(false)).toMatchObject({ wasStuck: true })
+  })
+
+  it('is not called stuck if its instance kept exiting', async () => {
+    expect(await recoveryOf(true)).toMatchObject({ doubt: { sentence: expect.stringContaining('kept exiting') } })
+  })
+})
+
+it.each([
+  ['every step was reached', true, {}, []],
+  ['a step was not reached', false, {}, ['plan-not-followed']],
+  [
+    'the service did not recover',
+    true,
+    { doubt: { code: 'not-recovered', sentence: 'it is down' } },
+    ['not-recovered'],
+  ],
+])('the conclusion has the right doubts if %s', async (_, isConfirmed, recovery, codes) => {
+  skipWaits()
+  const service = fed()
+  const steps = new Steps(service.app, { victims: 'all' }, {}, async () => recovery)
+  await steps.run(['kill-brokers'], { act: async () => isConfirmed, nowNs: () => 0, over: service.signal })
+  const calm = { inputs: 40, handled: 40, resultsEach: 1 }
+  const { causes } = conclusionOf({ service, steps, calm, load: { afterId: 0 } }, new HistoryBuilder().finish())
+  expect(causes[0].verdict).toBe(codes.length === 0 ? 'valid' : 'unknown')
+  expect(causes[0].doubts?.map(({ code }) => code) ?? []).toEqual(codes)
+})
+
+it.each([IDS.min, IDS.max + 50_000_000])(
+  "the relay tells the write of the input %i from a database's other requests",
+  async (id) => {
+    const gate = new Gate()
+    const passed = []
+    const stream = gate.pass(databaseReader((each) => each === id)).on('data', (bytes) => passed.push(String(bytes)))
+    const send = (text) => new Promise((done) => stream.write(text, () => setImmediate(done)))
+    await send(`INSERT ${id}`)
+    gate.hold(1, 'outputs')
+    await send('BEGIN')
+    await send(`UPDATE ${id}`)
+    expect(passed).toEqual([`INSERT ${id}`, 'BEGIN'])
+  },
+)

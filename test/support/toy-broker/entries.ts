@@ -1,0 +1,50 @@
+/** Tests the toy service through the two entries that drive an application. Each returns the record. */
+import { once } from 'node:events'
+import { appendFile, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { cluster, run } from '../../../harness/index.ts'
+import { toyBroker, toyCluster, toyService } from './system.ts'
+
+/** Starts a database that appends each request to a file. */
+export async function toyDatabase(out) {
+  const rows = join(out, 'rows')
+  writeFileSync(rows, '')
+  const server = createServer((socket) =>
+    socket.on('error', () => {}).on('data', (row) => appendFile(rows, row, () => socket.end())),
+  )
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+  return { rows, relay: `{relay-port:127.0.0.1:${server.address().port}}` }
+}
+
+export async function underApp(style, { steps, out, duplicates = 'allowed', database = undefined, ...options }) {
+  const { record } = await run({
+    system: toyBroker,
+    nodes: 1,
+    app: toyService(database ? `${style} - ${database.relay}` : style),
+    from: 'orders',
+    ...(database ? { results: `cat '${database.rows}'` } : { to: 'invoices' }),
+    nemesis: `service-steps:${steps}`,
+    rate: 40,
+    settings: { quiet: '1s', duplicates },
+    out,
+    ...options,
+  })
+  return record
+}
+
+/** `before` runs between the start of the feed and the steps. */
+export async function underCluster(
+  style,
+  { steps, out, duplicates = 'allowed', database = undefined, before = undefined, ...options },
+) {
+  const { system, ...functions } = await toyCluster()
+  await using toy = await cluster(system, { nodes: 1, out, onMessage() {}, ...options })
+  await toy.app(toyService(database ? `${style} - ${database.relay}` : style), { instances: 2 })
+  const rows = database && { finalRead: () => readFileSync(database.rows, 'utf8').match(/\d+/g) ?? [] }
+  toy.messages('orders', { ...functions, ...rows, rate: 40, duplicates })
+  if (before) await before(toy)
+  await toy.during(`service-steps:${steps}`)
+  await toy.check({ within: '2s' }).catch(() => {})
+  return JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8'))
+}
