@@ -43,7 +43,8 @@ export class Feed {
   /** Why the last send failed, and why the last read of the results did. */
   sendProblem: string | undefined
   readProblem: string | undefined
-  /** The start of the last read that reached the end. */
+  /** The start of the last read that succeeded, and of the last one that reached the end. */
+  readMs = 0
   completeMs = 0
   readonly #inputs: Inputs
   readonly #signal: AbortSignal
@@ -101,6 +102,7 @@ export class Feed {
     try {
       const { ids, isAtEnd } = await this.#inputs.results()
       this.ledger.noteResults(ids)
+      this.readMs = beganMs
       if (isAtEnd) this.completeMs = beganMs
       this.readProblem = undefined
     } catch (error) {

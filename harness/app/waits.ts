@@ -112,7 +112,8 @@ export async function awaitQuiet(service: ServiceTest, isDone: () => boolean): P
     if (backlog !== before.backlog || !isWatched) movedMs = nowMs
     if (ledger.missing.size < before.missing) advancedMs = nowMs
     before = { backlog, missing: ledger.missing.size }
-    const stillMs = nowMs - Math.max(movedMs, ledger.changedMs, ...instances.map(({ startedMs }) => startedMs))
+    // A slow read may be about to show new results, so only the time until the last finished read began is known to be quiet.
+    const stillMs = feed.readMs - Math.max(movedMs, ledger.changedMs, ...instances.map(({ startedMs }) => startedMs))
     if (stillMs >= Math.max(quietMs, backlog === 0 ? 0 : Math.min(patienceMs, SLOWEST_COMMIT_MS))) return 'idle'
     return nowMs - advancedMs >= 2 * quietMs + patienceMs && 'busy'
   })

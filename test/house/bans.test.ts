@@ -45,7 +45,6 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
       'harness/fixture/recorders/attempt.ts',
-      'harness/app/calm-phase.ts',
       'harness/cli/job-main.ts',
       'harness/contracts/until.ts',
       'harness/contracts/within.ts',

@@ -22,7 +22,7 @@ function skipWaits() {
 }
 
 /** Returns the test of a service without instances, whose feed runs. Each input for which `handles` holds has a result at once. */
-function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd = true, ...options } = {}) {
+function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd = true, readMs = 0, ...options } = {}) {
   const messages = []
   const results = []
   const broker = {
@@ -33,7 +33,11 @@ function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd =
       if (accepts && handles(partition)) results.push(message)
       return accepts && messages.push(message) > 0
     },
-    results: async () => ({ messages: [...results], isAtEnd }),
+    async results() {
+      const read = { messages: [...results], isAtEnd }
+      if (readMs > 0) await sleep(readMs)
+      return read
+    },
     backlog: async () => 0,
     leftovers: async () => [{ place: 'orders', kind: 'due', messages: messages.slice(0, 3) }],
     habits: () => [],
@@ -59,6 +63,14 @@ it.each([false, true])(
     })
   },
 )
+
+it('waits for a read of the results that takes longer than the quiet time', async () => {
+  skipWaits()
+  const service = fed({ handles: () => true, readMs: 3_000 })
+  service.app.quietMs = 1_000
+  const { inputs, handled, doubt } = await tryWithoutFaults(service)
+  expect({ handled, doubt }).toEqual({ handled: inputs, doubt: undefined })
+})
 
 it.each([
   ['body', '---\nkey: same\n---\n{id}'],

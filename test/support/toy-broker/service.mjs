@@ -3,7 +3,7 @@ import { appendFile } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
-const COMMIT_EVERY_MS = 3_000
+const COMMIT_EVERY_MS = 4_000
 const [address, style, file, databasePort] = process.argv.slice(2)
 if (style === 'file' && databasePort) connect(Number(databasePort), '127.0.0.1')
 
@@ -19,10 +19,9 @@ function serve(isFirst) {
   const send = (letter, id) => socket.write(`${letter}${id}\n`)
   if (isFirst || style !== 'no-resubscribe') send(style === 'starts-at-latest' ? 'L' : 'S', '000000000')
   const received = []
-  if (style === 'timed-commits')
-    setInterval(() => {
-      for (const id of received.splice(0)) send('A', id)
-    }, COMMIT_EVERY_MS)
+  const commit = () => {
+    for (const id of received.splice(0)) send('A', id)
+  }
   const lines = createInterface({ input: socket }).on('error', () => {})
   lines.on('line', (line) => {
     const id = line.slice(1)
@@ -33,7 +32,7 @@ function serve(isFirst) {
     if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
     if (style === 'ignores-errors') return insert(id).on('close', () => send('A', id))
     if (style === 'early-ack') send('A', id)
-    if (style === 'timed-commits') received.push(id)
+    if (style === 'timed-commits' && received.push(id) === 1) setTimeout(commit, COMMIT_EVERY_MS)
     send('P', id)
   })
   socket.on('close', () => (style === 'exits' ? process.exit(1) : setTimeout(serve, 50, false)))
