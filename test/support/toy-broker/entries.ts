@@ -36,7 +36,7 @@ export async function underApp(style, { steps, out, duplicates = 'allowed', data
 /** `before` runs between the start of the feed and the steps. */
 export async function underCluster(
   style,
-  { steps, out, duplicates = 'allowed', database = undefined, before = undefined, ...options },
+  { steps, out, duplicates = 'allowed', database = undefined, before = undefined, within = '2s', ...options },
 ) {
   const { system, ...functions } = await toyCluster()
   await using toy = await cluster(system, { nodes: 1, out, onMessage() {}, ...options })
@@ -45,6 +45,6 @@ export async function underCluster(
   toy.messages('orders', { ...functions, ...rows, rate: 40, duplicates })
   if (before) await before(toy)
   await toy.during(`service-steps:${steps}`)
-  await toy.check({ within: '2s' }).catch(() => {})
+  await toy.check({ within }).catch(() => {})
   return JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8'))
 }

@@ -4,7 +4,9 @@
  * Even and odd ids form two partitions. L subscribes as S does, but skips what waits in a partition that has never had an acknowledgement.
  */
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { defineSystem } from '../../../harness/index.ts'
 
@@ -75,7 +77,7 @@ async function connect() {
   }
 }
 
-const idle = defineSystem({
+const definition = {
   name: 'toy-broker',
   local: true,
   start: () => ({ command: ['sleep', '600'] }),
@@ -84,10 +86,10 @@ const idle = defineSystem({
     invoke: async () => ({ type: 'fail', value: null, error: { code: 'UNUSED', message: 'no run calls this client' } }),
     close: async () => {},
   }),
-})
+}
 
 export const toyBroker = {
-  ...idle,
+  ...defineSystem(definition),
   plainValues: false,
   services: {
     settings: {},
@@ -99,6 +101,26 @@ export const toyBroker = {
     checkPlace() {},
     connect,
   },
+}
+
+/** Returns a broker that has this illness once its nodes have restarted. Each node counts its starts in a file of `folder`. */
+export function sickBroker(illness, folder) {
+  const isSick = () => readFileSync(join(folder, 'n1'), 'utf8').length > 1
+  const crash = illness === 'crash' ? 'if [ "$(cat "$0")" = xx ]; then sleep 1; exit 2; fi;' : ''
+  const start = (_, { name }) => ({
+    command: ['sh', '-c', `printf x >> "$0"; ${crash} exec sleep 600`, join(folder, name)],
+  })
+  async function connectSick() {
+    const broker = await connect()
+    return { ...broker, send: async (input) => !(illness === 'read-only' && isSick()) && broker.send(input) }
+  }
+  return {
+    ...toyBroker,
+    ...defineSystem({ ...definition, name: `toy-broker-${illness}`, start }),
+    plainValues: false,
+    inSync: async () => (illness === 'lagging' && isSick() ? Promise.reject(new Error('it is behind')) : undefined),
+    services: { ...toyBroker.services, connect: connectSick },
+  }
 }
 
 /** Returns the same broker as a system for `cluster()`, and the functions with which a test sends to it and reads its results. */
@@ -123,7 +145,7 @@ export async function toyCluster() {
     }
   }
   return {
-    system: { ...toyBroker, applicationSupport },
+    system: { ...toyBroker, name: 'toy-cluster', applicationSupport },
     send: (id) => broker.send(messageOf(id)),
     finalRead: async () => (await broker.results()).messages.map(({ body }) => body),
     idOf: (body) => body.slice(-9),
