@@ -15,8 +15,11 @@ const insert = (id) =>
     .resume()
 
 function serve(isFirst) {
-  const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
-  const send = (letter, id) => socket.write(`${letter}${id}\n`)
+  const open = () => connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
+  const socket = open()
+  // As with Kafka, the timer's commits do not queue behind the outputs.
+  const outputs = style === 'timed-commits' ? open().on('error', () => {}) : socket
+  const send = (letter, id) => (letter === 'P' ? outputs : socket).write(`${letter}${id}\n`)
   if (isFirst || style !== 'no-resubscribe') send(style === 'starts-at-latest' ? 'L' : 'S', '000000000')
   const received = []
   const commit = () => {
@@ -25,7 +28,7 @@ function serve(isFirst) {
   const lines = createInterface({ input: socket }).on('error', () => {})
   lines.on('line', (line) => {
     const id = line.slice(1)
-    if (line.startsWith('C')) return style !== 'early-ack' && style !== 'timed-commits' && send('A', id)
+    if (line.startsWith('C')) return style !== 'early-ack' && send('A', id)
     if (style === 'filter' && id % 5 === 0) return send('A', id)
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
