@@ -73,7 +73,7 @@ type OfRunAndCell = {
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string
-  /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s) */
+  /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s; with --app, the broker's own limit) */
   readonly recoveryTime?: string
   /** `--probes`: measure outages closely with extra requests (default: when --max-outage needs them) */
   readonly probes?: boolean

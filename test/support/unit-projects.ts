@@ -22,6 +22,7 @@ const NOT_UNIT = [CONTAINER_TESTS, HOUSE_TESTS, REAL_IMAGES, REAL_RUNS]
 /** These files get a fresh process. test/support/shared-process.ts fails a file that changes its process and is missing here. */
 const OWN_PROCESS = [
   // They register plugins.
+  'test/harness/fixture/app-steps.test.ts',
   'test/harness/fixture/apps.slow.test.ts',
   'test/harness/fixture/cluster.slow.test.ts',
   'test/harness/fixture/ready-limit.test.ts',
