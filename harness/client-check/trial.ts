@@ -2,10 +2,11 @@
  * A trial runs one operation of a fresh client under one failure mode, and then checks that the client works again. It
  * takes at most the deadline plus about 3 s. Trials share nothing but the server.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 import { closeClient } from '../contracts/close-client.ts'
+import { sleep, until } from '../contracts/until.ts'
 import { UsageError } from '../core/errors.ts'
 import { ask, type TimedAnswer } from './ask.ts'
 import { LossyProxy } from './lossy-proxy.ts'
@@ -45,7 +46,7 @@ export async function tryOnce(
 async function begin(proxy: LossyProxy, mode: Mode, { requests = 1 }: CheckedFunction, key: string): Promise<void> {
   if (mode.does === 'refuse') {
     await proxy.refuse()
-    await later(NOTICE_MS)
+    await sleep(NOTICE_MS)
     return
   }
   if (requests === 1 || mode.client === 'cold') proxy.hold(mode.does)
@@ -61,7 +62,7 @@ async function observe(trial: Trial): Promise<Observation> {
   if (mode.ends === 'refuse') await proxy.refuse()
   else if (mode.until === 'server-done') proxy.cut()
   const answer = await answering
-  if (mode.until === 'late') await later(Math.max(0, deadlineMs + LATE_MS - answer.tookMs))
+  if (mode.until === 'late') await sleep(Math.max(0, deadlineMs + LATE_MS - answer.tookMs))
   const sentMeanwhile = difference(proxy.sentInAll(), sentBefore)
   await end(proxy, mode)
   const after = await useAgain(trial)
@@ -111,32 +112,33 @@ async function serverDone({ subject, tried, key, proxy }: Trial, answering: Prom
     answered = true
   }
   answering.then(gaveUp, gaveUp)
-  for (let quietMs = 0, bytes = 0; !answered; quietMs += POLL_MS) {
+  let isDone = false
+  let quietMs = 0
+  let bytes = 0
+  await until({ withinMs: Infinity, everyMs: POLL_MS }, async () => {
+    if (answered) return true
     const effects = await effectsOf(subject, tried, key)
-    if (effects !== undefined && effects > 0) return true
     const held = proxy.answerBytesHeld()
-    if (held !== bytes) quietMs = 0
+    quietMs = held === bytes ? quietMs + POLL_MS : 0
     bytes = held
-    if (effects === undefined && bytes > 0 && quietMs >= QUIET_MS) return true
-    await later(POLL_MS)
-  }
-  return false
+    isDone = effects === undefined ? bytes > 0 && quietMs >= QUIET_MS : effects > 0
+    return isDone
+  })
+  return isDone
 }
 
 /**
  * Returns how many times the server applied the operation, or undefined if that cannot be seen. If the client reported
  * fail for a write that reached the server, this waits briefly, because the write may still be in progress.
  */
-async function effectsInTheEnd(
-  { subject, tried, key, proxy }: Trial,
-  { said }: TimedAnswer,
-): Promise<number | undefined> {
-  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-    const effects = await effectsOf(subject, tried, key)
+async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: TimedAnswer): Promise<number | undefined> {
+  let effects: number | undefined
+  await until({ tries: 1 + SETTLE_MS / POLL_MS, everyMs: POLL_MS }, async () => {
+    effects = await effectsOf(subject, tried, key)
     const mayCome = said === 'fail' && effects === 0 && proxy.delivered(key) >= (tried.requests ?? 1)
-    if (!mayCome || waitedMs >= SETTLE_MS) return effects
-    await later(POLL_MS)
-  }
+    return !mayCome
+  })
+  return effects
 }
 
 type After = Pick<Observation, 'usableAfterMs' | 'laterSent' | 'laterApplied' | 'wrongAnswer'>
@@ -150,8 +152,8 @@ async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): P
   const keys: string[] = []
   let usableAfterMs: number | undefined
   let wrongAnswer = false
-  while (usableAfterMs === undefined) {
-    if (performance.now() - began >= USABLE_WITHIN_MS) break
+  await until({ withinMs: Infinity, everyMs: POLL_MS }, async () => {
+    if (performance.now() - began >= USABLE_WITHIN_MS) return true
     const key = freshKey()
     keys.push(key)
     const preparing = performance.now()
@@ -161,8 +163,8 @@ async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): P
     const answer = await ask(client, { f: tried.f, key, value: prepared.value }, Math.min(deadlineMs, leftMs))
     wrongAnswer ||= isWrong(answer, prepared)
     if (answer.said === 'ok') usableAfterMs = performance.now() - began
-    else await later(POLL_MS)
-  }
+    return answer.said === 'ok'
+  })
   const applied = await Promise.all(keys.map((key) => effectsOf(subject, tried, key)))
   return {
     usableAfterMs,
@@ -186,12 +188,13 @@ async function warmUp(
   firstOkMs: number = FIRST_OK_MS,
 ): Promise<void> {
   const began = performance.now()
-  for (;;) {
+  // A last try at the deadline would have no time, and its timeout would hide the client's own error.
+  await until({ withinMs: Infinity, everyMs: POLL_MS }, async () => {
     const key = freshKey()
     const { value } = await prepare(subject, f, key)
     const leftMs = Math.max(1, Math.ceil(began + firstOkMs - performance.now()))
     const { said, error = '' } = await ask(client, { f, key, value }, leftMs)
-    if (said === 'ok') return
+    if (said === 'ok') return true
     if (said === 'died') {
       const [how, ...stderr] = error.split('\n')
       const hint = stderr.length === 0 ? 'it wrote nothing to stderr' : stderr.join('\n')
@@ -207,6 +210,6 @@ async function warmUp(
         },
       )
     }
-    await later(POLL_MS)
-  }
+    return false
+  })
 }

@@ -6,8 +6,9 @@
  * until no process ever answers. So once a process has been closed while it was starting, each later one gets its
  * first request only when it has started, and a process that got no request is used again.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import { type AsyncClient, CLIENT_STARTING } from '../contracts/client.ts'
+import { until } from '../contracts/until.ts'
 import type { CommandClient } from './command-client.ts'
 
 const LOOK_AGAIN_MS = 20
@@ -26,7 +27,9 @@ export class ClientPool {
     let [isHeld, isClosed] = [true, false]
     this.#open += 1
     const released = (async () => {
-      while (!isClosed && this.#startsSlowly && client.isStarting) await later(LOOK_AGAIN_MS)
+      const isFree = () => isClosed || !this.#startsSlowly || !client.isStarting
+      // A client that need not wait is released before `open` returns.
+      if (!isFree()) await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, isFree)
       if (isClosed) return
       isHeld = false
       while (this.#spares.length < this.#open) this.#spares.push(start())

@@ -9,7 +9,12 @@ export type Wait = {
   readonly signal?: AbortSignal | undefined
   /** If the wait lasts longer than two seconds, `show` is called once with `text`. */
   readonly progress?: { readonly text: string; readonly show: (text: string) => void } | undefined
+  /** The pauses of a wait in the background do not keep this process alive. */
+  readonly inBackground?: boolean
 }
+
+/** A wait that is limited by the number of its tests suits a test that may itself be slow, as on a busy machine. */
+export type Tries = Omit<Wait, 'withinMs'> & { readonly tries: number }
 
 const EVERY_MS = 100
 export const SILENT_MS = 2_000
@@ -21,16 +26,16 @@ export const SILENT_MS = 2_000
  * @example
  * const leader = await until({ withinMs: 5_000, signal }, () => cluster.leader())
  */
-export function until<Value>(wait: Wait, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
-  const { withinMs, everyMs = EVERY_MS, signal } = wait
+export function until<Value>(wait: Wait | Tries, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
+  const { withinMs, tries, everyMs = EVERY_MS, signal } = { withinMs: Infinity, tries: Infinity, ...wait }
   const endMs = performance.now() + withinMs
   const leftMs = () => Math.max(0, endMs - performance.now())
   const poll = async (): Promise<Awaited<Value>> => {
-    for (;;) {
+    for (let tried = 1; ; tried++) {
       signal?.throwIfAborted()
       const value = await look(leftMs())
-      if (value || leftMs() === 0) return value
-      await sleep(Math.min(everyMs, leftMs()), signal)
+      if (value || leftMs() === 0 || tried >= tries) return value
+      await sleep(Math.min(everyMs, leftMs()), signal, wait)
     }
   }
   return announced(wait, poll())
@@ -43,10 +48,11 @@ export function announced<Value>({ progress }: Pick<Wait, 'progress'>, waiting: 
 }
 
 /** Waits for this long. It rejects with the signal's own reason, where Node's version would wrap that in an AbortError. */
-export async function sleep(timeMs: number, signal?: AbortSignal): Promise<void> {
+export async function sleep(timeMs: number, signal?: AbortSignal, options?: Pick<Wait, 'inBackground'>): Promise<void> {
   signal?.throwIfAborted()
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const timer = setTimeout(resolve, Math.max(0, timeMs))
+  if (options?.inBackground) timer.unref()
   const abort = () => reject(signal?.reason)
   signal?.addEventListener('abort', abort)
   try {

@@ -2,9 +2,10 @@
  * Declares a workload's queues before the run starts, if the broker is slow to persist new queues. Otherwise an early
  * kill would trigger that known bug (docs/findings/rabbitmq-young-queue.md) instead of what the run is meant to test.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
+import { sleep, until } from '../contracts/until.ts'
 import type { Workload } from '../contracts/workload.ts'
 import { Clients } from '../run/drive/clients.ts'
 
@@ -39,7 +40,7 @@ export async function declareAhead(
         onMessage(`note: the queue '${key}' could not be declared before the run: ${error?.message ?? type}`)
     })
   }
-  await sleep(storesQueuesWithinMs, undefined, { signal }).catch(() => signal.throwIfAborted())
+  await sleep(storesQueuesWithinMs, signal)
 }
 
 /** Many libraries create no topic, whereas a poll of ordeal's client does. If that fails, the history shows the broker's answers. */
@@ -52,9 +53,8 @@ export async function createLog(
   const request = { f: 'poll', key, value: 'beginning' }
   const call = { node, request, deadlineMs: CREATE.deadlineMs }
   let exists = false
-  for (let i = 0; i < CREATE.tries && !exists; i++) {
-    if (i > 0) await sleep(CREATE.pauseMs)
-    signal?.throwIfAborted()
+  await until({ tries: CREATE.tries, everyMs: CREATE.pauseMs, signal }, async () => {
     await new Clients(cluster).call(call, ({ type }) => (exists = type === 'ok'), signal)
-  }
+    return exists
+  })
 }

@@ -265,5 +265,5 @@ async function setUpWorkload(
     await Promise.all((workload.queues ?? []).map((key) => createLog(cluster, key, signal, called[0])))
   await cluster.syncDisks?.() // The queues are part of the set-up, which a power loss must not undo.
   if (!hasHolders) return cluster
-  return awaitFirstHolder(withHolders(cluster, called))
+  return awaitFirstHolder(withHolders(cluster, called), signal)
 }

@@ -1,7 +1,8 @@
 /** Decides before a run whether to infer the leader from network traffic. If the traffic shows none, the run has no known leader. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import { faultFamily } from '../../nemesis/index.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import { until } from '../contracts/until.ts'
 import { UsageError } from '../core/errors.ts'
 import { dependsOnLeader } from '../core/faults/fault.ts'
 import { nodesWithClients } from '../core/roles.ts'
@@ -71,10 +72,6 @@ function gainsByLeader(run: PreparedRun): boolean {
   )
 }
 
-async function awaitLeader(cluster: AsyncCluster, timeMs: number, signal: AbortSignal): Promise<string | undefined> {
-  for (const endMs = performance.now() + timeMs; ; await sleep(POLL_MS)) {
-    signal.throwIfAborted()
-    const leader = await cluster.leader?.()
-    if (leader !== undefined || performance.now() >= endMs) return leader
-  }
+function awaitLeader(cluster: AsyncCluster, timeMs: number, signal: AbortSignal): Promise<string | undefined> {
+  return until({ withinMs: timeMs, everyMs: POLL_MS, signal }, () => cluster.leader?.())
 }

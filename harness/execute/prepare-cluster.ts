@@ -78,7 +78,7 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     const options = { directory, signal, onProgress: onStep, onMessage, images, client: clientFileOf(system, spec) }
     let cluster = await startServers(system, { ...spec, wantsBriefLogs }, options, ports)
     try {
-      await tryLeader(cluster, onMessage)
+      await tryLeader(cluster, onMessage, { signal })
       if (infersLeader(system, spec))
         cluster = withInferredLeader(cluster, nodesWithClients(cluster.nodes, spec.roles ?? system.roles), system)
       // The queues come first, because their settings are read back too.

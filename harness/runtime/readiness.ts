@@ -1,8 +1,10 @@
 /**
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
+import { until } from '../contracts/until.ts'
 import { within } from '../contracts/within.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
@@ -90,8 +92,8 @@ export async function awaitReady(
   const awaitNode = async (node: NodeAddress): Promise<void> => {
     let answer = 'nothing was asked'
     let reportedMs = 0
-    for (;;) {
-      signal.throwIfAborted()
+    // The deadline is that of `patience`, since it moves with the nodes' progress.
+    await until({ withinMs: Infinity, everyMs: options.intervalMs ?? INTERVAL_MS, signal }, async () => {
       const leftMs = await patience.leftMs()
       if (leftMs <= 0) throw await notReady(node, answer, questions, Math.round(patience.allowedMs))
       const grownMs = Math.max(QUESTION_MS.first, patience.waitedMs / 10)
@@ -99,7 +101,7 @@ export async function awaitReady(
       try {
         await awaitAnswer(questionMs, questions.answers(node, questionMs))
         answers.delete(node.name)
-        return
+        return true
       } catch (error) {
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         // Near the deadline a readiness check gets very little time, so its timeout must not replace the node's earlier error.
@@ -112,8 +114,8 @@ export async function awaitReady(
         options.onProgress?.(progressText(node.name, answers))
       }
       await questions.checkAlive?.(node)
-      await pause(options.intervalMs ?? INTERVAL_MS)
-    }
+      return false
+    })
   }
   try {
     await Promise.all(nodes.map(awaitNode))
@@ -177,8 +179,4 @@ async function notReady(
 /** Waits for the answer, but rejects after `timeMs`. A late answer is ignored. */
 async function awaitAnswer(timeMs: number, answer: Promise<void>): Promise<void> {
   if ((await within(timeMs, answer, 'late')) === 'late') throw new Error(`no answer in ${Math.round(timeMs)} ms`)
-}
-
-function pause(timeMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, timeMs))
 }

@@ -1,6 +1,7 @@
 /** Prepares a broker for the user's producers. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import { initProducerIdV4 } from '@platformatic/kafka'
+import { until } from '../../harness/contracts/until.ts'
 import { UsageError } from '../../harness/core/errors.ts'
 import { TRY_MS } from '../access.ts'
 import { ACCESS } from './access.ts'
@@ -16,7 +17,7 @@ export async function prepareForProducers(address: string): Promise<Listener> {
   const listener = listenerAt(address)
   // A new broker refuses requests for a producer id until it has fetched a block of them. Some libraries, such as sarama 1.26,
   // then go on without idempotence, and the run would not test what they do on a cluster in use.
-  for (let i = 0; i < TRIES && !(await givesProducerId(address)); i++) await sleep(PAUSE_MS)
+  await until({ tries: TRIES, everyMs: PAUSE_MS }, () => givesProducerId(address))
   return listener
 }
 

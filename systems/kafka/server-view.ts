@@ -5,6 +5,7 @@
  */
 
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
+import { until } from '../../harness/contracts/until.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { serverLost } from '../server-lost.ts'
 import { ProducerSession } from './session.ts'
@@ -19,18 +20,19 @@ export function serverView(target: string): ServerView {
 
   /** Retries a request for a while, because a newly created log has no leader yet. */
   async function withRetries<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
-    const began = performance.now()
-    for (;;) {
+    let failure: unknown
+    const answered = await until({ withinMs: RETRY_FOR_MS, everyMs: POLL_MS }, async () => {
       try {
-        return await ask()
+        return { answer: await ask() }
       } catch (error) {
-        if (performance.now() - began > RETRY_FOR_MS)
-          throw serverLost(`Kafka at ${target} does not answer: ${String(error)}`)
+        failure = error
         await session.close()
         session = open(target)
-        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+        return undefined
       }
-    }
+    })
+    if (answered === undefined) throw serverLost(`Kafka at ${target} does not answer: ${String(failure)}`)
+    return answered.answer
   }
 
   const recordsOf = async (log: string) => Number((await withRetries(() => session.fetch(log, 0))).highWatermark)

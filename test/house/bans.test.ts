@@ -52,7 +52,6 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/run/drive/clients.ts',
       'harness/run/drive/drive-async.ts',
       'harness/run/drive/term-watch.ts',
-      'harness/runtime/readiness.ts',
       'harness/run/run-scenario.ts',
       'harness/run/store/evidence.ts',
       'harness/run/directed/container-runtime.ts',

@@ -1,11 +1,12 @@
 /** Runs a shard through one `kubectl exec`, and stores what pod-main.ts sends back. */
+
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { type ErrorData, errorOf } from '../../campaign/pool-message.ts'
+import { sleep, until } from '../../contracts/until.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import { storeError } from '../../run/store/store-error.ts'
 import { packageRoot } from '../../runtime/host/package-root.ts'
@@ -102,7 +103,7 @@ export async function runInPod(pod: Pod, order: PodOrder, session: PodSession): 
       if ('filesSent' in news) open.splice(0, 1).forEach(session.onEntry)
       if ('file' in news) store(order.directory, news.file, news.more)
     }
-    await sleep(1_000, undefined, { signal }).catch(() => {}) // kubectl gives its reason after the last output.
+    await sleep(1_000, signal).catch(() => {}) // kubectl gives its reason after the last output.
     throw signal.reason ?? podLost(`the connection to the pod on ${pod.node} broke`)
   } finally {
     ending.abort()
@@ -125,11 +126,10 @@ function connect(
       silentSeconds = 0
     })
   // Counting ticks does not blame the pod for a time in which this process stood still.
-  const watch = async () => {
-    while (silentSeconds++ < SILENCE_SECONDS) await sleep(1_000, undefined, { signal })
-    lose(`was silent for ${SILENCE_SECONDS} s`)
-  }
-  watch().catch(() => {})
+  until({ withinMs: Infinity, everyMs: 1_000, signal }, () => silentSeconds++ >= SILENCE_SECONDS).then(
+    () => lose(`was silent for ${SILENCE_SECONDS} s`),
+    () => {},
+  )
   createInterface({ input: child.stderr, signal }).on('line', (line) => line && onMessage(line))
   onProgress('receiving the suite')
   child.stdin.write(archive)

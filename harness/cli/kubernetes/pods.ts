@@ -2,8 +2,9 @@
  * Gets pods from Kubernetes, with one Job for each. All belong to a lease, which is a Job without pods whose deadline this process
  * keeps moving. If the process dies, the lease expires, and Kubernetes deletes it with all that it owns, even pods that never started.
  */
+
 import { randomUUID } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { sleep, until } from '../../contracts/until.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { undoLater } from '../../runtime/host/cleanup.ts'
 import type { Kubectl } from './kubectl.ts'
@@ -92,22 +93,22 @@ export class Pods {
   }
 
   /** Renews the lease until the signal aborts. Rejects if the lease has ended. */
-  async renewLease(signal: AbortSignal): Promise<never> {
+  async renewLease(signal: AbortSignal): Promise<void> {
     // The wall clock is used, because it also counts the time for which this machine sleeps.
     const startMs = Date.now()
-    for (let renewedMs = startMs; ; await sleep(RENEW_MS, undefined, { signal })) {
+    let renewedMs = startMs
+    await until({ withinMs: Infinity, everyMs: RENEW_MS, signal }, async () => {
       const spec = { activeDeadlineSeconds: Math.round((Date.now() - startMs) / 1000) + LEASE_SECONDS }
       try {
         await this.#kubectl.run(['patch', 'job', this.#lease, `--patch=${JSON.stringify({ spec })}`])
         renewedMs = Date.now()
       } catch (error) {
-        if (Date.now() - renewedMs < LEASE_SECONDS * 1000 && !/\((NotFound|Forbidden)\)/.test(messageOf(error)))
-          continue
+        if (Date.now() - renewedMs < LEASE_SECONDS * 1000 && !/\((NotFound|Forbidden)\)/.test(messageOf(error))) return
         throw new EnvironmentError('KUBECTL_FAILED', `the suite could not keep its pods: ${messageOf(error)}`, {
           hint: `Kubernetes removes them if this machine cannot patch the Job ${this.#lease} for ${LEASE_SECONDS} s.`,
         })
       }
-    }
+    })
   }
 
   /** Calls `use` with a new pod, which is deleted afterwards. `onWait` receives the reasons why there is none yet. */
@@ -142,13 +143,13 @@ export class Pods {
         ({ metadata }) => metadata.labels['job-name'] === name && !metadata.deletionTimestamp,
       )
     }
-    for (;;) {
-      signal.throwIfAborted()
+    // The shared request in `#list` sets the pace, and the deadline moves whenever any pod starts.
+    const started = await until({ withinMs: Infinity, everyMs: 0, signal }, async () => {
       const found = await find().then(
         (pod) => (pod ? this.#stateOf(pod) : 'its Job has no pod yet, perhaps because a quota is used up'),
         ({ message }: Error) => {
           exists ||= message.includes('(AlreadyExists)')
-          return sleep(RENEW_MS, message, { signal })
+          return sleep(RENEW_MS, signal).then(() => message)
         },
       )
       if (typeof found !== 'string') return found
@@ -156,8 +157,9 @@ export class Pods {
         throw new EnvironmentError('NO_POD', `no pod has started for ${WAIT_MINUTES} minutes: ${found}`, {
           hint: 'Make room in the namespace, or lower the requests with --pod-patch.',
         })
-      onWait(found)
-    }
+      return onWait(found)
+    })
+    return started as Pod
   }
 
   /** Jobs are created in turn, since a thousand processes of kubectl would overload this machine. */

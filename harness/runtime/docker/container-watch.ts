@@ -2,11 +2,12 @@
  * Reports the log lines, starts and exits of servers in containers to the triggers of a plan. It asks the engine for
  * nothing until something is watched. Times are compared on the engine's clock, which differs if the engine is remote.
  */
+
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
-import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
+import { until } from '../../contracts/until.ts'
 import type { WatchCluster, Watched, WatchedEvent } from '../../contracts/watch.ts'
 import { messageOf } from '../../core/errors.ts'
 import { matchesLine } from '../host/log-lines.ts'
@@ -81,7 +82,7 @@ class ContainerWatch {
     // Podman 4.3 calls the exit event `died`, and does not match Docker's `die`.
     const event = ['start', 'die', 'died']
     const filters = { type: ['container' as const], event, container: nodes.map(containerOf) }
-    while (!stopped.aborted) {
+    await until({ withinMs: Infinity, everyMs: REOPEN_MS, signal: stopped }, async () => {
       try {
         const sinceMs = Math.max(beganMs, Math.max(...this.#latest.values()) - OVERLAP_MS)
         await this.#read(
@@ -90,8 +91,7 @@ class ContainerWatch {
       } catch {
         // The stream can break while the engine runs. If the engine is gone, the run ends with an error of its own.
       }
-      await later(REOPEN_MS, undefined, { signal: stopped }).catch(() => {})
-    }
+    }).catch(() => {}) // The cluster has stopped.
   }
 
   async #read(events: Readable): Promise<void> {

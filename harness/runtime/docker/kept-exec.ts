@@ -3,10 +3,11 @@
  * costs a write and a read, where a new exec costs three calls of the engine and a start of runc. The program must exit
  * at the end of its input, so that it never outlives this process.
  */
+
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import { until } from '../../contracts/until.ts'
 import { within } from '../../contracts/within.ts'
 import { messageOf } from '../../core/errors.ts'
 import { statusOf } from './engine/engine-errors.ts'
@@ -27,8 +28,7 @@ export type ExecRequest = {
 /** The programs answer within seconds, so one counts as hung after this much silence. */
 const ANSWER_SECONDS = 20
 /** How long to retry an exec. A sidecar is down for about a second when it follows a user's container into a new network namespace. */
-const RESTART_MS = 10_000
-const RETRY_MS = 50
+const DURING_RESTART = { withinMs: 10_000, everyMs: 50 }
 const CLOSE_MS = 2_000
 
 type Waiting = { readonly request: ExecRequest; readonly lines: string[]; end(lines: string[] | Error): void }
@@ -73,15 +73,19 @@ export class KeptExec {
 
   async #ask(request: ExecRequest): Promise<readonly string[]> {
     // While a container restarts, Docker may accept any number of execs that end at once, so retries are limited by time and not by count.
-    for (const endMs = performance.now() + RESTART_MS; ; await later(RETRY_MS)) {
+    let failure: Error | undefined
+    const lines = await until(DURING_RESTART, async () => {
       this.#session ??= this.#start()
       const session = await this.#session
       this.#latest = session
       this.#requireOpen()
       const answer = await session.send(request)
       if (!(answer instanceof Error)) return answer
-      if (session.isHung || performance.now() > endMs) throw answer
-    }
+      if (session.isHung) throw answer
+      failure = answer
+      return undefined
+    })
+    return lines ?? Promise.reject(failure)
   }
 
   async #start(): Promise<ExecSession> {
@@ -99,15 +103,19 @@ export class KeptExec {
 
   async #openPatiently(): Promise<Duplex> {
     const streams = { AttachStdin: true, AttachStdout: true, AttachStderr: true }
-    for (const endMs = performance.now() + RESTART_MS; ; await later(RETRY_MS)) {
+    let failure: unknown
+    const stream = await until(DURING_RESTART, async () => {
       this.#requireOpen()
       try {
         const exec = await this.#container.exec({ Cmd: [...this.#command], ...streams })
         return await exec.start({ hijack: true, stdin: true })
       } catch (error) {
-        if (performance.now() > endMs || !(await this.#mayBeRestarting(error))) throw error
+        if (!(await this.#mayBeRestarting(error))) throw error
+        failure = error
+        return undefined
       }
-    }
+    })
+    return stream ?? Promise.reject(failure)
   }
 
   /** Engines differ in the status with which they refuse an exec in a stopped container, but 404 may mean that it is gone. */

@@ -2,9 +2,10 @@
  * Adds one lock holder to each node of a lock service. A holder runs in ordeal's process and behaves like an application on the
  * node's machine: it uses only that node, and it is killed, started, paused and resumed with it.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
+import { until } from '../../contracts/until.ts'
 import { LockHolder } from './holder.ts'
 
 /**
@@ -65,8 +66,13 @@ const POLL_MS = 50
  * Waits until a holder has the lock, because a fault aimed at the leader is skipped if there is none. After `withinMs` the run
  * starts anyway, so that its history records the missing leader.
  */
-export async function awaitFirstHolder(cluster: AsyncCluster, withinMs = 10_000): Promise<AsyncCluster> {
-  for (let waitedMs = 0; waitedMs < withinMs && (await cluster.leader?.()) === undefined; waitedMs += POLL_MS)
-    await sleep(POLL_MS)
+export async function awaitFirstHolder(
+  cluster: AsyncCluster,
+  signal?: AbortSignal,
+  withinMs = 10_000,
+): Promise<AsyncCluster> {
+  // An abort must not reject, because only the returned cluster can stop the holders.
+  const isOver = async () => signal?.aborted || (await cluster.leader?.()) !== undefined
+  await until({ tries: withinMs / POLL_MS, everyMs: POLL_MS }, isOver)
   return cluster
 }

@@ -1,8 +1,9 @@
 /** Infers the leader of a system that cannot report it, by watching traffic and sending nothing to the servers. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { AsyncClient } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
+import { until } from '../../contracts/until.ts'
 import { STATUS } from '../../core/raft/terms.ts'
 import { LeaderGuess } from './leader-guess.ts'
 
@@ -23,10 +24,11 @@ export function withInferredLeader(
   let isStopped = false
   const watch = async (): Promise<void> => {
     isWatching = true
-    while (!isStopped && performance.now() < untilMs) {
+    await until({ withinMs: Infinity, everyMs: READ_EVERY_MS }, async () => {
+      if (isStopped || performance.now() >= untilMs) return true
       guess.noteTraffic((await cluster.traffic?.()) ?? [], performance.now())
-      await sleep(READ_EVERY_MS)
-    }
+      return false
+    })
     guess.forget()
     isWatching = false
   }

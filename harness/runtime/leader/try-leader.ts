@@ -1,6 +1,7 @@
 /** Tries a user's leader function on a healthy cluster. During a run its errors count as "no leader", so nothing else would show them. */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { until, type Wait } from '../../contracts/until.ts'
 
 /** A node may serve a moment before it can name the leader. */
 const TRY_MS = 2_000
@@ -10,14 +11,13 @@ const PAUSE_MS = 200
 export async function tryLeader(
   cluster: Pick<AsyncCluster, 'leaderProblem'>,
   onMessage: (line: string) => void,
-  withinMs = TRY_MS,
+  { withinMs = TRY_MS, signal }: Partial<Wait> = {},
 ): Promise<void> {
-  const endMs = performance.now() + withinMs
-  let problem = await cluster.leaderProblem?.()
-  while (problem !== undefined && performance.now() < endMs) {
-    await sleep(PAUSE_MS)
+  let problem: string | undefined
+  await until({ withinMs, everyMs: PAUSE_MS, signal }, async () => {
     problem = await cluster.leaderProblem?.()
-  }
+    return problem === undefined
+  })
   if (problem !== undefined)
     onMessage(
       `warning: without any fault, ${problem}. Nothing can be aimed at the leader until this function returns its name.`,

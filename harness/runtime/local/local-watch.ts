@@ -1,13 +1,12 @@
 /** Reports the log lines, starts and exits of local servers to the triggers of a plan. */
-import { statSync } from 'node:fs'
-import { open } from 'node:fs/promises'
-import { setTimeout as later } from 'node:timers/promises'
+
+import { until } from '../../contracts/until.ts'
 import type { WatchCluster } from '../../contracts/watch.ts'
-import { LogLines, matchesLine } from '../host/log-lines.ts'
+import { FollowedFile } from '../host/followed-file.ts'
+import { matchesLine } from '../host/log-lines.ts'
 import type { LocalServer } from './local-server.ts'
 
 const POLL_MS = 20
-const CHUNK_BYTES = 65_536
 
 export function localWatch(
   servers: readonly Pick<LocalServer, 'name' | 'log' | 'listeners'>[],
@@ -20,7 +19,7 @@ export function localWatch(
         const onLine = (text: string, agoNs: number) => {
           if (!stopped.aborted && matchesLine(watched.pattern, text)) notify({ node, text, agoNs })
         }
-        // If somebody removes the run's folder, the trigger does not fire, which the run reports.
+        // This rejects when the cluster stops. If somebody removes the run's folder, the trigger does not fire, which the run reports.
         followFile(log, onLine, stopped).catch(() => {})
       } else
         listeners.push((change, ending) => {
@@ -40,23 +39,7 @@ async function followFile(
   onLine: (text: string, agoNs: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let position = statSync(path).size
-  const lines = new LogLines()
-  const buffer = Buffer.alloc(CHUNK_BYTES)
-  const file = await open(path)
-  try {
-    while (!signal.aborted) {
-      const { size, mtimeMs } = await file.stat()
-      if (size < position) position = 0 // A server that opens /dev/stdout anew truncates the file.
-      if (size === position) await later(POLL_MS)
-      else {
-        const { bytesRead } = await file.read(buffer, 0, Math.min(CHUNK_BYTES, size - position), position)
-        position += bytesRead
-        const agoNs = Math.max(0, Math.round((Date.now() - mtimeMs) * 1e6))
-        for (const line of lines.add(buffer.subarray(0, bytesRead))) onLine(line, agoNs)
-      }
-    }
-  } finally {
-    await file.close()
-  }
+  const file = new FollowedFile(path, 'end')
+  const read = () => file.read((line, atMs) => onLine(line, Math.max(0, Math.round((Date.now() - atMs) * 1e6))))
+  await until({ withinMs: Infinity, everyMs: POLL_MS, signal }, read).finally(() => file.close())
 }

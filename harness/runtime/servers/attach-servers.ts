@@ -2,12 +2,13 @@
  * Attaches to servers that the user started outside containers. The only possible fault is killing and restarting them,
  * through commands that the user supplies.
  */
+
 import { join } from 'node:path'
-import { setTimeout as later } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, type Measurement, noSuchPort, type PortCheck, type PortStep } from '../../contracts/ports.ts'
+import { until } from '../../contracts/until.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { undoLater } from '../host/cleanup.ts'
 import { sealLog } from '../host/log-secrets.ts'
@@ -126,8 +127,8 @@ class Processes implements AsyncPorts {
     await this.#run('kill', name)
     // Wait for the port to close, since a killed process keeps it for a moment and a graceful stop takes longer. If the
     // server stays up, `measure` reports it.
-    const endMs = performance.now() + ENDS_WITHIN_MS
-    while ((await this.#states.stateOf(name)) === 'running' && performance.now() < endMs) await later(LOOK_AGAIN_MS)
+    const hasEnded = async () => (await this.#states.stateOf(name)) !== 'running'
+    await until({ withinMs: ENDS_WITHIN_MS, everyMs: LOOK_AGAIN_MS }, hasEnded)
   }
 
   #run(what: 'kill' | 'start', name: string): Promise<void> {

@@ -2,8 +2,9 @@
  * Finds out whether servers outside containers run, and reports their starts and exits to the triggers of a plan. Only
  * their ports can be observed, so a server starts when its port opens, and exits when its port refuses connections.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type { NodeAddress } from '../../contracts/container-system.ts'
+import { until } from '../../contracts/until.ts'
 import type { WatchCluster, WatchedEvent } from '../../contracts/watch.ts'
 import { serverAt } from '../../core/server-address.ts'
 import { nodeNamed } from '../docker/node-named.ts'
@@ -46,11 +47,8 @@ export class ServerStates {
   }
 
   async #poll(name: string): Promise<void> {
-    const signal = this.#stopped
-    while (!signal.aborted) {
-      await this.stateOf(name)
-      await later(POLL_MS, undefined, { signal }).catch(() => {})
-    }
+    const look = async () => void (await this.stateOf(name))
+    await until({ withinMs: Infinity, everyMs: POLL_MS, signal: this.#stopped }, look).catch(() => {}) // The cluster has stopped.
   }
 
   #note(node: string, change: Change, probe: number): void {

@@ -3,14 +3,15 @@
  * A node leaves as when an operator drains a broker: each of its replicas goes to a node that has none of that partition, or
  * is dropped if there is no such node. The node keeps running, and stays a voter of the metadata quorum.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
+import { until } from '../../../harness/contracts/until.ts'
 import { FIRST_LOG } from '../status.ts'
 import { type Admin, adminAt, type PartitionState } from './requests.ts'
 
 /** A broker learns of an election from the metadata log, a little after the controller has answered. */
-const [LOOKS_MAX, LOOK_MS] = [20, 100]
+const ELECTION = { tries: 20, everyMs: 100 }
 
 export class Reassignments implements Membership {
   readonly keepsServers = true
@@ -76,10 +77,7 @@ export class Reassignments implements Membership {
     }
     await this.#reassign(admin)
     await admin.electPreferredLeaders()
-    for (let look = 0; look < LOOKS_MAX; look++) {
-      if (firstLogOf(await admin.partitions()).leader === id) return from
-      await sleep(LOOK_MS)
-    }
+    if (await until(ELECTION, async () => firstLogOf(await admin.partitions()).leader === id)) return from
     throw new Error(`${node} was not elected as the leader of ${FIRST_LOG}`)
   }
 

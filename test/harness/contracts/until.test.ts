@@ -21,6 +21,27 @@ describe('until', () => {
     expect(left).toEqual([250, 150, 50, 0])
   })
 
+  it('looks as often as it has tries, however long each takes, and does not pause after the last', async () => {
+    const look = vi.fn(() => sleep(60_000))
+    const beganMs = performance.now()
+    const waiting = until({ tries: 3, everyMs: 10 }, look)
+    await vi.runAllTimersAsync()
+    await waiting
+    expect(look).toHaveBeenCalledTimes(3)
+    expect(performance.now() - beganMs).toBe(180_020)
+  })
+
+  it.each([true, false])('keeps the process alive unless it waits in the background: %s', async (inBackground) => {
+    const timers = vi.spyOn(globalThis, 'setTimeout')
+    const waiting = until({ tries: 2, inBackground }, () => false)
+    await vi.advanceTimersByTimeAsync(1)
+    const hasRef = timers.mock.results.map(({ value }) => value.hasRef())
+    timers.mockRestore()
+    await vi.runAllTimersAsync()
+    await waiting
+    expect(hasRef).toEqual([!inBackground])
+  })
+
   it('looks once although it has no time', async () => {
     expect(await until({ withinMs: -5 }, () => 'there')).toBe('there')
   })

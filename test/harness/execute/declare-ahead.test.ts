@@ -4,7 +4,7 @@ import { declareAhead } from '../../../harness/execute/declare-ahead.ts'
 import { pubsub, SUBSCRIPTIONS } from '../../../harness/workloads/pubsub/pubsub.ts'
 
 const calls = vi.hoisted(() => [])
-vi.mock('node:timers/promises', () => ({ setTimeout: async (timeMs) => calls.push(`wait ${timeMs}`) }))
+vi.mock('../../../harness/contracts/until.ts', () => ({ sleep: async (timeMs) => calls.push(`wait ${timeMs}`) }))
 
 async function callsOf(system, workload, refused = '') {
   calls.length = 0

@@ -7,6 +7,6 @@ it.each([
   ['the timeout has passed', [], 5],
 ])('the start of a run on a lock service waits until %s', async (_, answers, questions) => {
   const leader = vi.fn(async () => answers.shift())
-  await awaitFirstHolder({ leader } as unknown as AsyncCluster, 250)
+  await awaitFirstHolder({ leader } as unknown as AsyncCluster, undefined, 250)
   expect(leader).toHaveBeenCalledTimes(questions)
 })

@@ -9,9 +9,10 @@
  * The changes run in the background, since they may need another fault to end first. Each starts from the cluster's own
  * member list, so a request with an unknown outcome does no harm.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { Member, Membership } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
+import { sleep, until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import type { NodeServers, Timing } from './servers.ts'
 
@@ -104,20 +105,21 @@ export class MembersPort {
     this.#working ??= this.#work().finally(() => {
       this.#working = undefined
     })
-    await Promise.race([this.#working, sleep(timeMs, undefined, { ref: false })])
+    await Promise.race([this.#working, sleep(timeMs, undefined, { inBackground: true })])
   }
 
   async #work(): Promise<void> {
-    while (!this.#timing.signal.aborted) {
+    const { retryMs: everyMs, signal } = this.#timing
+    await until({ withinMs: Infinity, everyMs, signal }, async () => {
       try {
         const members = this.#note(await this.#cluster.members())
         this.#note(await this.#change(members))
-        if (this.joining.length === 0 && this.#members?.length === this.#wanted.length) return
+        return this.joining.length === 0 && this.#members?.length === this.#wanted.length
       } catch (error) {
         this.#lastError = messageOf(error)
+        return false
       }
-      await sleep(this.#timing.retryMs)
-    }
+    }).catch(() => {}) // The cluster has stopped.
   }
 
   /**

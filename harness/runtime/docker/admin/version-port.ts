@@ -2,9 +2,10 @@
  * Implements rolling upgrades on containers. Each step restarts one node on the other version and
  * keeps its data. Once all nodes run that version, further steps roll them back, unless the system finalizes the upgrade.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
+
 import type { Versioning } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
+import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import { InTurn } from '../in-turn.ts'
 import type { NodeServers, Timing } from './servers.ts'
@@ -110,11 +111,11 @@ export class VersionPort {
   }
 
   async #retry(attempt: () => Promise<void>): Promise<string | undefined> {
-    const endMs = performance.now() + this.#timing.patienceMs()
-    for (;;) {
-      const error = await attempt().then(() => undefined, messageOf)
-      if (error === undefined || performance.now() >= endMs || this.#timing.signal.aborted) return error
-      await sleep(this.#timing.retryMs)
-    }
+    let error: string | undefined
+    await until({ withinMs: this.#timing.patienceMs(), everyMs: this.#timing.retryMs }, async () => {
+      error = await attempt().then(() => undefined, messageOf)
+      return error === undefined || this.#timing.signal.aborted // After a stop, the last error says more than the signal's reason.
+    })
+    return error
   }
 }

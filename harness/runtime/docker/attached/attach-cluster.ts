@@ -112,6 +112,7 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     wanted.includes('process'),
     ownRun,
     wanted.some(isClock),
+    options.signal,
   )
   const containers = examined.containers.map((container, i) => ({
     ...container,

@@ -2,8 +2,9 @@
  * Inspects the containers that the user named and checks that they can be attached to. It first waits briefly if
  * another run still holds one of them, or if that run's keeper process is restoring it.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type Docker from 'dockerode'
+import { until } from '../../../contracts/until.ts'
 import { UsageError } from '../../../core/errors.ts'
 import { noteIdentifiers, noteSecrets } from '../../../core/hide-secrets.ts'
 import { traitsOf } from '../engine/engine.ts'
@@ -35,11 +36,12 @@ export async function examineContainers(
   kills: boolean,
   ownRun?: string,
   skewsClocks = false,
+  signal?: AbortSignal,
 ): Promise<Examined> {
   const inspected = await inspectAll(docker, containers)
   if (kills && traitsOf(docker)?.canFreeze === false) requireOwnProcesses(inspected, 'pauses')
   if (skewsClocks) requireOwnProcesses(inspected, 'clocks')
-  await awaitFree(docker, inspected.map(nameOf))
+  await awaitFree(docker, inspected.map(nameOf), signal)
   const demands = { kills, joined: await joinedContainers(docker), ownRun }
   const examined = examine(await inspectAll(docker, containers), demands)
   return examined.gateway === '' ? { ...examined, gateway: await gatewayOf(docker, examined.networkId) } : examined
@@ -102,21 +104,23 @@ function inspectAll(docker: Docker, containers: readonly string[]): Promise<read
   )
 }
 
-async function awaitFree(docker: Docker, names: readonly string[]): Promise<void> {
+async function awaitFree(docker: Docker, names: readonly string[], signal: AbortSignal | undefined): Promise<void> {
   const beginMs = performance.now()
-  for (let isReaped = false; ; await later(LOOK_AGAIN_MS)) {
+  let isReaped = false
+  // The time limit depends on the holder's lease, which may end during the wait.
+  await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal }, async () => {
     const all = await docker.listContainers({ all: true, filters: { label: [RUN_LABEL] } })
     const held = names.find((name) => all.some(({ Names }) => Names.includes(`/${helperName(name)}`)))
-    if (held === undefined) return
+    if (held === undefined) return true
     const holder = all.find(({ Names }) => Names.includes(`/${helperName(held)}`))
     // Remove what dead runs left behind, in case a run was killed together with its clean-up process.
     if (!isReaped) await reap(docker)
     isReaped = true
     const run = holder?.Labels[RUN_LABEL] ?? ''
     const isHeld = (await findClusters(docker, `${RUN_LABEL}=${run}`)).some(({ lease }) => lease === 'held')
-    if (performance.now() - beginMs < (isHeld ? LEASE_ENDS_WITHIN_MS : RESTORED_WITHIN_MS)) continue
+    if (performance.now() - beginMs < (isHeld ? LEASE_ENDS_WITHIN_MS : RESTORED_WITHIN_MS)) return false
     throw alreadyAttached(held, run)
-  }
+  })
 }
 
 /** Returns, for each container id, the names of the containers that share its network namespace. */

@@ -3,10 +3,11 @@
  * faults in the new network namespace. Until then, for about a second, packets to that node are not dropped. Its peers
  * still drop the packets that it sends, unless its address changed.
  */
+
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
-import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import { sleep, until } from '../../../contracts/until.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { InTurn } from '../in-turn.ts'
 import type { AttachedNode } from './attached-node.ts'
@@ -67,16 +68,18 @@ export class Following {
   }
 
   async #reopen(docker: Docker): Promise<void> {
-    while (!this.#isOver) {
-      await later(RECONNECT_MS, undefined, { ref: false })
+    const wait = { withinMs: Infinity, everyMs: RECONNECT_MS, inBackground: true }
+    await sleep(RECONNECT_MS, undefined, wait)
+    await until(wait, async () => {
+      if (this.#isOver) return true
       try {
         await this.#open(docker)
         await this.#follow() // Catch up on restarts that happened while the stream was closed.
-        return
+        return true
       } catch {
-        // The engine does not answer yet, so try again.
+        return false // The engine does not answer yet, so try again.
       }
-    }
+    })
   }
 
   /** Handles container events until the stream ends or breaks. */

@@ -2,7 +2,7 @@
  * The entry point of the keeper process (see keeper.ts). It waits for ordeal to exit, and restores the attached
  * containers if ordeal could not.
  */
-import { setTimeout as later } from 'node:timers/promises'
+import { sleep, until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import { REQUESTS_END_MS } from './keeper.ts'
 import type { Attachment } from './restore.ts'
@@ -24,11 +24,9 @@ process.on('disconnect', () => void restoreAll())
 
 async function restoreAll(): Promise<void> {
   // No containers are listed if ordeal started the compose project. Some may still be being created, so wait before cleaning up.
-  if (attachment?.containers.length === 0) await later(REQUESTS_END_MS)
-  for (let tries = 1; attachment !== undefined && tries <= TRIES; tries++) {
-    if ((await failuresOf(attachment)).length === 0) break
-    await later(TRY_AGAIN_MS)
-  }
+  if (attachment?.containers.length === 0) await sleep(REQUESTS_END_MS)
+  const isRestored = async () => attachment === undefined || (await failuresOf(attachment)).length === 0
+  await until({ tries: TRIES, everyMs: TRY_AGAIN_MS }, isRestored)
   process.exit(0)
 }
 

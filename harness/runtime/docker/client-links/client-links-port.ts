@@ -4,8 +4,8 @@
  * from the host. The node itself and every peer with a healthy link to it must still get through.
  */
 
-import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
+import { until } from '../../../contracts/until.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import type { ClientLinksCheck, ClientLinksStep } from '../../../core/faults/client-links.ts'
 import type { ChannelOf } from '../helper-channel.ts'
@@ -135,7 +135,7 @@ export class ClientLinksPort {
     const [fresh, unheard] = await Promise.all([
       attempt(to, rule === 'cut' ? SILENCE_MS : ANSWER_MS),
       this.#unheardAmong(node),
-      witness === undefined ? undefined : until(isOver, ANSWER_MS),
+      witness === undefined ? undefined : until({ tries: ANSWER_MS / POLL_MS, everyMs: POLL_MS }, isOver),
     ])
     if (rule === 'mute') witness?.close()
     return {
@@ -184,8 +184,4 @@ function failure({ name }: LinkNode, action: string, detail: string): Environmen
     hint: 'the kernel must have nf_tables with reject and sets, and the helper container of the node must run',
     facts: { node: name },
   })
-}
-
-async function until(isSo: () => Promise<boolean>, withinMs: number): Promise<void> {
-  for (let leftMs = withinMs; leftMs > 0 && !(await isSo()); leftMs -= POLL_MS) await later(POLL_MS)
 }

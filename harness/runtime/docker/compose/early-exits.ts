@@ -1,5 +1,5 @@
 /** Notices the services that end although no fault has hit them, so that a run does not wait for them in vain. */
-import { setTimeout as later } from 'node:timers/promises'
+import { sleep, until } from '../../../contracts/until.ts'
 import { type EnvironmentError, withHint } from '../../../core/errors.ts'
 import { deathOf } from '../server-questions.ts'
 import { type Created, onceHint } from './start-services.ts'
@@ -24,14 +24,14 @@ export async function firstExit(nodes: readonly Created[], onlyJobs = false): Pr
   return ended.inspected.State.ExitCode === 0 ? withHint(error, onceHint(ended.node.service)) : error
 }
 
-/** Polls for exited services, and resolves with the first error, or with undefined once `until` has aborted. */
+/** Polls for exited services, and resolves with the first error, or with undefined once the signal has aborted. */
 export async function watchExits(
   look: () => Promise<EnvironmentError | undefined>,
-  until: AbortSignal,
+  signal: AbortSignal,
 ): Promise<EnvironmentError | undefined> {
-  while (await later(LOOK_MS, true, { signal: until, ref: false }).catch(() => false)) {
-    const error = await look().catch(() => undefined) // The run notices by itself if the engine is gone.
-    if (error !== undefined && !until.aborted) return error
-  }
-  return undefined
+  const wait = { withinMs: Infinity, everyMs: LOOK_MS, signal, inBackground: true }
+  const error = await sleep(LOOK_MS, signal, wait)
+    .then(() => until(wait, () => look().catch(() => undefined))) // The run notices by itself if the engine is gone.
+    .catch(() => undefined)
+  return signal.aborted ? undefined : error
 }

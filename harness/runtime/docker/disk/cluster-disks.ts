@@ -1,11 +1,12 @@
 /** Keeps the disks of a cluster's nodes, cuts their power, and notices when a helper dies. */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'
 import { fileSystemOf, type Placed } from '../../../contracts/file-system.ts'
 import type { Settings } from '../../../contracts/options.ts'
 import type { PortName } from '../../../contracts/ports.ts'
+import { until } from '../../../contracts/until.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
 import type { DiskUse, DroppedFile, PowerLossOfNode, PowerStep } from '../../../core/faults/disk-faults.ts'
 import { DISK_IMAGE } from '../images/disk-image.ts'
@@ -155,10 +156,10 @@ export class ClusterDisks {
   }
 
   async #watch({ daemon }: NodeDisk): Promise<void> {
-    while (!this.#isClosed) {
-      await daemon.ask('stats', {})
-      await later(WATCH_MS, undefined, { ref: false })
-    }
+    await until({ withinMs: Infinity, everyMs: WATCH_MS, inBackground: true }, async () => {
+      if (!this.#isClosed) await daemon.ask('stats', {})
+      return this.#isClosed
+    })
   }
 
   #lose(node: string, why: unknown): void {

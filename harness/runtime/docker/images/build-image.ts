@@ -8,10 +8,10 @@ import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import type { Readable } from 'node:stream'
-import { setTimeout as sleep } from 'node:timers/promises'
 import dockerignore from '@balena/dockerignore'
 import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
+import { until } from '../../../contracts/until.ts'
 import { EnvironmentError, messageOf, withHint } from '../../../core/errors.ts'
 import { undoLater } from '../../host/cleanup.ts'
 import { packageRoot } from '../../host/package-root.ts'
@@ -49,11 +49,9 @@ const LOOK_AGAIN_MS = 200
 /** Builds the image and its bases unless the engine already has them, and returns its tag. It first waits for a build of the same image. */
 export async function buildImage(docker: Docker, recipe: ImageRecipe, options: BuildOptions = {}): Promise<string> {
   const tag = imageTag(recipe)
-  while (underWay.has(tag)) {
-    options.signal?.throwIfAborted()
-    await sleep(LOOK_AGAIN_MS)
-  }
-  underWay.add(tag)
+  // The turn is taken in the same step in which it is seen to be free, since several callers may wait for it.
+  const takeTurn = () => !underWay.has(tag) && underWay.add(tag)
+  await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal: options.signal }, takeTurn)
   return buildAlone(docker, recipe, tag, options).finally(() => underWay.delete(tag))
 }
 

@@ -2,9 +2,10 @@
  * Follows the log of one container across its restarts, and reports each line once. The engine ends a followed log when
  * the server exits, so the log is opened again a little before the last line, and what was already read is skipped.
  */
+
 import type { Readable } from 'node:stream'
-import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import { until } from '../../../contracts/until.ts'
 import { LINE_BYTES_MAX, LogLines } from '../../host/log-lines.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import { followLogSince } from './container-logs.ts'
@@ -80,18 +81,19 @@ export class LogTail {
   /** A stream can break or end early, so the log is complete only if it was opened after the server had exited. */
   async #readWhileRunning(signal: AbortSignal): Promise<void> {
     let hasExited = false
-    while (!signal.aborted) {
+    await until({ withinMs: Infinity, everyMs: REOPEN_MS, signal }, async () => {
       try {
         await this.#read(await this.#open(signal), signal)
-        if (signal.aborted || hasExited) return
+        if (signal.aborted || hasExited) return true
         hasExited = !(await this.#container.inspect()).State.Running
+        return false
       } catch (error) {
         const status = statusOf(error)
-        if (signal.aborted || status === 404 || status === 409) return // The container was removed, or is being removed.
-        if (status !== undefined) return this.#listener.refused(error)
+        if (signal.aborted || status === 404 || status === 409) return true // The container was removed, or is being removed.
+        if (status !== undefined) this.#listener.refused(error)
+        return status !== undefined
       }
-      await later(REOPEN_MS, undefined, { signal }).catch(() => {})
-    }
+    }).catch((error: unknown) => signal.aborted || Promise.reject(error))
   }
 
   #open(signal: AbortSignal): Promise<Readable> {

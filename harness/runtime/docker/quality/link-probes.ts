@@ -1,5 +1,5 @@
 /** Measures link quality and bandwidth with UDP probes that the nodes' link daemons send to each other. */
-import { setTimeout as later } from 'node:timers/promises'
+import { until } from '../../../contracts/until.ts'
 import { InTurn } from '../in-turn.ts'
 import type { LinkDaemon } from './link-daemon.ts'
 import type { Pair } from './qualities.ts'
@@ -118,12 +118,15 @@ export async function untilQuiet(
   read: () => Promise<ReadonlyMap<string, Arrivals>>,
   isEnough: (arrivals: ReadonlyMap<string, Arrivals>) => boolean,
 ): Promise<ReadonlyMap<string, Arrivals>> {
-  for (let before = -1; ; await later(QUIET_MS)) {
-    const arrivals = await read()
-    const count = [...arrivals.values()].reduce((sum, { received, duplicates }) => sum + received + duplicates, 0)
-    if (isEnough(arrivals) || count === before) return arrivals
-    before = count
-  }
+  let arrivals: ReadonlyMap<string, Arrivals> = new Map()
+  let count = -1
+  await until({ withinMs: Infinity, everyMs: QUIET_MS }, async () => {
+    const before = count
+    arrivals = await read()
+    count = [...arrivals.values()].reduce((sum, { received, duplicates }) => sum + received + duplicates, 0)
+    return isEnough(arrivals) || count === before
+  })
+  return arrivals
 }
 
 /** Returns the command that makes a daemon send its probes. It is exported for its test. */

@@ -2,8 +2,9 @@
  * Lists the whole or partial clusters in an engine, and determines whether the process that created each (its maker) is
  * still alive. Containers, networks and volumes without an ordeal label are never included.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type Docker from 'dockerode'
+import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import {
   livenessOf,
@@ -90,13 +91,13 @@ const LOOK_AGAIN_MS = 100
  * runs, it first waits up to two seconds for that container to stop.
  */
 export async function findSettledClusters(docker: Docker, place: LocalHost): Promise<readonly FoundCluster[]> {
-  const deadline = performance.now() + ENDING_MS
-  for (;;) {
-    const clusters = await findClusters(docker)
-    const isEnding = (cluster: FoundCluster) => cluster.lease === 'held' && makerLiveness(cluster, place) === 'dead'
-    if (!clusters.some(isEnding) || performance.now() > deadline) return clusters
-    await later(LOOK_AGAIN_MS)
-  }
+  const isEnding = (cluster: FoundCluster) => cluster.lease === 'held' && makerLiveness(cluster, place) === 'dead'
+  let clusters: readonly FoundCluster[] = []
+  await until({ withinMs: ENDING_MS, everyMs: LOOK_AGAIN_MS }, async () => {
+    clusters = await findClusters(docker)
+    return !clusters.some(isEnding)
+  })
+  return clusters
 }
 
 /**

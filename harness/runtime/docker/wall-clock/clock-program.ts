@@ -1,6 +1,7 @@
 /** Talks to a running `ordeal-clock`. helpers/links/ordeal-clock.c documents the commands. */
+
 import type { Duplex } from 'node:stream'
-import { setTimeout as later } from 'node:timers/promises'
+import { until } from '../../../contracts/until.ts'
 import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'
 import { ExecSession } from '../kept-exec.ts'
 import { planPatch } from './patch.ts'
@@ -68,11 +69,13 @@ export class ClockProgram {
 
   /** Waits until the clock functions of every server process are patched. Resolves with the reason if that times out. */
   async whyNotPatched(): Promise<string | undefined> {
-    for (const endMs = performance.now() + SETTLE_MS; ; await later(POLL_MS)) {
+    let why = ''
+    const isPatched = await until({ withinMs: SETTLE_MS, everyMs: POLL_MS }, async () => {
       const { clocks, failures } = await this.read()
-      if (clocks.length > 0 && failures.length === 0) return undefined
-      if (performance.now() > endMs) return failures.join('; ') || 'no process has the vDSO of the kernel'
-    }
+      why = failures.join('; ') || 'no process has the vDSO of the kernel'
+      return clocks.length > 0 && failures.length === 0
+    })
+    return isPatched ? undefined : why
   }
 
   restore(): Promise<Readings> {

@@ -2,8 +2,9 @@
  * Keeps a clock helper beside one node's server. The kernel ends the helper with the server's process namespace, so each
  * start of the server gets a new helper, which receives the skews that are in force.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type Docker from 'dockerode'
+import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import type { SkewSince } from '../../../core/faults/wall-skew.ts'
 import { quickRemoval } from '../engine/engine.ts'
@@ -101,8 +102,10 @@ export class NodeClock {
   }
 
   async #watch(): Promise<void> {
-    for (; !this.#isStopped; await later(WATCH_MS, undefined, { ref: false }))
-      if (this.#program?.hasEnded !== false) await this.follow()
+    await until({ withinMs: Infinity, everyMs: WATCH_MS, inBackground: true }, async () => {
+      if (!this.#isStopped && this.#program?.hasEnded !== false) await this.follow()
+      return this.#isStopped
+    })
   }
 
   /** Replaces the clock helper if it has exited. Resolves with the reason if the new one cannot patch the server's clocks. */
@@ -138,9 +141,8 @@ export class NodeClock {
   }
 
   async #keepsRunning(server: Running | undefined): Promise<boolean> {
-    for (let looks = 0; looks < EXIT_LOOKS; looks++, await later(LOOK_MS))
-      if (!isSameStart(await this.#running(), server)) return false
-    return true
+    const hasExited = async () => !isSameStart(await this.#running(), server)
+    return !(await until({ tries: EXIT_LOOKS, everyMs: LOOK_MS }, hasExited))
   }
 
   async #running(): Promise<Running | undefined> {

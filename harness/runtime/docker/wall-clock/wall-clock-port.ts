@@ -3,8 +3,9 @@
  * restarts, and reads the skew back to verify it. Until `stop`, every node process reads its clock through the injected
  * stub, at first with true time, so that a fault can begin with a single write and without stopping any process.
  */
-import { setTimeout as later } from 'node:timers/promises'
+
 import type { Measurement, PortName } from '../../../contracts/ports.ts'
+import { until } from '../../../contracts/until.ts'
 import { invariant } from '../../../core/errors.ts'
 import {
   offsetAt,
@@ -111,7 +112,10 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
   // strobe alternates, so it must show both.
   const wanted = skew.periodUs === 0 ? [true] : [true, false]
   const seen = new Map<boolean, readonly ClockReading[]>()
-  for (let count = 1; ; count++) {
+  let count = 0
+  // The wait needs both its time and a number of readings, so it ends itself.
+  const measurement = await until({ withinMs: Infinity, everyMs: POLL_MS }, async () => {
+    count += 1
     const others = [...node.skews].filter(([other]) => other !== fault).map(([, other]) => other)
     const { nowUs, clocks, failures } = await node.read()
     const readings = clocks.map(({ wall }) => wall)
@@ -121,8 +125,9 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
     const holds = wanted.every((state) => seen.has(state)) && failures.length === 0
     if (holds || sinceUs === undefined || (count >= READINGS_MIN && performance.now() > endMs))
       return { holds, detail: detailOf(failures, holds ? wanted.flatMap((state) => seen.get(state) ?? []) : readings) }
-    await later(POLL_MS)
-  }
+    return undefined
+  })
+  return measurement as Measurement
 }
 
 /**

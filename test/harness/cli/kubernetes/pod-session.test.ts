@@ -9,7 +9,16 @@ import { fakeCluster } from './fake-cluster.ts'
 
 // No sleep ends until the test lets time pass, and then all end at once.
 const time = vi.hoisted(() => ({ passing: Promise.withResolvers() }))
-vi.mock('node:timers/promises', () => ({ setTimeout: (_, value) => time.passing.promise.then(() => value) }))
+vi.mock('../../../../harness/contracts/until.ts', () => ({
+  sleep: () => time.passing.promise,
+  async until({ signal }, look) {
+    for (; ; await time.passing.promise) {
+      signal?.throwIfAborted()
+      const value = await look()
+      if (value) return value
+    }
+  },
+}))
 afterEach(() => vi.unstubAllEnvs())
 
 const { signal } = new AbortController()

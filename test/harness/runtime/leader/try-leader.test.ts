@@ -12,7 +12,7 @@ async function warningsOf(functions) {
   await tryLeader(
     systemQuestions(system, () => NODES, {}),
     (line) => lines.push(line),
-    0,
+    { withinMs: 0 },
   )
   return lines
 }
