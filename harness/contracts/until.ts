@@ -47,7 +47,12 @@ export function announced<Value>({ progress }: Pick<Wait, 'progress'>, waiting: 
   return waiting.finally(() => clearTimeout(announcement))
 }
 
-/** Waits for this long. It rejects with the signal's own reason, where Node's version would wrap that in an AbortError. */
+/**
+ * Waits for this long. It rejects with the signal's own reason, where Node's version would wrap that in an AbortError.
+ *
+ * @example
+ * await sleep(500, signal)
+ */
 export async function sleep(timeMs: number, signal?: AbortSignal, options?: Pick<Wait, 'inBackground'>): Promise<void> {
   signal?.throwIfAborted()
   const { promise, resolve, reject } = Promise.withResolvers<void>()
