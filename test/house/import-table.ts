@@ -71,7 +71,11 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   ],
 
   'harness/run/': [...BASE, ...harness('conductor/', 'generator/', 'observers/'), 'systems/*', 'nemesis/'],
-  'harness/run/closing/': [...BASE, ...harness('conductor/', 'generator/', 'run/', 'workloads/'), 'node:zlib'],
+  'harness/run/closing/': [
+    ...BASE,
+    ...harness('conductor/', 'generator/', 'observers/', 'run/', 'workloads/'),
+    'node:zlib',
+  ],
   'harness/run/store/': [...BASE, 'tar-stream', 'node:'],
   'harness/run/directed/': [
     ...BASE,

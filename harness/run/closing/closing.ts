@@ -2,6 +2,7 @@
  * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
  * before the first fault. Then the replicas must catch up, and then the final reads must reach every key through every serving node.
  */
+
 import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
@@ -14,6 +15,7 @@ import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { sleep } from '../../generator/sleep.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
+import type { ObserverOfClients } from '../../observers/run-observer.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
 import { ReadWatch } from './read-watch.ts'
@@ -29,11 +31,9 @@ const SAMPLE = { requests: 50, share: 1 / 15 }
 /** A round waits this long at most for a rare kind of request to reach every node. */
 const RARE_NS = 4e9
 
-/** The user's clients that a run keeps alive. They must show first that they work again. */
-export type KeptClients = { awaitsClients(): boolean; readonly hasBrokenClient: boolean }
-
 export type ClosingParts = {
-  readonly keptClients?: KeptClients | undefined
+  /** The user's clients that a run keeps alive. They must show first that they work again. */
+  readonly keptClients?: ObserverOfClients | undefined
   /** Returns true if the wait for readiness has already used up the patience. */
   readonly isNotReady: () => boolean
   /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
