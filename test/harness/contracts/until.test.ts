@@ -31,17 +31,6 @@ describe('until', () => {
     expect(performance.now() - beganMs).toBe(180_020)
   })
 
-  it.each([true, false])('keeps the process alive unless it waits in the background: %s', async (inBackground) => {
-    const timers = vi.spyOn(globalThis, 'setTimeout')
-    const waiting = until({ tries: 2, inBackground }, () => false)
-    await vi.advanceTimersByTimeAsync(1)
-    const hasRef = timers.mock.results.map(({ value }) => value.hasRef())
-    timers.mockRestore()
-    await vi.runAllTimersAsync()
-    await waiting
-    expect(hasRef).toEqual([!inBackground])
-  })
-
   it('looks once although it has no time', async () => {
     expect(await until({ withinMs: -5 }, () => 'there')).toBe('there')
   })
@@ -72,4 +61,16 @@ describe('until', () => {
     await Promise.all([sleep(10, signal), vi.runAllTimersAsync()])
     expect(getEventListeners(signal, 'abort')).toEqual([])
   })
+})
+
+it.each([
+  [false, 1],
+  [true, 0],
+])('a pause with inBackground: %s has %i timers that keep the process alive', async (inBackground, count) => {
+  const timers = () => process.getActiveResourcesInfo().filter((each) => each === 'Timeout').length
+  const before = timers()
+  const waiting = until({ tries: 2, everyMs: 1, inBackground }, () => false)
+  await Promise.resolve() // The pause begins once the first look has been awaited.
+  expect(timers() - before).toBe(count)
+  await waiting
 })
