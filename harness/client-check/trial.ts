@@ -2,7 +2,6 @@
  * A trial runs one operation of a fresh client under one failure mode, and then checks that the client works again. It
  * takes at most the deadline plus about 3 s. Trials share nothing but the server.
  */
-
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 import { closeClient } from '../contracts/close-client.ts'
@@ -131,7 +130,10 @@ async function serverDone({ subject, tried, key, proxy }: Trial, answering: Prom
  * Returns how many times the server applied the operation, or undefined if that cannot be seen. If the client reported
  * fail for a write that reached the server, this waits briefly, because the write may still be in progress.
  */
-async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: TimedAnswer): Promise<number | undefined> {
+async function effectsInTheEnd(
+  { subject, tried, key, proxy }: Trial,
+  { said }: TimedAnswer,
+): Promise<number | undefined> {
   let effects: number | undefined
   await until({ tries: 1 + SETTLE_MS / POLL_MS, everyMs: POLL_MS }, async () => {
     effects = await effectsOf(subject, tried, key)

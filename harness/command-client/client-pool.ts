@@ -6,7 +6,6 @@
  * until no process ever answers. So once a process has been closed while it was starting, each later one gets its
  * first request only when it has started, and a process that got no request is used again.
  */
-
 import { type AsyncClient, CLIENT_STARTING } from '../contracts/client.ts'
 import { until } from '../contracts/until.ts'
 import type { CommandClient } from './command-client.ts'

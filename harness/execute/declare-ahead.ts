@@ -2,7 +2,6 @@
  * Declares a workload's queues before the run starts, if the broker is slow to persist new queues. Otherwise an early
  * kill would trigger that known bug (docs/findings/rabbitmq-young-queue.md) instead of what the run is meant to test.
  */
-
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import { sleep, until } from '../contracts/until.ts'

@@ -1,5 +1,4 @@
 /** The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`. */
-
 import { rmSync } from 'node:fs'
 import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'

@@ -1,5 +1,4 @@
 /** Decides before a run whether to infer the leader from network traffic. If the traffic shows none, the run has no known leader. */
-
 import { faultFamily } from '../../nemesis/index.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { until } from '../contracts/until.ts'

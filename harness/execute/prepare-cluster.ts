@@ -1,5 +1,4 @@
 /** The one way to get a real cluster, for runs and for attempts of directed scenarios. It knows nothing of workloads or scripts. */
-
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { infersLeader } from '../contracts/infers-leader.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'

@@ -1,7 +1,6 @@
 /**
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
-
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../contracts/container-system.ts'
 import { until } from '../contracts/until.ts'

@@ -1,5 +1,4 @@
 /** Prepares a broker for the user's producers. */
-
 import { initProducerIdV4 } from '@platformatic/kafka'
 import { until } from '../../harness/contracts/until.ts'
 import { UsageError } from '../../harness/core/errors.ts'

@@ -3,7 +3,6 @@
  * the end offset of a one-partition log by one, so that offset counts the records. This also works for a user's own
  * client, because a log is simply the topic named like the key.
  */
-
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
 import { until } from '../../harness/contracts/until.ts'
 import type { Json } from '../../harness/core/json.ts'

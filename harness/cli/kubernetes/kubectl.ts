@@ -1,5 +1,4 @@
 /** Runs the user's own kubectl, which has the user's login. */
-
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
 import { EnvironmentError } from '../../core/errors.ts'

@@ -1,5 +1,4 @@
 /** Runs a shard through one `kubectl exec`, and stores what pod-main.ts sends back. */
-
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'

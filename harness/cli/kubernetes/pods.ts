@@ -2,7 +2,6 @@
  * Gets pods from Kubernetes, with one Job for each. All belong to a lease, which is a Job without pods whose deadline this process
  * keeps moving. If the process dies, the lease expires, and Kubernetes deletes it with all that it owns, even pods that never started.
  */
-
 import { randomUUID } from 'node:crypto'
 import { sleep, until } from '../../contracts/until.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'

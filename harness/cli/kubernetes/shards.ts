@@ -1,5 +1,4 @@
 /** Follows the shards of a suite in their pods, and continues the shard of a lost pod in a new one. */
-
 import { setMaxListeners } from 'node:events'
 import { resolve } from 'node:path'
 import type { Readable } from 'node:stream'

@@ -2,7 +2,6 @@
  * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
  * before the first fault. Then the replicas must catch up, and then the final reads must reach every key through every serving node.
  */
-
 import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'

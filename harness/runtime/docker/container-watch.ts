@@ -2,7 +2,6 @@
  * Reports the log lines, starts and exits of servers in containers to the triggers of a plan. It asks the engine for
  * nothing until something is watched. Times are compared on the engine's clock, which differs if the engine is remote.
  */
-
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'

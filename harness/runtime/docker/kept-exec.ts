@@ -3,7 +3,6 @@
  * costs a write and a read, where a new exec costs three calls of the engine and a start of runc. The program must exit
  * at the end of its input, so that it never outlives this process.
  */
-
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'

@@ -2,7 +2,6 @@
  * Adds one lock holder to each node of a lock service. A holder runs in ordeal's process and behaves like an application on the
  * node's machine: it uses only that node, and it is killed, started, paused and resumed with it.
  */
-
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { until } from '../../contracts/until.ts'

@@ -2,7 +2,6 @@
  * Sends signals to a process that leads a session, such as a server, and to all its descendants. Signalling its process group is not
  * enough, because PostgreSQL's children, for example, start their own sessions.
  */
-
 import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { until } from '../../contracts/until.ts'

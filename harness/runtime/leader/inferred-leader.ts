@@ -1,5 +1,4 @@
 /** Infers the leader of a system that cannot report it, by watching traffic and sending nothing to the servers. */
-
 import type { AsyncClient } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'

@@ -1,5 +1,4 @@
 /** Tries a user's leader function on a healthy cluster. During a run its errors count as "no leader", so nothing else would show them. */
-
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { until, type Wait } from '../../contracts/until.ts'
 

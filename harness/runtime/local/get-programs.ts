@@ -1,7 +1,6 @@
 /**
  * Downloads a system's programs for nodes that run as local processes, with the script that also prepares its image.
  */
-
 import { join } from 'node:path'
 import type { ImageRecipe } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'

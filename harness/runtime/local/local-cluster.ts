@@ -1,5 +1,4 @@
 /** Starts a cluster whose nodes are local processes on the loopback interface. It needs no container engine. */
-
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AsyncCluster } from '../../contracts/cluster.ts'

@@ -1,5 +1,4 @@
 /** Reports the log lines, starts and exits of local servers to the triggers of a plan. */
-
 import { until } from '../../contracts/until.ts'
 import type { WatchCluster } from '../../contracts/watch.ts'
 import { FollowedFile } from '../host/followed-file.ts'

@@ -2,7 +2,6 @@
  * Attaches to servers that the user started outside containers. The only possible fault is killing and restarting them,
  * through commands that the user supplies.
  */
-
 import { join } from 'node:path'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'

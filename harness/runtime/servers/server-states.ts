@@ -2,7 +2,6 @@
  * Finds out whether servers outside containers run, and reports their starts and exits to the triggers of a plan. Only
  * their ports can be observed, so a server starts when its port opens, and exits when its port refuses connections.
  */
-
 import type { NodeAddress } from '../../contracts/container-system.ts'
 import { until } from '../../contracts/until.ts'
 import type { WatchCluster, WatchedEvent } from '../../contracts/watch.ts'

@@ -1,5 +1,4 @@
 /** Runs a user's shell command until it exits. Servers that it starts in the background keep running. */
-
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { EnvironmentError } from '../../core/errors.ts'

@@ -3,7 +3,6 @@
  * A node leaves as when an operator drains a broker: each of its replicas goes to a node that has none of that partition, or
  * is dropped if there is no such node. The node keeps running, and stays a voter of the metadata quorum.
  */
-
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { until } from '../../../harness/contracts/until.ts'

@@ -9,7 +9,6 @@
  * The changes run in the background, since they may need another fault to end first. Each starts from the cluster's own
  * member list, so a request with an unknown outcome does no harm.
  */
-
 import type { Member, Membership } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { sleep, until } from '../../../contracts/until.ts'

@@ -2,7 +2,6 @@
  * Implements rolling upgrades on containers. Each step restarts one node on the other version and
  * keeps its data. Once all nodes run that version, further steps roll them back, unless the system finalizes the upgrade.
  */
-
 import type { Versioning } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { until } from '../../../contracts/until.ts'

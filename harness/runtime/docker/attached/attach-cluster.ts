@@ -3,7 +3,6 @@
  * settings are not changed, and each container is restored at the end. examination.ts decides which containers are
  * refused, and attached-parts.ts creates and removes the helpers.
  */
-
 import { join } from 'node:path'
 import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'

@@ -2,7 +2,6 @@
  * Inspects the containers that the user named and checks that they can be attached to. It first waits briefly if
  * another run still holds one of them, or if that run's keeper process is restoring it.
  */
-
 import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'
 import { UsageError } from '../../../core/errors.ts'

@@ -3,7 +3,6 @@
  * faults in the new network namespace. Until then, for about a second, packets to that node are not dropped. Its peers
  * still drop the packets that it sends, unless its address changed.
  */
-
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'

@@ -3,7 +3,6 @@
  * that match traffic from the host, where the clients run. A fault is verified with a new and an existing connection
  * from the host. The node itself and every peer with a healthy link to it must still get through.
  */
-
 import type { Measurement } from '../../../contracts/ports.ts'
 import { until } from '../../../contracts/until.ts'
 import { EnvironmentError } from '../../../core/errors.ts'

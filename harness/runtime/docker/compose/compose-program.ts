@@ -1,5 +1,4 @@
 /** Finds and runs the user's own compose program, so that a compose file means to ordeal what it means to the user. */
-
 import { EnvironmentError } from '../../../core/errors.ts'
 import { runCommand } from '../../host/command.ts'
 

@@ -1,5 +1,4 @@
 /** Keeps the disks of a cluster's nodes, cuts their power, and notices when a helper dies. */
-
 import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'

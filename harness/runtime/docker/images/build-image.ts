@@ -3,7 +3,6 @@
  * dockerode, because testcontainers 12.2 discards the build's output, so that a failure reads only "Failed to build
  * image", and never settles if the engine refuses the request.
  */
-
 import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'

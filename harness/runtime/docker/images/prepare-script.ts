@@ -1,5 +1,4 @@
 /** Runs the prepare script of a recipe on the host. */
-
 import { dirname } from 'node:path'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { undoLater } from '../../host/cleanup.ts'

@@ -2,7 +2,6 @@
  * Follows the log of one container across its restarts, and reports each line once. The engine ends a followed log when
  * the server exits, so the log is opened again a little before the last line, and what was already read is skipped.
  */
-
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'

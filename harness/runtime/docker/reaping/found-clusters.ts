@@ -2,7 +2,6 @@
  * Lists the whole or partial clusters in an engine, and determines whether the process that created each (its maker) is
  * still alive. Containers, networks and volumes without an ordeal label are never included.
  */
-
 import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'

@@ -1,5 +1,4 @@
 /** Talks to a running `ordeal-clock`. helpers/links/ordeal-clock.c documents the commands. */
-
 import type { Duplex } from 'node:stream'
 import { until } from '../../../contracts/until.ts'
 import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'

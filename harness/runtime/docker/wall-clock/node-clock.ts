@@ -2,7 +2,6 @@
  * Keeps a clock helper beside one node's server. The kernel ends the helper with the server's process namespace, so each
  * start of the server gets a new helper, which receives the skews that are in force.
  */
-
 import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'

@@ -3,7 +3,6 @@
  * restarts, and reads the skew back to verify it. Until `stop`, every node process reads its clock through the injected
  * stub, at first with true time, so that a fault can begin with a single write and without stopping any process.
  */
-
 import type { Measurement, PortName } from '../../../contracts/ports.ts'
 import { until } from '../../../contracts/until.ts'
 import { invariant } from '../../../core/errors.ts'
