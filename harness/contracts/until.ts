@@ -41,7 +41,12 @@ export function until<Value>(wait: Wait | Tries, look: (leftMs: number) => Value
   return announced(wait, poll())
 }
 
-/** Shows the text of a wait if the promise takes long. This serves work that consists of several waits. */
+/**
+ * Shows the text of a wait if the promise takes long. This serves work that consists of several waits.
+ *
+ * @example
+ * await announced({ progress }, restartAll())
+ */
 export function announced<Value>({ progress }: Pick<Wait, 'progress'>, waiting: Promise<Value>): Promise<Value> {
   const announcement = progress && setTimeout(() => progress.show(progress.text), SILENT_MS)
   return waiting.finally(() => clearTimeout(announcement))
