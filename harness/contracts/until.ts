@@ -14,7 +14,7 @@ export type Wait = {
 }
 
 /** A wait that is limited by the number of its tests suits a test that may itself be slow, as on a busy machine. */
-export type Tries = Omit<Wait, 'withinMs'> & { readonly tries: number }
+export type CountedWait = Omit<Wait, 'withinMs'> & { readonly tries: number }
 
 const EVERY_MS = 100
 export const SILENT_MS = 2_000
@@ -26,7 +26,7 @@ export const SILENT_MS = 2_000
  * @example
  * const leader = await until({ withinMs: 5_000, signal }, () => cluster.leader())
  */
-export function until<Value>(wait: Wait | Tries, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
+export function until<Value>(wait: Wait | CountedWait, look: (leftMs: number) => Value): Promise<Awaited<Value>> {
   const { withinMs, tries, everyMs = EVERY_MS, signal } = { withinMs: Infinity, tries: Infinity, ...wait }
   const endMs = performance.now() + withinMs
   const leftMs = () => Math.max(0, endMs - performance.now())

@@ -8,7 +8,7 @@ import { DONE, type Generator, type GeneratorEvent, type OpRequest } from '../..
 import type { EffectRules } from '../../core/eventually.ts'
 import type { Json } from '../../core/json.ts'
 import { pending } from '../../generator/steps.ts'
-import { type Inputs, learn, NO_INPUTS } from './inputs.ts'
+import { type InputLog, learn, NO_INPUTS } from './inputs.ts'
 
 /** The minimum number of final requests that test if consumers have caught up. It should suffice to hit each of a few partitions. */
 const PROBES_MIN = 24
@@ -40,7 +40,7 @@ type Round = {
   readonly showsAll: boolean
 }
 
-type Progress = Inputs & {
+type Progress = InputLog & {
   readonly startNs: number
   readonly acceptedNs: number
   readonly changedNs: number
@@ -54,7 +54,7 @@ type Progress = Inputs & {
   readonly isBusy: boolean
 }
 
-export function awaitEffects(wait: EffectsWait, inputs: Inputs = NO_INPUTS): Generator {
+export function awaitEffects(wait: EffectsWait, inputs: InputLog = NO_INPUTS): Generator {
   return {
     next(context) {
       const { timeNs } = context

@@ -6,7 +6,7 @@ import type { Generator, GeneratorEvent, Worker } from '../../contracts/generato
 import type { Json } from '../../core/json.ts'
 import type { Request } from '../../generator/source.ts'
 import { followedBy, isClient, pending } from '../../generator/steps.ts'
-import { type Inputs, learn, NO_INPUTS } from './inputs.ts'
+import { type InputLog, learn, NO_INPUTS } from './inputs.ts'
 
 /** A consumer is behind if its unprocessed messages exceed this number plus those that it processed in about the last `RECENT_NS`. */
 const WAITING_MIN = 20
@@ -27,7 +27,7 @@ type List = {
 }
 
 type State = {
-  readonly inputs: Inputs
+  readonly inputs: InputLog
   readonly addedNs: number
   readonly polledNs: number
   /** For each worker, the consumer whose processed messages it asked for in its last read. */

@@ -9,16 +9,16 @@ type Accepted = {
   readonly before: Accepted | undefined
 }
 
-export type Inputs = {
+export type InputLog = {
   readonly highest: number
   /** The number of the request that each worker sent last. It is kept because the completion need not repeat it. */
   readonly sent: ReadonlyMap<Worker, number>
   readonly accepted: Accepted | undefined
 }
 
-export const NO_INPUTS: Inputs = { highest: 0, sent: new Map(), accepted: undefined }
+export const NO_INPUTS: InputLog = { highest: 0, sent: new Map(), accepted: undefined }
 
-export function learn(inputs: Inputs, { type, worker, key, value }: GeneratorEvent, isProbe: boolean): Inputs {
+export function learn(inputs: InputLog, { type, worker, key, value }: GeneratorEvent, isProbe: boolean): InputLog {
   const { highest, sent, accepted } = inputs
   if (type === 'invoke')
     return { highest: Math.max(highest, Number(value)), sent: new Map(sent).set(worker, Number(value)), accepted }
