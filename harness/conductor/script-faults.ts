@@ -7,7 +7,7 @@
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
 import type { ScriptAnswer, ScriptCommand } from '../contracts/script.ts'
-import type { Grudge } from '../core/faults/fault.ts'
+import { type Grudge, SCRIPT_TARGET } from '../core/faults/fault.ts'
 import { GOOD } from '../core/faults/link-quality.ts'
 import type { Json } from '../core/json.ts'
 import type { Task } from './ask.ts'
@@ -15,9 +15,6 @@ import { type FaultLabel, performAll, recordOf } from './fault-steps.ts'
 import type { ActiveFault } from './plan/faults.ts'
 import type { PlanRunner } from './plan/runner.ts'
 import type { Origin } from './plan/scope.ts'
-
-/** In the history, a fault that a scripted scenario injected has this as its `target`, in place of a word such as 'leader'. */
-export const SCRIPT_TARGET = 'script'
 
 export type FaultCommand = Extract<
   ScriptCommand,

@@ -44,7 +44,7 @@ export class ScriptLoad {
     if (this.#isWaiting) return
     this.#conductor.endPhase()
     this.#signal('tick')
-    yield* settled(this.#runtime.until(() => this.#isWaiting))
+    yield* settled(this.#runtime.runUntil(() => this.#isWaiting))
   }
 
   *finalReads(): Steps<void> {
@@ -52,7 +52,7 @@ export class ScriptLoad {
       this.#isWaiting = false
       this.#signal('nemesis-done')
     }
-    yield* settled(this.#runtime.until(() => this.#conductor.finished))
+    yield* settled(this.#runtime.runUntil(() => this.#conductor.finished))
   }
 
   assertNoBreach(): void {

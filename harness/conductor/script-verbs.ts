@@ -4,6 +4,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { NotReached } from '../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import { invariant, UsageError } from '../core/errors.ts'
+import { SCRIPT_TARGET } from '../core/faults/fault.ts'
 import { abilityOf } from '../core/plain-words.ts'
 import type { PlanStep, StepOutcome } from '../core/plan/step.ts'
 import type { Roles } from '../core/roles.ts'
@@ -12,7 +13,7 @@ import { Mistake } from './plan/mistake.ts'
 import { PlanRunner } from './plan/runner.ts'
 import { Scope } from './plan/scope.ts'
 import { doubtText } from './plan/step-log.ts'
-import { SCRIPT_TARGET, ScriptFaults } from './script-faults.ts'
+import { ScriptFaults } from './script-faults.ts'
 
 export type VerbSetting = {
   /** The seed of the random choices of nodes and parameters. */
@@ -111,7 +112,7 @@ export class ScriptVerbs {
     return ended?.result
   }
 
-  /** Like `complete`, but returns undefined once `givesUp` returns true. The task then goes on in the background. */
+  /** Like `complete`, but returns undefined once `givesUp` returns true. The task then continues in the background. */
   *completeUnless<Result>(task: Task<Result>, givesUp: () => boolean): Steps<{ readonly result: Result } | undefined> {
     let ended: { readonly result: Result } | undefined
     this.#host.spawn(
@@ -119,7 +120,7 @@ export class ScriptVerbs {
         ended = { result: yield* task }
       })(),
     )
-    yield* settled(this.#runtime.until(() => ended !== undefined || givesUp()))
+    yield* settled(this.#runtime.runUntil(() => ended !== undefined || givesUp()))
     return ended
   }
 

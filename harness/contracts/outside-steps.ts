@@ -10,6 +10,8 @@ import { begin, cut, type Finished, finish, now, sleep } from './script-steps.ts
 /** A follower may pass a request to a leader that is gone, so the first tries are short. Later ones get longer. */
 const FIRST_TRY_MS = 400
 const PAUSE_MS = 40
+/** Even a slow store answers a request within this time. */
+export const ANSWER_MS = 10_000
 
 export type Served = Finished & { readonly node: string }
 

@@ -51,7 +51,7 @@ export interface ScriptRuntime {
   /** Waits until the nodes' status or messages may have changed, but at most until the time `endNs`. */
   change(endNs: number): Awaitable<void>
   /** Waits until `isOver` returns true. It is checked again only when an operation or a step ends. */
-  until(isOver: () => boolean): Awaitable<void>
+  runUntil(isOver: () => boolean): Awaitable<void>
   /** Sends an operation, and calls `done` once when it completes. The returned function waits for that completion. */
   invoke(call: Call, done: (completion: Completion) => void): () => Awaitable<void>
   /** Sends the request to all these nodes at once, and returns for each node whether it answered with ok. */

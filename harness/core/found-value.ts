@@ -6,3 +6,8 @@ export type FoundValue = {
   readonly offset: number
   readonly encoding: string
 }
+
+/** Returns the nodes in whose files this value was found. */
+export function holdersOf(marker: number, found: readonly FoundValue[]): readonly string[] {
+  return [...new Set(found.filter(({ value }) => value === marker).map(({ node }) => node))]
+}

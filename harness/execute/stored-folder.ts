@@ -15,7 +15,7 @@ import { type LoadedPlugin, loadPlugins } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { trustedPart } from '../plugins/trust.ts'
 import { readAttemptSpec } from '../run/directed/attempt-files.ts'
-import { serviceFields } from '../run/judge/availability.ts'
+import { outageFields } from '../run/judge/availability.ts'
 import { whyCutOff } from '../run/judge/judge.ts'
 import { readRun, readRunHistory, type StoredRun } from '../run/store/reader.ts'
 import { storedKind } from '../run/store/store.ts'
@@ -86,6 +86,6 @@ export function rewriteReports(directory: string): readonly FailedReport[] {
   }
   const { record, history } = recorded(stored)
   // Results stored by an earlier release do not list outages, so compute those from the history.
-  const complete = record.service ? record : { ...serviceFields(history, record), ...record }
+  const complete = record.service ? record : { ...outageFields(history, record), ...record }
   return writePasteableReports({ directory, record: complete, history })
 }

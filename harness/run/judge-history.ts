@@ -43,6 +43,7 @@ export type SeenLive = Known &
     readonly failures?: readonly SystemFailure[] | undefined
     /** The results that only this caller can know, such as that a test never called `check()`. */
     readonly results?: readonly CheckResult[] | undefined
+    readonly warnings?: readonly string[]
   }
 
 /** An interrupted run has no record. With `isSelection`, the user has chosen the checkers. */
@@ -115,7 +116,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const impossibleFaults = impossibleIn(subject, seen)
   const exits = seen.servers?.exits ?? []
   const missed = isStopped ? [] : missedFaults({ ...seen, scenario }, ended.faults).notChecked
-  const warnings = [...idleCutWarnings(ended.faults), ...observed.flatMap(({ warnings = [] }) => warnings)]
+  const warnings = [...idleCutWarnings(ended.faults), ...[...observed, seen].flatMap(({ warnings = [] }) => warnings)]
   const notChecked = [
     ...missed,
     ...[seen.circumstances, seen.servers, ...observed].flatMap((each) => each?.notChecked ?? []),

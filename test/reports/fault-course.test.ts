@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
-import { serviceFields } from '../../harness/run/judge/availability.ts'
+import { outageFields } from '../../harness/run/judge/availability.ts'
 import { summarize } from '../../harness/run/judge/summary.ts'
 import { explainingFaults } from '../../reports/diagnosis/explaining-faults.ts'
 import { faultSentence } from '../../reports/diagnosis/fault-sentence.ts'
@@ -42,7 +42,7 @@ describe('a fault whose steps take time', () => {
   })
 
   it('counts for availability from its first step', () => {
-    expect(serviceFields(history, record).availability).toMatchObject([
+    expect(outageFields(history, record).availability).toMatchObject([
       { fromNs: 2 * SECOND, byFunction: { read: { ok: 1, all: 2 } }, longestGapNs: SECOND },
     ])
   })

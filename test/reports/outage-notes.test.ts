@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { serviceFields } from '../../harness/run/judge/availability.ts'
+import { outageFields } from '../../harness/run/judge/availability.ts'
 import { outageLine, outageNotes } from '../../reports/outage-sentences.ts'
 import { conditionsOf, steady, timedHistory } from '../support/timed-requests.ts'
 
@@ -16,7 +16,7 @@ it.each([
   const history = timedHistory([...steady(0, 7000, 'info'), ...steady(7100, 10_000, 'ok')])
   const conditions = { ...conditionsOf(), startingUntilNs: { 0: untilNs } }
   const run = { scenario: { maxOutageMs, concurrency: 1 }, faults: [], durationNs: 1e10, conditions, results: [] }
-  expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual(notes)
+  expect(outageNotes({ ...run, ...outageFields(history, run, conditions) })).toEqual(notes)
 })
 
 it('does not mention a client’s start if other clients proved the outage', () => {
@@ -24,7 +24,7 @@ it('does not mention a client’s start if other clients proved the outage', () 
   const conditions = { ...conditionsOf(), startingUntilNs: { 99: 6.5e9 } }
   const results = [{ verdict: 'invalid', anomalies: [{ name: 'long-outage' }] }]
   const run = { scenario: { maxOutageMs: 1000, concurrency: 2 }, faults: [], durationNs: 1e10, conditions, results }
-  expect(outageNotes({ ...run, ...serviceFields(history, run, conditions) })).toEqual([])
+  expect(outageNotes({ ...run, ...outageFields(history, run, conditions) })).toEqual([])
 })
 
 it('does not blame a long outage on a client that was replaced near its end, and starts quickly', () => {
@@ -34,7 +34,7 @@ it('does not blame a long outage on a client that was replaced near its end, and
 
 function recordOf(requests, conditions) {
   const run = { scenario: { concurrency: 1 }, faults: [], durationNs: 1e10, conditions, results: [] }
-  return { ...run, ...serviceFields(timedHistory(requests), run, conditions) }
+  return { ...run, ...outageFields(timedHistory(requests), run, conditions) }
 }
 
 it('gives the reads of the topic whose writes were out, although another topic was read', () => {

@@ -90,3 +90,6 @@ export type PlannedFault = {
 
 /** A network partition: for each node, the nodes whose packets it drops on arrival. A two-way cut needs two entries. */
 export type Grudge = { readonly [node: string]: readonly string[] }
+
+/** In the history, a fault that a scripted scenario injected has this as its `target`, in place of a word such as 'leader'. */
+export const SCRIPT_TARGET = 'script'

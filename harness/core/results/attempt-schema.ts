@@ -1,8 +1,9 @@
 /** Validates the script.json of an attempt before it runs again. */
 import * as v from 'valibot'
 import { parseFile } from '../file-schema.ts'
+import { ACCEPTABLE } from '../options.ts'
 import { scenarioSchema } from '../scenario.ts'
-import { ACCEPTABLE, type AttemptSpec, SCRIPT_RECORD_FORMAT, STALL_NAMES } from './script-record.ts'
+import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALL_NAMES } from './script-record.ts'
 
 export const attemptSchema = v.strictObject({
   format: v.literal(SCRIPT_RECORD_FORMAT),

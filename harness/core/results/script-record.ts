@@ -7,6 +7,7 @@ import type { Configuration } from '../configuration.ts'
 import type { Doubt } from '../doubts/doubt.ts'
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
+import type { ACCEPTABLE } from '../options.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
 import type { Terms } from '../raft/terms.ts'
 import type { NodeRole } from '../roles.ts'
@@ -103,8 +104,6 @@ export const STALLED = 'majority-stalled'
 export const STALL_NAMES = [STALLED, 'no-write-served'] as const
 export type StallName = (typeof STALL_NAMES)[number]
 export const EXITED = 'unexpected-exit'
-/** The values of `--accept`. */
-export const ACCEPTABLE = [STALLED, EXITED, `${STALLED},${EXITED}`] as const
 export const STALL_SIGNS = ['no-leader', 'lagging', 'exit'] as const
 
 export type Stall = {

@@ -19,11 +19,12 @@ import {
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact, FactKind } from '../../core/fact.ts'
 import type { FoundValue } from '../../core/found-value.ts'
+import { holdersOf } from '../../core/found-value.ts'
 import type { History } from '../../core/history/history.ts'
 import { listed } from '../../core/listed.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { logsAgree } from './logs-agree.ts'
-import { holdersOf, LATER, NEW, OLD } from './markers.ts'
+import { LATER, NEW, OLD } from './markers.ts'
 
 /** The input of one check: its client operations (`own`), the time of its script step, and the values found in the nodes' files then. */
 type Given = {

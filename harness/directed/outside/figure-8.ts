@@ -2,13 +2,15 @@
  * Forces Figure 8 of the Raft paper on three nodes. A re-elected leader copies a write of its old term to a majority, and a rival then
  * overwrites it. A request could add an entry of the new term and so commit the write, so elections are watched in the nodes' files.
  */
+
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { cutAndSend, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, OLD, search, TAIL } from './markers.ts'
 import { electionTimeout, growTail, holds, outOfReach, succeeds } from './races.ts'
-import { ANSWER_MS, msSince, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { msSince, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** A no-op travels apart from the write only if the tail between them is longer than one message. */
 const TAIL_ENTRIES = 140

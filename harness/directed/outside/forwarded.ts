@@ -2,6 +2,8 @@
  * Loses the answer to a write that a follower has forwarded (Raft paper, section 8). The write commits, and a later one replaces it. If
  * the follower or its client sends it again without a serial number, the replaced value returns.
  */
+
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Served, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -10,7 +12,7 @@ import { listed } from '../../core/listed.ts'
 import { opening } from './leader.ts'
 import { LATER, NEW } from './markers.ts'
 import { outOfReach, succeeds } from './races.ts'
-import { ANSWER_MS, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** The write needs about this long to reach the leader's kernel. The pause must end before a follower campaigns. */
 const FORWARDING_MS = 40

@@ -1,12 +1,15 @@
 /** A node that forms a cluster by itself rightly commits alone. The forms would blame that on Raft, so they first rule it out. */
+
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { visibleCommit } from '../../contracts/visible-commit.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import { holdersOf } from '../../core/found-value.ts'
 import { listed } from '../../core/listed.ts'
-import { holdersOf, JOINED } from './markers.ts'
-import { ANSWER_MS, msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { JOINED } from './markers.ts'
+import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const JOINING_MS = 15_000
 const ELECTION_MS = 30_000

@@ -1,7 +1,7 @@
 /** A marker is a written value too unusual to occur by chance, so searching the nodes' files shows which nodes the write reached. */
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
-import type { FoundValue } from '../../core/found-value.ts'
+import { type FoundValue, holdersOf } from '../../core/found-value.ts'
 import { listed } from '../../core/listed.ts'
 import type { NodeNames, Store } from './store.ts'
 
@@ -57,10 +57,6 @@ export function* search(store: Store, leader: string, followers: NodeNames): Ste
   store.mark(store.members, 'not found')
   store.mark(holdersOf(NEW, found), 'found')
   return { found }
-}
-
-export function holdersOf(marker: number, found: readonly FoundValue[]): NodeNames {
-  return [...new Set(found.filter(({ value }) => value === marker).map(({ node }) => node))]
 }
 
 /** Returns the file's base name without the node's name and hex digits, so that it is the same for all nodes and log segments. */

@@ -3,9 +3,9 @@ import type { ClientRequest } from '../../contracts/client.ts'
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
+import { holdersOf } from '../../core/found-value.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
-import { holdersOf } from './markers.ts'
 import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const SAMPLES_MAX = 4

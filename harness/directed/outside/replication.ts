@@ -1,4 +1,6 @@
 /** These scripts test how logs are compared and repaired, and how late messages are handled (Raft paper, 5.3 and 5.4.1). */
+
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -6,7 +8,7 @@ import { listed } from '../../core/listed.ts'
 import { type BareMajority, cutAndSend, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, TAIL } from './markers.ts'
 import { electionTimeout, growTail, holds, keeps, outOfReach, succeeds, warmClients } from './races.ts'
-import { ANSWER_MS, msSince, read, type Store, write } from './store.ts'
+import { msSince, read, type Store, write } from './store.ts'
 
 /** One node misses this many entries, so that a repair may begin several messages before the conflict. */
 const MISSED = 150

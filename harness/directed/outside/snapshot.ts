@@ -1,6 +1,7 @@
 /** A follower misses so many entries that it may need a snapshot. It is then made leader, since reads show only the leader's state. */
 import { collectionOf } from '../../../checkers/raft/facts/read-facts.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Finished, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -8,7 +9,7 @@ import { listed } from '../../core/listed.ts'
 import type { FactName } from './facts.ts'
 import { lead, likelyLeader, opening } from './leader.ts'
 import { NEW } from './markers.ts'
-import { ANSWER_MS, type NodeNames, type Store, write } from './store.ts'
+import { type NodeNames, type Store, write } from './store.ts'
 
 const ENTRIES = 300
 const ABSENCE_MS = 2_000

@@ -1,5 +1,6 @@
 /** The store under test, as a black-box scenario sees it. It remembers what the script did to the nodes, for the pictures of the report. */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
+import { ANSWER_MS } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, type ClusterAbilities, NotReached, type ScriptContext } from '../../contracts/script.ts'
 import type { Served, Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
@@ -11,7 +12,6 @@ import type { FactName } from './facts.ts'
 
 /** How long to wait for the cluster. It allows for several split votes with an election timeout of 10 s. */
 export const PATIENCE_MS = 90_000
-export const ANSWER_MS = 10_000
 /** A client program handles one request at a time, so each concurrent request needs a process of its own. */
 const AT_ONCE = 10
 const FILL_EVERY_MS = 2

@@ -2,9 +2,10 @@
 import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
+import { holdersOf } from '../../core/found-value.ts'
 import { listed } from '../../core/listed.ts'
 import { type BareMajority, cutAndSend, lead, likelyLeader, noLeader, opening } from './leader.ts'
-import { DECOY, holdersOf, NEW, OLD, search } from './markers.ts'
+import { DECOY, NEW, OLD, search } from './markers.ts'
 import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 /** Most isolated leaders fail a write within this time. That error is awaited, since a client may wrongly report it as a definite failure. */

@@ -18,8 +18,8 @@ import type { ObserverOfClients } from '../../observers/run-observer.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
 import { ReadWatch } from './read-watch.ts'
+import { ANY_NODE, RecoveryWatch } from './recovery-watch.ts'
 import type { ResumedLoad } from './resumed-load.ts'
-import { ANY_NODE, ServiceWatch } from './service-watch.ts'
 import { type Stages, single, takeWhile } from './stages.ts'
 
 /** The least length of each round. They grow, so that a sick system gets few chances to pass by luck. The third may follow a drain. */
@@ -40,12 +40,12 @@ export type ClosingParts = {
   readonly isMember: (node: string) => boolean
 }
 
-export class Closing {
+export class ClosingPhase {
   readonly patienceNs: number
   readonly hasUsersWorkload: boolean
   readonly #subject: Subject
   readonly #parts: ClosingParts
-  readonly #service: ServiceWatch
+  readonly #recovery: RecoveryWatch
   readonly #reads: ReadWatch
   #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' = 'main'
   /** True once a request has succeeded since the final reads began. */
@@ -61,14 +61,14 @@ export class Closing {
     this.hasUsersWorkload = !isShippedWorkload(workload.name)
     this.#subject = subject
     this.#parts = parts
-    this.#service = new ServiceWatch(workload, parts.isMember)
+    this.#recovery = new RecoveryWatch(workload, parts.isMember)
     this.#reads = new ReadWatch(workload, system?.followsLeader ? [ANY_NODE] : nodes.slice(0, scenario.concurrency))
   }
 
   /** The caller passes every recorded op. */
   note(op: Op): void {
     this.#ops = op.index + 1
-    if (isFaultOp(op)) this.#service.noteFault(op.time)
+    if (isFaultOp(op)) this.#recovery.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
     else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
   }
@@ -77,7 +77,7 @@ export class Closing {
   readonly onCompletion = (op: ClientOp, worker: number): void => {
     if (isProbe(op.process)) return
     this.#wasAnswered ||= op.type === 'ok'
-    if (this.#stage === 'main' || this.#service.round !== undefined) this.#service.note(op)
+    if (this.#stage === 'main' || this.#recovery.round !== undefined) this.#recovery.note(op)
     else if (this.#stage === 'reading') this.#reads.note(op, worker)
   }
 
@@ -105,10 +105,10 @@ export class Closing {
     const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
     yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
-    this.#failure = this.#service.failure(endNs)
+    this.#failure = this.#recovery.failure(endNs)
     if (this.#failure === undefined) {
       this.#served = { fromNs: beganNs, toNs: endNs }
-      this.#notChecked = this.#service.notChecked
+      this.#notChecked = this.#recovery.notChecked
     }
     this.#stage = 'catching up'
     if (this.#served) yield single({ worker: 'nemesis', f: 'catch-up', value: null })
@@ -118,13 +118,13 @@ export class Closing {
   *read(finalReads: Generator): Stages<number> {
     this.#stage = 'reading'
     const readNs = yield finalReads
-    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#service.readers, this.patienceNs)
+    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.patienceNs)
     return readNs
   }
 
   conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
-    const failure = this.#served ? this.#reads.silence(this.#service.readers.demand) : this.#failure
-    const doubts = [failure, this.#reads.doubt, this.#service.untested].filter((doubt) => doubt !== undefined)
+    const failure = this.#served ? this.#reads.silence(this.#recovery.readers.demand) : this.#failure
+    const doubts = [failure, this.#reads.doubt, this.#recovery.untested].filter((doubt) => doubt !== undefined)
     return {
       record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },
       results: doubts.length === 0 ? [] : [undecided(CLOSING_CHECKER, ...doubts)],
@@ -140,7 +140,7 @@ export class Closing {
   }
 
   *#rounds(load: ResumedLoad, finalReads: () => Generator, untilNs: number): Stages<number> {
-    const service = this.#service
+    const recovery = this.#recovery
     const sampleNs = Math.min(RARE_NS, SAMPLE.share * this.#subject.scenario.timeMs * 1e6)
     const canDrain = Object.keys(this.#subject.workload.schema).some((f) => TAKES.test(f))
     for (let [round, toNs] = [0, yield sequence()]; ; round++) {
@@ -153,13 +153,13 @@ export class Closing {
       const fromNs: number = canDrain && round >= 2 ? yield drain() : toNs
       const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, fromNs < untilNs ? untilNs - fromNs : Infinity)
       const continues = (spentNs: number) =>
-        spentNs < leastNs || (spentNs < RARE_NS && !service.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
-      service.round = round
+        spentNs < leastNs || (spentNs < RARE_NS && !recovery.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
+      recovery.round = round
       toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
-      service.round = undefined
-      if (service.isBack(round >= ROUNDS_NS.length)) return toNs
+      recovery.round = undefined
+      if (recovery.isBack(round >= ROUNDS_NS.length)) return toNs
       // The system may have come back during this round, so mere failures count only in a round that began after the patience.
-      if ((service.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
+      if ((recovery.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
     }
   }
 }

@@ -2,22 +2,22 @@
 import type { Program } from '../../conductor/protocol.ts'
 import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
-import type { Closing } from './closing.ts'
+import type { ClosingPhase } from './closing.ts'
 import type { ResumedLoad } from './resumed-load.ts'
 import { inStages, type Stages } from './stages.ts'
 
-export type Ending = {
+export type LastPhaseParts = {
   readonly workload: Workload
-  readonly closing: Closing
+  readonly closing: ClosingPhase
   readonly load: ResumedLoad
   readonly heal: Generator
   /** The final reads that wait for late replicas. */
   readonly finalReads: Generator
 }
 
-export function closingBeforeReads(ending: Ending): Program['phases'] {
-  const { heal, serve, read, loading, reading } = stagesOf(ending)
-  const comesLast = ending.workload.closing?.comesLast === true
+export function closingBeforeReads(parts: LastPhaseParts): Program['phases'] {
+  const { heal, serve, read, loading, reading } = stagesOf(parts)
+  const comesLast = parts.workload.closing?.comesLast === true
   function* recover(): Stages {
     const recoveredNs = yield* heal()
     if (!comesLast) yield* serve(recoveredNs)
@@ -36,13 +36,13 @@ export function closingBeforeReads(ending: Ending): Program['phases'] {
  * A simulated seed keeps the history that it has always had, and a user's workload and checkers expect nothing between the recovery and their
  * `firstReads`. So here the closing phase follows those reads, and then reads again if the workload allows that.
  */
-export function closingAsAppendix(ending: Ending, firstReads: Generator): Program['phases'] {
-  const { heal, serve, read, loading, reading } = stagesOf(ending)
+export function closingAsAppendix(parts: LastPhaseParts, firstReads: Generator): Program['phases'] {
+  const { heal, serve, read, loading, reading } = stagesOf(parts)
   const phases: Program['phases'] = [
     { phase: 'recovery', generator: inStages(heal) },
     { phase: 'final', generator: firstReads },
   ]
-  if (ending.workload.closing === undefined)
+  if (parts.workload.closing === undefined)
     return [...phases, { phase: 'closing', generator: inStages(serve, loading, reading) }]
   return [
     ...phases,
@@ -52,7 +52,7 @@ export function closingAsAppendix(ending: Ending, firstReads: Generator): Progra
 }
 
 /** `loading` and `reading` pass the run's events on. Each must belong to the last phase that uses its generator. */
-function stagesOf({ closing, load, heal, finalReads }: Ending) {
+function stagesOf({ closing, load, heal, finalReads }: LastPhaseParts) {
   return {
     *heal(): Stages<number> {
       const recoveredNs = yield heal

@@ -11,7 +11,7 @@ import type { Json } from '../../core/json.ts'
 import { listed } from '../../core/listed.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { sleep } from '../../generator/sleep.ts'
-import { ANY_NODE, type ServiceWatch } from './service-watch.ts'
+import { ANY_NODE, type RecoveryWatch } from './recovery-watch.ts'
 import { type Stages, single } from './stages.ts'
 
 const PAUSE_NS = 500_000_000
@@ -50,7 +50,7 @@ export class ReadWatch {
   }
 
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
-  *complete({ nodes, demand }: ServiceWatch['readers'], patienceNs: number): Stages {
+  *complete({ nodes, demand }: RecoveryWatch['readers'], patienceNs: number): Stages {
     let waitedNs = 0
     for (const reading of this.#readings.values()) {
       const isDone = () => reading.answers.size >= Math.min(demand, nodes.length) && groupsOf(reading).length === 1

@@ -20,7 +20,7 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { CheckResult } from '../../core/verdict.ts'
 import type { ServerFindings } from '../servers/server-findings.ts'
 import { type RunStore, SCRIPT_FILE, storedKind } from '../store/store.ts'
-import type { Closing } from './closing-reads.ts'
+import type { ClosingReads } from './closing-reads.ts'
 
 const ATTEMPT_FILE = 'play.json'
 
@@ -44,7 +44,7 @@ export type AttemptFacts = Retrying & {
   readonly stoppedAfterScript?: true
   /** The likely mistakes in the script, such as a step without `yield*`, and the known bugs of the version. They do not change the verdict. */
   readonly warnings?: readonly string[]
-  readonly closing?: Closing
+  readonly closing?: ClosingReads
   readonly stall?: Stall
   /** What the watch on the servers found. The attempts of earlier releases lack it. */
   readonly servers?: ServerFindings
@@ -95,7 +95,15 @@ export function readAttempt(directory: string): StoredAttempt {
         facts: { directory },
       },
     )
-  return { spec, details: readJson(directory, ATTEMPT_FILE) as StoredAttempt['details'] }
+  const details = readJson(directory, ATTEMPT_FILE) as StoredAttempt['details']
+  return { spec, details: { ...details, ...(details.closing && { closing: withStall(details.closing) }) } }
+}
+
+/** Up to release 0.6.0, the closing reads had three fields of their own in place of `stall`. */
+function withStall(closing: ClosingReads & Pick<Stall, 'outage'> & { readonly isUnserved?: boolean }): ClosingReads {
+  const { isUnserved, problem = '', outage } = closing
+  if (!isUnserved) return closing
+  return { ...closing, stall: { status: 'found', sentence: problem, ...(outage && { outage }) } }
 }
 
 function readJson(directory: string, name: string): unknown {

@@ -41,17 +41,17 @@ import {
   loadOf,
   nodesOfScript,
 } from './attempt-clients.ts'
-import { type Closing, closingReads } from './closing-reads.ts'
-import { type EndingParts, healAndRead, runPhase } from './heal-and-read.ts'
-import { EVENTS_PER_SECOND_MAX, ServiceWatch } from './service-watch.ts'
+import { type ClosingReads, closingReads } from './closing-reads.ts'
+import { type HealAndReadParts, healAndRead, runPhase } from './heal-and-read.ts'
 import { noteStall } from './stall.ts'
+import { EVENTS_PER_SECOND_MAX, StallWatch } from './stall-watch.ts'
 
 /** A black-box scenario may need ten elections, and each may take 20 s. Every one of its waits has a limit of its own. */
 const OUTSIDE_DEADLINE_MS = 900_000
 /** The top of the report lists at most this many steps. */
 const STEPS_TOLD = 20
 
-export type AttemptParts = EndingParts & {
+export type AttemptParts = HealAndReadParts & {
   /** The seed of the workload, and of the random choices in the script's fault steps. */
   readonly seed: number
   readonly record: (op: Op) => void
@@ -73,7 +73,7 @@ export type AttemptTrace = {
   readonly conductor: ScriptConductor
   /** The caller must end this watch before it stops the servers. */
   readonly servers: ServerWatch
-  readonly closing: Closing | undefined
+  readonly closing: ClosingReads | undefined
   readonly stall: Stall | undefined
   readonly hasProbed: boolean
 }
@@ -84,7 +84,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   // A family such as `lag` has a verb of its own, which a family of that name in this list would replace.
   const families = familiesOf(scenario, spec.form).filter((family) => !PLAN_FAMILIES.includes(family))
   const ops: Op[] = []
-  const watch = hasClosingReads(parts) ? new ServiceWatch(runtime, parts) : undefined
+  const watch = hasClosingReads(parts) ? new StallWatch(runtime, parts) : undefined
   const servers = new ServerWatch({ scenario: spec, system }, runtime.cluster.nodes, system.runtime !== 'sim')
   const conductor = new ScriptConductor({
     ...settingOf(parts, families),
@@ -116,12 +116,12 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
   const isHealed = yield* healAndRead(parts, conductor, tell, stops)
-  let closing: Closing | undefined
+  let closing: ClosingReads | undefined
   if (isHealed && watch?.hasServed && !stops[0]?.retrying.isHopeless) {
     parts.onClosing?.()
     closing = yield* closingReads({ conductor, watch, members: members(), ops })
-    if (closing.reads?.length === 0 || closing.isUnserved !== undefined)
-      stops.push(new NotReached(`the closing reads: ${closing.problem}`, { triesMax: 2 }))
+    if (closing.reads?.length === 0 || closing.stall !== undefined)
+      stops.push(new NotReached(`the closing reads: ${closing.stall?.sentence ?? closing.problem}`, { triesMax: 2 }))
   }
   if (stops.length === 0 && !parts.isConvicted?.()) {
     const withinMs = watch?.patienceMs(STALLED) ?? spec.recoveryMs ?? RECOVERY_MS
@@ -129,7 +129,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
-  return { notes, isScriptDone, conductor, servers, closing, ...endingOf(stops, warnings, closing, watch) }
+  return { notes, isScriptDone, conductor, servers, closing, ...summaryOfStops(stops, warnings, closing, watch) }
 }
 
 function settingOf(parts: AttemptParts, families: readonly FaultFamily[]): Omit<ScriptSetting, 'record'> {
@@ -163,11 +163,11 @@ function* awaitReplicas(
     throw new NotReached('the nodes flood each other with messages, and one stays behind', { triesMax: 1 })
 }
 
-function endingOf(
+function summaryOfStops(
   stops: readonly NotReached[],
   ofScript: readonly string[],
-  closing?: Closing,
-  watch?: ServiceWatch,
+  closing?: ClosingReads,
+  watch?: StallWatch,
 ): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall' | 'hasProbed'> {
   const [warnings, stall] = [[...ofScript, ...(watch?.warnings ?? [])], watch?.stall]
   if (stops.length === 0 && closing?.problem)

@@ -6,14 +6,14 @@ import type { OpSchema } from '../../core/history/op-schema.ts'
 import { CLOSING_READS, type ScriptRecord } from '../../core/results/script-record.ts'
 import { type Totals, totalsOf } from '../../core/results/totals.ts'
 import { summarize } from '../judge/summary.ts'
-import type { Closing } from './closing-reads.ts'
+import type { ClosingReads } from './closing-reads.ts'
 import { registerCalls } from './register-calls.ts'
 
 export function attemptTotals(
   { verdict, results, violations }: Pick<ScriptRecord, 'verdict' | 'results' | 'violations'>,
   evidence: ScriptEvidence,
   schema: OpSchema,
-  closing?: Closing,
+  closing?: ClosingReads,
 ): Totals {
   const calls = Object.entries(summarize(evidence.history).counts.byFunction).filter(([f]) => !schema[f]?.outsideModel)
   // A refuted fact may show damage in the nodes' files that no client saw, so the checkers' counts are then only lower bounds.

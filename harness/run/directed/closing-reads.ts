@@ -17,30 +17,34 @@ const ELECTION_MS = 30_000
 const SETTLING_MS = 2_000
 const KEYS_OF_EACH_KIND = 10
 
-export type Closing = Pick<ScriptRecord, 'divergence'> & {
+export type ClosingReads = Pick<ScriptRecord, 'divergence'> & {
   /** The indexes of the reads that count. They are absent if a simulated history leaves them out. */
   readonly reads?: readonly number[]
   /** If those reads disagreed, all nodes were restarted, and these reads followed. */
   readonly readsAfterRestart?: readonly number[]
   /** Why the reads ended before every member had led. */
   readonly problem?: string
-  /** If the healed cluster did not serve, this says whether the store is to blame, and not a slow machine or a broken client. */
-  readonly isUnserved?: boolean
-  /** The period without service, which the recheck compares with the history. */
-  readonly outage?: Stall['outage']
+  /** This is set if the healed cluster committed no write. */
+  readonly stall?: Stall
 }
 
-export function* closingReads(parts: StallParts): Steps<Closing> {
+/** Returns the stall of the healed cluster if the store is to blame for it, and not a slow machine or a broken client. */
+export function unservedIn(closing: ClosingReads | undefined): Stall | undefined {
+  return closing?.stall?.status === 'found' ? closing.stall : undefined
+}
+
+export function* closingReads(parts: StallParts): Steps<ClosingReads> {
   const reads: number[] = []
   const keys = sampleOf(parts.ops)
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
   parts.conductor.phase('final')
-  const unserved = yield* awaitService(parts)
-  if (unserved !== undefined) return { reads, ...unserved }
+  const stall = yield* awaitCommit(parts)
+  if (stall !== undefined) return { reads, stall }
   const problem = yield* problemOf(parts, readUnderEachLeader(parts, keys, reads))
   if (problem !== undefined) {
     yield* noteStall(parts)
-    return { reads, problem, ...(yield* awaitService(parts)) }
+    const later = yield* awaitCommit(parts)
+    return { reads, problem, ...(later && { stall: later }) }
   }
   if (!disagree(parts.ops, reads)) return { reads }
   // A restart rebuilds the state from the log, so it tells a wrong log from an entry that was applied too early.
@@ -112,7 +116,7 @@ function isMiss(ops: readonly Op[], key: string, operation: number): boolean {
 }
 
 /** Ends all cuts and delays, and returns undefined as soon as a write succeeds. */
-function* awaitService(parts: StallParts): Steps<Omit<Closing, 'reads'> | undefined> {
+function* awaitCommit(parts: StallParts): Steps<Stall | undefined> {
   const { watch, members } = parts
   function* healAndCommit(): Script {
     yield* cut({})
@@ -123,8 +127,8 @@ function* awaitService(parts: StallParts): Steps<Omit<Closing, 'reads'> | undefi
   const problem = yield* problemOf(parts, healAndCommit())
   if (problem === undefined) return undefined
   // This blames the store without proof, but `simulateTry` discards the attempt unless its run with probes had the same result.
-  if (watch.skipsProbes) return { problem, isUnserved: true }
+  if (watch.skipsProbes) return { status: 'found', sentence: problem }
   const stall = yield* stallOf(parts, members, 'no-write-served')
   if (stall !== undefined) watch.keep(stall)
-  return stall && { problem: stall.sentence, isUnserved: stall.status === 'found', outage: stall.outage }
+  return stall
 }

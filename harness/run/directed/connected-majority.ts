@@ -1,5 +1,5 @@
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
-import { SCRIPT_TARGET } from '../../conductor/script-faults.ts'
+import { SCRIPT_TARGET } from '../../core/faults/fault.ts'
 
 /** Under any other fault, such as a full disk, a correct store may be unable to commit. */
 const PLAIN_FAULTS = ['kill', 'power', 'pause', 'partition', 'packet']

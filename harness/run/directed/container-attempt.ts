@@ -1,6 +1,7 @@
 /** Runs the script of a directed scenario on a real cluster, and stores the files from which judge-stored-attempt.ts judges it. */
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import type { Stall } from '../../core/results/script-record.ts'
 import { observeFaults } from '../../observers/faults.ts'
 import { termWatchOf } from '../drive/term-watch.ts'
 import { Stopwatch } from '../stopwatch.ts'
@@ -71,6 +72,8 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const { doubts } = await faults.finish()
   const excuses = [...limits, ...doubts.map(({ reason }) => reason)]
   const stopped = [...reasons, ...excuses].join('; ')
+  const excused = (each: Stall | undefined) =>
+    each && { stall: excuses.length === 0 ? each : doubted(each.sentence, excuses.join('; ')) }
   stopwatch.begin('evidence')
   onStep('collecting evidence')
   // Ordeal kills the servers to copy their Raft logs.
@@ -91,8 +94,8 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     leftOut,
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),
     ...(warnings.length === 0 ? {} : { warnings }),
-    ...(closing && { closing: excuses.length === 0 ? closing : { ...closing, isUnserved: false } }),
-    ...(stall && { stall: excuses.length === 0 ? stall : doubted(stall.sentence, excuses.join('; ')) }),
+    ...(closing && { closing: { ...closing, ...excused(closing.stall) } }),
+    ...excused(stall),
     servers: servers.findings(store.path('nodes')),
     ...script.retrying,
   }

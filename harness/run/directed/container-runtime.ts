@@ -1,6 +1,5 @@
 /** Runs scripts on a cluster in containers, with promises and one monotonic clock. */
 
-import { setTimeout } from 'node:timers/promises'
 import type { Host } from '../../conductor/ask.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
 import type { Performed, RecordFault } from '../../conductor/sim-host.ts'
@@ -8,6 +7,7 @@ import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'
 import type { Call, CopyLogs, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
+import { sleep } from '../../contracts/until.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
 import { AsyncHost } from '../drive/async-host.ts'
 import { Clients } from '../drive/clients.ts'
@@ -24,7 +24,7 @@ export class ContainerRuntime implements ScriptRuntime {
   readonly #calls = new Set<Promise<void>>()
   readonly #clients: Clients
   readonly #closed = new AbortController()
-  /** Wakes a pending call of `until`, so that it tests its condition again. */
+  /** Wakes a pending call of `runUntil`, so that it tests its condition again. */
   #changed: () => void = () => {}
   /**
    * The first exception from a client. It is stored for later, because the script may not be waiting for that
@@ -77,7 +77,7 @@ export class ContainerRuntime implements ScriptRuntime {
 
   /** Resolves early if the attempt is interrupted, which `run` then notices. */
   sleep(ms: number): Promise<void> {
-    return setTimeout(ms, undefined, { signal: this.#signal }).catch(() => {})
+    return sleep(ms, this.#signal).catch(() => {})
   }
 
   change(): Promise<void> {
@@ -102,7 +102,7 @@ export class ContainerRuntime implements ScriptRuntime {
     }
   }
 
-  async until(isOver: () => boolean): Promise<void> {
+  async runUntil(isOver: () => boolean): Promise<void> {
     while (!isOver() && !this.#signal.aborted && this.#failed === undefined)
       await new Promise<void>((resolve) => (this.#changed = resolve))
   }

@@ -39,7 +39,7 @@ const CLOSING_AFTER_VIOLATION_MS = 500
  */
 const FLUSH_KEY = 'flush'
 
-export type EndingParts = Attempted & {
+export type HealAndReadParts = Attempted & {
   readonly runtime: HostingRuntime
   readonly onStep?: (text: string) => void
   /** Returns true if the members' logs contradict each other. Only the simulator can read the logs while the nodes run. */
@@ -48,7 +48,7 @@ export type EndingParts = Attempted & {
 
 /** Returns true if every fault was healed. */
 export function* healAndRead(
-  parts: EndingParts,
+  parts: HealAndReadParts,
   conductor: ScriptConductor,
   tell: NoteRecorder,
   stops: NotReached[],

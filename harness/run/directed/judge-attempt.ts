@@ -32,6 +32,7 @@ import { workloadNamed } from '../../workloads/index.ts'
 import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { attemptTotals } from './attempt-totals.ts'
+import { unservedIn } from './closing-reads.ts'
 import { withDefaultFacts } from './default-facts.ts'
 import { judgeClosing, judgeStall, recheckStall, violationsOf, withoutStaleness } from './judge-closing.ts'
 import { logMoments } from './log-moments.ts'
@@ -80,7 +81,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const ofFacts = isStopped && concluded !== 'violated' ? 'not reached' : concluded
   const outcome = verdictOf(ofFacts, results) === 'invalid' && ofFacts !== 'not reached' ? 'violated' : ofFacts
   // A stall breaks neither guarantee, so it leaves the outcome alone. If it outlasts the faults, the closing reads report it.
-  if (!details.closing?.isUnserved) results.push(...judgeStall(details.stall, spec, evidence.history))
+  if (!unservedIn(details.closing)) results.push(...judgeStall(details.stall, spec, evidence.history))
   const { counted = [] } = serverDoubts(judged)
   if (counted.length > 0) results.push(undecided(SERVERS, ...counted))
   const verdict = verdictOf(ofFacts, results)
@@ -181,7 +182,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
 function rechecksOf(judged: FinishedAttempt, results: readonly CheckResult[]): readonly Recheck[] {
   const [{ history }, { terms, stall, closing }] = [judged.evidence, judged.details]
   const facts = { ...checksOf(judged).facts, terms }
-  const outage = (closing?.isUnserved ? closing : stall)?.outage
+  const outage = (unservedIn(closing) ?? stall)?.outage
   return [...recheckResults(history, facts, results), ...recheckStall(outage, history, results)]
 }
 
@@ -206,7 +207,7 @@ function warningsOf(judged: FinishedAttempt, declared: Declared): readonly strin
 
 function stallWarnings({ spec, details: { stall, closing } }: FinishedAttempt): readonly string[] {
   if (stall?.status === 'repeated') return [`${stall.sentence}.`]
-  const isAccepted = stall && isMissExcused({ plan: spec, stall }) && !closing?.isUnserved
+  const isAccepted = stall && isMissExcused({ plan: spec, stall }) && !unservedIn(closing)
   return isAccepted ? [`A stall was accepted: ${stall.sentence}.`] : []
 }
 

@@ -19,7 +19,7 @@ import {
   type Violation,
 } from '../../core/results/script-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
-import type { Closing } from './closing-reads.ts'
+import { type ClosingReads, unservedIn } from './closing-reads.ts'
 import { confirmedFamilies } from './default-facts.ts'
 import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 
@@ -29,10 +29,9 @@ export type JudgedClosing = {
   readonly staleReads: readonly number[]
 }
 
-export function judgeClosing(
-  { reads = [], readsAfterRestart = [], problem, isUnserved }: Closing,
-  history: History,
-): JudgedClosing {
+export function judgeClosing(closingReads: ClosingReads, history: History): JudgedClosing {
+  const { reads = [], readsAfterRestart = [] } = closingReads
+  const unserved = unservedIn(closingReads)
   const anomalies: Anomaly[] = []
   const staleReads: number[] = []
   for (const calls of registerCalls(history.ops()).values()) {
@@ -49,8 +48,8 @@ export function judgeClosing(
     if (anomalies.every(({ name }) => name !== loss.name))
       anomalies[loss.name === 'lost-write' ? 'unshift' : 'push'](loss)
   }
-  if (isUnserved && beyondRaft(confirmedFamilies(history)) === undefined)
-    anomalies.push({ name: 'no-write-served', sentence: `after every fault had healed, ${problem}`, ops: [] })
+  if (unserved && beyondRaft(confirmedFamilies(history)) === undefined)
+    anomalies.push({ name: 'no-write-served', sentence: `after every fault had healed, ${unserved.sentence}`, ops: [] })
   const isUnread = anomalies.length === 0 && reads.length === 0
   const doubt = isUnread ? because('no-final-read', 'no read followed a committed write') : undefined
   // These reads cover only a sample of the writes.

@@ -31,14 +31,14 @@ export class SimRuntime implements ScriptRuntime {
 
   /** Advances the simulation until no operation is pending. */
   close(): void {
-    this.until(() => this.#calls === 0)
+    this.runUntil(() => this.#calls === 0)
   }
 
   sleep(ms: number): void {
     if (ms === 0) return
     const endNs = this.nowNs() + ms * 1e6
     this.cluster.wakeAt(endNs, () => {})
-    this.until(() => this.nowNs() >= endNs)
+    this.runUntil(() => this.nowNs() >= endNs)
   }
 
   /**
@@ -62,13 +62,13 @@ export class SimRuntime implements ScriptRuntime {
       this.#calls--
       done(completion)
     })
-    return () => this.until(() => !isOpen)
+    return () => this.runUntil(() => !isOpen)
   }
 
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): readonly boolean[] {
     const types = new Map<string, Completion['type']>()
     for (const node of nodes) this.cluster.invoke(node, request, deadlineMs, ({ type }) => types.set(node, type))
-    this.until(() => types.size === nodes.length)
+    this.runUntil(() => types.size === nodes.length)
     return nodes.map((node) => types.get(node) === 'ok')
   }
 
@@ -78,7 +78,7 @@ export class SimRuntime implements ScriptRuntime {
     return search && (() => search.look())
   }
 
-  until(isOver: () => boolean): void {
+  runUntil(isOver: () => boolean): void {
     while (!isOver()) this.#advance()
   }
 

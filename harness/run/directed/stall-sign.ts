@@ -1,5 +1,6 @@
 /** Tells a stalled majority that has no leader from one whose follower stays behind. */
 import type { Step } from '../../contracts/script-steps.ts'
+import { holdersOf } from '../../core/found-value.ts'
 import { isClientOp, type Op } from '../../core/history/op.ts'
 import { plainValue } from '../../core/history/plain-value.ts'
 import { listed } from '../../core/listed.ts'
@@ -21,7 +22,7 @@ export function* signOfStall(
     .flatMap((op) => (isClientOp(op) && op.f === 'write' && op.type === 'ok' ? [plainValue(op.value)] : []))
     .filter((value): value is number => typeof value === 'number' && value > 1e9)
   const { found = [] } = yield { do: 'find', values: [marker, ...new Set(earlier.slice(0, 2))], nodes: majority }
-  const holders = majority.filter((node) => found.some((place) => place.node === node && place.value === marker))
+  const holders = majority.filter((node) => holdersOf(marker, found).includes(node))
   const lacking = listed(majority.filter((node) => !holders.includes(node)))
   if (holders.length > 0 && holders.length < majority.length)
     return {

@@ -2,7 +2,7 @@
 
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
-import { onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
+import { ANSWER_MS, onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached, type Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import { begin, cut, finish, now, type Step } from '../../contracts/script-steps.ts'
@@ -10,19 +10,17 @@ import type { Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
 import { connectedMajority } from './connected-majority.ts'
-import type { ServiceWatch } from './service-watch.ts'
 import { signOfStall } from './stall-sign.ts'
+import type { StallWatch } from './stall-watch.ts'
 
 /** The failed wait may have sent only reads, so every node gets writes for at least this share of the patience. */
 export const WRITING_SHARE = 0.25
-/** The tries so far may all have been too short for a slow store, so the last write to each node may take this long. */
-const LAST_WRITE_MS = 10_000
 /** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
 
 export type StallParts = {
   readonly conductor: ScriptConductor
-  readonly watch: ServiceWatch
+  readonly watch: StallWatch
   readonly members: readonly string[]
   /** The history, which grows with each request. */
   readonly ops: readonly Op[]
@@ -48,7 +46,7 @@ export function* noteStall(parts: StallParts): Steps<readonly NotReached[]> {
   const majority = connectedMajority(members, conductor)
   if (majority === undefined || !watch.isSuspicious) return []
   const wasDelayed = conductor.verbs.runner.faults.active.some(({ label }) => label.family === 'packet')
-  const hadOutage = watch.outageMs > LAST_WRITE_MS
+  const hadOutage = watch.outageMs > ANSWER_MS
   watch.stall ??= yield* stallOf(parts, majority, STALLED)
   if (!wasDelayed || !hadOutage || watch.stall !== undefined) return []
   return [new NotReached('ordeal was delaying packets meanwhile, and a write succeeded without that delay')]
@@ -100,10 +98,10 @@ function* probe(parts: StallParts, majority: readonly string[], name: StallName)
   return { status: 'found', ...seen, sentence, outage }
 }
 
-/** Sends each node one write with a long timeout, and returns their errors as text. */
+/** Sends each node one write with a long timeout, since all tries may have been too short for a slow store. Returns their errors as text. */
 function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<string> {
   const open = new Map<string, number>()
-  for (const node of nodes) open.set(node, yield* begin(node, write(node), LAST_WRITE_MS, ANY_CLIENT))
+  for (const node of nodes) open.set(node, yield* begin(node, write(node), ANSWER_MS, ANY_CLIENT))
   const answers: string[] = []
   for (const [node, operation] of open)
     answers.push(`${node}: ${(yield* finish(operation)).error?.message || 'no answer'}`)

@@ -17,7 +17,7 @@ import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { instancesOf } from '../../core/service.ts'
-import { Closing, type ClosingParts } from '../closing/closing.ts'
+import { type ClosingParts, ClosingPhase } from '../closing/closing.ts'
 import { ServerWatch } from '../servers/server-watch.ts'
 import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
@@ -25,7 +25,7 @@ import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
 import { LeaderLog } from './leader-log.ts'
 import { type DrawFor, Overtime } from './overtime.ts'
 import { runProgram } from './phases.ts'
-import { Prober, serviceRulesOf } from './prober.ts'
+import { outageRulesOf, Prober } from './prober.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { resolveTargets } from './resolve-targets.ts'
@@ -48,7 +48,7 @@ export type Actors = {
   readonly servers: ServerWatch
   readonly progress: Progress
   readonly early: EarlyEnd
-  readonly closing: Closing
+  readonly closing: ClosingPhase
   record(ops: readonly Op[]): void
   begin(host: Host): void
 }
@@ -89,7 +89,7 @@ export function createActors(
   const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
   const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
-  const closing: Closing = new Closing(parts, called, {
+  const closing: ClosingPhase = new ClosingPhase(parts, called, {
     keptClients: parts.keptClients,
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
@@ -147,7 +147,7 @@ function outageActors(
 ): { readonly conditions: ConditionLog; readonly prober: Prober | undefined } {
   const { roles, probes, maxOutageMs } = parts.scenario
   const isReal = parts.runtime.kind !== 'sim'
-  const conditions = new ConditionLog(nodes, roles, serviceRulesOf(parts, isReal))
+  const conditions = new ConditionLog(nodes, roles, outageRulesOf(parts, isReal))
   const sendsProbes = probes || (isReal && maxOutageMs !== undefined)
   return { conditions, prober: sendsProbes ? new Prober(parts, called, conditions, isReal) : undefined }
 }

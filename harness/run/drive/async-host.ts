@@ -103,7 +103,7 @@ export class AsyncHost implements Host {
       case 'available':
         return cluster.recovery === undefined
           ? {}
-          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, sleep, ask.withinMs) }
+          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, ask.withinMs) }
       case 'ready':
       case 'election':
         return this.#ready(ask.ask === 'ready' ? ask.withinMs : undefined)
@@ -149,8 +149,4 @@ export class AsyncHost implements Host {
 
 function failed(error: unknown): Answer {
   return { failure: hideSecrets(messageOf(error)) }
-}
-
-function sleep(timeMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, timeMs))
 }

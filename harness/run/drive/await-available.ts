@@ -4,6 +4,7 @@
  */
 import type { Standing } from '../../conductor/ask.ts'
 import type { RecoveryChecks } from '../../contracts/cluster.ts'
+import { until } from '../../contracts/until.ts'
 
 const INTERVAL_MS = 250
 /**
@@ -19,18 +20,19 @@ const QUESTION_MS = 5_000
 export async function awaitAvailable(
   recovery: RecoveryChecks,
   nowNs: () => number,
-  sleep: (timeMs: number) => Promise<unknown>,
   givenMs?: number,
 ): Promise<Standing> {
   const withinMs = givenMs ?? recovery.withinMs
-  const askedNs = nowNs()
   const patience = givenMs === undefined ? recovery.patience?.() : undefined
-  for (;;) {
+  const askedNs = nowNs()
+  let standing: Standing = { withinMs, askedNs, nowNs: askedNs, stuck: [] }
+  // Progress moves the deadline, so the condition has to test it.
+  await until({ withinMs: Infinity, everyMs: INTERVAL_MS }, async () => {
     const stuck = await recovery.stuck(QUESTION_MS)
-    const standing = { withinMs, askedNs, nowNs: nowNs(), stuck }
-    if (stuck.length === 0) return standing
+    standing = { ...standing, nowNs: nowNs(), stuck }
+    if (stuck.length === 0) return true
     const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
-    if (!isProgressing && standing.nowNs - askedNs >= withinMs * 1e6) return standing
-    await sleep(INTERVAL_MS)
-  }
+    return !isProgressing && standing.nowNs - askedNs >= withinMs * 1e6
+  })
+  return standing
 }

@@ -9,6 +9,7 @@ import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { MessageWindow } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { until } from '../../contracts/until.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { ServerWatch } from '../servers/server-watch.ts'
 import { AsyncHost } from './async-host.ts'
@@ -75,7 +76,7 @@ class AsyncDriver {
   readonly #settle: { readonly resolve: () => void; readonly reject: (error: unknown) => void }
   #over = false
   #wakeTimer: NodeJS.Timeout | undefined
-  #leaderTimer: NodeJS.Timeout | undefined
+  readonly #closed = new AbortController()
   #eventsThisTurn = 0
   readonly #deferred: UntimedEvent[] = []
 
@@ -103,7 +104,7 @@ class AsyncDriver {
     drive.signal?.addEventListener('abort', () => this.#end(drive.signal?.reason), { once: true })
     if (drive.signal?.aborted === true) this.#end(drive.signal.reason)
     drive.servers?.begin(this.#host)
-    if (drive.cluster.leader !== undefined) void this.#sampleLeader()
+    if (drive.cluster.leader !== undefined) void this.#sampleLeaders()
     this.#dispatch({ type: 'tick' })
     if (!this.#over) drive.begin?.(this.#host)
   }
@@ -111,7 +112,7 @@ class AsyncDriver {
   async close(): Promise<void> {
     this.#host.close()
     clearTimeout(this.#wakeTimer)
-    clearTimeout(this.#leaderTimer)
+    this.#closed.abort()
     await this.#clients.close()
     this.#drive.servers?.end()
   }
@@ -182,10 +183,11 @@ class AsyncDriver {
       .catch((error: unknown) => this.#end(error))
   }
 
-  async #sampleLeader(): Promise<void> {
-    const leader = await (async () => this.#drive.cluster.leader?.())().catch(() => undefined)
-    if (this.#over) return
-    this.leaders.note(this.#drive.nowNs(), leader)
-    this.#leaderTimer = setTimeout(() => void this.#sampleLeader(), SAMPLE_INTERVAL_NS / 1e6)
+  async #sampleLeaders(): Promise<void> {
+    await until({ withinMs: Infinity, everyMs: SAMPLE_INTERVAL_NS / 1e6, signal: this.#closed.signal }, async () => {
+      const leader = await (async () => this.#drive.cluster.leader?.())().catch(() => undefined)
+      if (!this.#over) this.leaders.note(this.#drive.nowNs(), leader)
+      return this.#over
+    }).catch((error: unknown) => this.#end(error))
   }
 }

@@ -22,7 +22,7 @@ import { spareClient } from '../../generator/spare-client.ts'
 import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
-import type { Closing } from '../closing/closing.ts'
+import type { ClosingPhase } from '../closing/closing.ts'
 import { closingAsAppendix, closingBeforeReads } from '../closing/last-phases.ts'
 import { ResumedLoad } from '../closing/resumed-load.ts'
 import { single } from '../closing/stages.ts'
@@ -48,7 +48,7 @@ export type LiveParts = {
   readonly lastFaultNs?: () => number
   /** The progress of the consumers, in a workload whose effects come late. */
   readonly work?: { readonly newestShownNs: number } | undefined
-  readonly closing: Closing
+  readonly closing: ClosingPhase
   readonly isSimulated: boolean
 }
 
@@ -72,7 +72,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
   const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(live ? resumed.main : load))
   const end = live?.overtime ?? live?.plans
-  const main = end === undefined ? timeLimit(scenario.timeMs * 1e6, both) : until(end, both)
+  const main = end === undefined ? timeLimit(scenario.timeMs * 1e6, both) : lastingUntil(end, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
   // must observe that election.
   const recover = electionOf(subject)?.isBoundExact === true ? [] : [nemesisOp('recover')]
@@ -145,19 +145,19 @@ function faultGenerators(
 }
 
 /** Keeps the main phase going until the end of the plans or the overtime, which may be known only late, even if the clients have no work. */
-function until(end: { readonly endNs: number }, inner: Generator | undefined): Generator {
+function lastingUntil(end: { readonly endNs: number }, inner: Generator | undefined): Generator {
   return {
     next(context) {
       const { endNs } = end
       if (context.timeNs >= endNs) return DONE
       const step = inner?.next(context) ?? DONE
-      const next = until(end, step.type === 'done' ? undefined : step.next)
+      const next = lastingUntil(end, step.type === 'done' ? undefined : step.next)
       if (step.type === 'op') return { ...step, next }
       // While the end time is unknown, wake every SETTLE_NS. The run lasts that long past its last fault plan, so no end is missed.
       const limitNs = Number.isFinite(endNs) ? endNs : context.timeNs + SETTLE_NS
       return pending(next, earliest(step.type === 'done' ? undefined : step.wakeAtNs, limitNs))
     },
-    update: (event) => until(end, inner?.update(event)),
+    update: (event) => lastingUntil(end, inner?.update(event)),
   }
 }
 

@@ -43,7 +43,7 @@ type Target = OutageScope & {
 }
 
 /** Returns what counts as service in this run. The record stores it, so that no later reader needs the workload. */
-export function serviceRulesOf({ workload, scenario }: Subject, isReal: boolean): OutageRules {
+export function outageRulesOf({ workload, scenario }: Subject, isReal: boolean): OutageRules {
   const { schema, queues = [], retirement } = workload
   const declared = Object.entries(schema).filter(([, each]) => each.service || each.unchanged !== undefined)
   const functions = Object.fromEntries(declared.map(([f, { service, unchanged }]) => [f, { service, unchanged }]))
@@ -87,7 +87,7 @@ export class Prober implements Probing {
     this.#nodes = nodes
     this.#isReal = isReal
     this.#conditions = conditions
-    this.#rules = serviceRulesOf(subject, isReal)
+    this.#rules = outageRulesOf(subject, isReal)
     this.#limitNs = (subject.scenario.maxOutageMs ?? LONG_NS / 1e6) * 1e6
     this.#intervalNs = isReal && this.#limitNs >= 1e9 ? REAL_INTERVAL_NS : INTERVAL_NS
     const fresh = { isInUse: false, lastNs: 0, silentNs: 0, isRecovered: false, isRefused: false, rounds: 0 }

@@ -34,7 +34,7 @@ const LINK_PORTS: readonly PortName[] = ['links', 'quality', 'rate']
 const DRAWS_MAX = 100
 
 export function resolveTargets(
-  { seed, intensity, beyondPromises, roles, attached, ...service }: Scenario,
+  { seed, intensity, beyondPromises, roles, attached, ...withInstances }: Scenario,
   cluster: readonly string[],
   families: readonly FaultFamily[],
   system: System | undefined,
@@ -75,7 +75,7 @@ export function resolveTargets(
     })
   }
   const resolve: ResolveTarget = (fault, leader, ...rest) => {
-    const instances = instancesNamed(instancesOf(service), fault.role)
+    const instances = instancesNamed(instancesOf(withInstances), fault.role)
     if (instances.length > 0) return instances
     const isByGroup = quorums.length > 1 && fault.role === undefined && ['minority', 'majority'].includes(fault.target)
     const drawn = isByGroup ? quorums.flatMap((group) => resolveAmong(group, fault, leader, ...rest) ?? []) : []

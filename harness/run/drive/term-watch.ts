@@ -3,6 +3,7 @@ import type { Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'
+import { sleep, until } from '../../contracts/until.ts'
 import { messageOf } from '../../core/errors.ts'
 import { isStatus, STATUS, type TermSpan, type Terms } from '../../core/raft/terms.ts'
 import { nodesWithClients, type Roles } from '../../core/roles.ts'
@@ -75,7 +76,8 @@ class TermWatch implements RunObserver {
     const { signal } = this.#stopped
     const clients = new Clients({ open: () => this.cluster.open(node, 'probe') })
     let open: number | undefined
-    while (!signal.aborted) {
+    await until({ withinMs: Infinity, everyMs: PAUSE_MS }, async () => {
+      if (signal.aborted) return true
       const [last, sentNs] = [open, this.#nowNs()]
       open = undefined
       const done = (answer: Completion) => {
@@ -86,8 +88,9 @@ class TermWatch implements RunObserver {
           this.terms.problem = messageOf(error).slice(0, 300)
         })
       // A failure may have cost a new client process, so the next request waits longer.
-      await new Promise((resolve) => setTimeout(resolve, open === undefined ? 4 * PAUSE_MS : PAUSE_MS))
-    }
+      if (open === undefined) await sleep(3 * PAUSE_MS)
+      return false
+    })
     await clients.close()
   }
 

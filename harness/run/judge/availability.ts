@@ -19,7 +19,7 @@ const CLASSES_MAX = 20
 const OUTAGES_MAX = 100
 const BINS = 100
 
-export function serviceFields(
+export function outageFields(
   history: History,
   { scenario, faults, durationNs }: Pick<RunRecord, 'scenario' | 'faults' | 'durationNs'>,
   conditions?: Conditions,

@@ -22,7 +22,7 @@ import { riskWarnings } from '../../core/risk-warnings.ts'
 import type { Expectation, Scenario } from '../../core/scenario.ts'
 import { APP } from '../../core/service.ts'
 import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
-import { errorClasses, serviceFields } from './availability.ts'
+import { errorClasses, outageFields } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
 import { summarize } from './summary.ts'
@@ -84,7 +84,7 @@ export function whyCutOff(history: History, record: RunRecord | undefined): stri
 }
 
 const HISTORY = 'history'
-const RECOVERY = 'recovery'
+export const RECOVERY = 'recovery'
 
 const GIVEN_FIELDS = Object.fromEntries([...CIRCUMSTANCES, 'notRecovered'].map((name) => [name, 1]))
 
@@ -123,7 +123,7 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
     scenario,
     ...circumstances,
     ...summary,
-    ...serviceFields(history, { scenario, ...summary }, circumstances.conditions),
+    ...outageFields(history, { scenario, ...summary }, circumstances.conditions),
     ...riskWarnings(scenario, circumstances.declared, injected),
     ...(errors.length === 0 ? {} : { errors }),
     verdict,

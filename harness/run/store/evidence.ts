@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { RaftLogReader } from '../../contracts/raft-log-reader.ts'
 import type { CopyLogs } from '../../contracts/script-runtime.ts'
+import { until } from '../../contracts/until.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
 import { EVENTS_MAX, type MemberLog, type RaftEvidence, type StateHash } from '../../core/raft/evidence.ts'
@@ -73,9 +74,9 @@ export async function collectEvidence(
   return [...leftOut, ...Object.entries(problems ?? {}).map(([node, why]) => `Raft log of ${node}: ${why}`)]
 }
 
-/** Nodes that are still applying entries are polled at this interval, at most REST_LOOKS times. */
-const REST_POLL_MS = 100
-const REST_LOOKS = 20
+/** Nodes that are still applying entries get this long. */
+const REST_MS = 5_000
+const REVISION_LOOKS = 4
 
 /**
  * Returns the nodes' state hashes once all nodes answer and have applied the same index, or undefined if that never
@@ -84,16 +85,15 @@ const REST_LOOKS = 20
 async function hashesAtRest(cluster: AsyncCluster): Promise<readonly StateHash[] | undefined> {
   if (cluster.stateHashes === undefined) return undefined
   let hashes: readonly StateHash[] | undefined
-  for (let look = 1; look <= REST_LOOKS; look++) {
+  let looks = 0
+  await until({ withinMs: REST_MS }, async () => {
     const statuses = (await cluster.status?.()) ?? []
     const applied = new Set(statuses.map(({ appliedIndex }) => appliedIndex))
-    if (statuses.length === (cluster.probe ?? cluster).nodes.length && applied.size === 1) {
-      hashes = await cluster.stateHashes()
-      const revisions = new Set(hashes.map(({ latestRevision }) => latestRevision))
-      if (revisions.size === 1 || look >= REST_LOOKS / 5) return hashes
-    }
-    await new Promise((resolve) => setTimeout(resolve, REST_POLL_MS))
-  }
+    if (statuses.length !== (cluster.probe ?? cluster).nodes.length || applied.size !== 1) return false
+    hashes = await cluster.stateHashes?.()
+    const revisions = new Set(hashes?.map(({ latestRevision }) => latestRevision))
+    return revisions.size === 1 || ++looks >= REVISION_LOOKS
+  })
   return hashes
 }
 

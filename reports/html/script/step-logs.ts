@@ -1,5 +1,5 @@
 /** Shows what the nodes logged during each step of a script, between the faults of that step. */
-import type { FaultPhase, Grudge } from '../../../harness/core/faults/fault.ts'
+import { type FaultPhase, type Grudge, SCRIPT_TARGET } from '../../../harness/core/faults/fault.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { type FaultOp, isFaultOp } from '../../../harness/core/history/op.ts'
 import { nodesOfScenario } from '../../../harness/core/node-names.ts'
@@ -38,7 +38,7 @@ export function stepLog(title: string, step: StepLines, plan: AttemptSpec, histo
 /** A script's partition may touch every node, so only its grudge says who was cut off. */
 function faultText({ f, value: { nodes, phase, target, detail } }: FaultOp, all: readonly string[]): string {
   if (phase === 'impugned') return `${f} of ${listed(nodes)} not confirmed`
-  const grudge = (f === 'partition' && target === 'script' && detail ? detail : {}) as Grudge
+  const grudge = (f === 'partition' && target === SCRIPT_TARGET && detail ? detail : {}) as Grudge
   const senders = Object.values(grudge).flat()
   if (senders.length === 0) return `${f} of ${listed(nodes)} ${phase}`
   const drops = (from: string, to: string) => grudge[to]?.includes(from) === true

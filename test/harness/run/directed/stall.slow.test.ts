@@ -9,7 +9,7 @@ import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { ServiceWatch } from '../../../../harness/run/directed/service-watch.ts'
+import { StallWatch } from '../../../../harness/run/directed/stall-watch.ts'
 import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { formOf } from '../../../../reports/form-attempts.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
@@ -205,7 +205,7 @@ describe('a connected majority that commits no write', () => {
       if (++looks <= slowLooks) timeNs += 1.5e9
       return { holds: false }
     }
-    const watch = new ServiceWatch({ nowNs: () => timeNs, cluster: { ports: { names: ['process'], measure } } }, {})
+    const watch = new StallWatch({ nowNs: () => timeNs, cluster: { ports: { names: ['process'], measure } } }, {})
     for (; timeNs < 120e9; timeNs += 2e9) watch.look(PAIR, { verbs: { commands: { waitingFor: () => [] } } }).next()
     expect(watch.doubtAbout(PAIR)).toBe(excuse)
   })
@@ -214,7 +214,7 @@ describe('a connected majority that commits no write', () => {
     const said = []
     let timeNs = 0
     const cluster = { ports: { names: ['process'], measure: () => ({ holds: false }) } }
-    const watch = new ServiceWatch({ nowNs: () => timeNs, cluster }, { onStep: (text) => said.push(text) })
+    const watch = new StallWatch({ nowNs: () => timeNs, cluster }, { onStep: (text) => said.push(text) })
     const lookLater = () => {
       timeNs += 20e9
       watch.look(PAIR, { verbs: { commands: { waitingFor: () => [] } } }).next()

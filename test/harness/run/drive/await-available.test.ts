@@ -1,16 +1,18 @@
-/** These tests wait for a cluster to become available, with a fake clock that advances only during sleeps. */
-import { expect, it } from 'vitest'
+/** These tests wait for a cluster to become available, with a fake clock that skips every wait. */
+import { afterEach, expect, it, vi } from 'vitest'
 import { awaitAvailable } from '../../../../harness/run/drive/await-available.ts'
 
-/** The first `hangsFor` polls report a stuck node. */
-function waited(hangsFor: number) {
-  let nowNs = 1e9
+afterEach(() => vi.useRealTimers())
+
+/** The first `hangsFor` polls report a stuck node, whose log shows progress until `progressMs`. */
+async function waited(hangsFor: number, progressMs = 0, givenMs?: number) {
+  vi.useFakeTimers({ now: 0, toFake: ['setTimeout', 'clearTimeout', 'Date'] })
   let questions = 0
   const stuck = async () => (questions++ < hangsFor ? [{ node: 'n2', reason: 'hangs' }] : [])
-  const sleep = async (timeMs: number) => {
-    nowNs += timeMs * 1e6
-  }
-  return awaitAvailable({ withinMs: 1_000, stuck }, () => nowNs, sleep)
+  const patience = () => ({ leftMs: async () => progressMs - Date.now() })
+  const waiting = awaitAvailable({ withinMs: 1_000, stuck, patience }, () => 1e9 + Date.now() * 1e6, givenMs)
+  await vi.runAllTimersAsync()
+  return waiting
 }
 
 it('waiting for availability ends as soon as no node is stuck', async () => {
@@ -23,29 +25,9 @@ it('waiting for availability ends at the time limit, and reports the stuck nodes
 })
 
 it('a stuck node gets more than the recovery time while its log shows progress', async () => {
-  let nowMs = 0
-  const recovery = {
-    withinMs: 1_000,
-    stuck: async () => [{ node: 'n1', reason: 'booting' }],
-    patience: () => ({ leftMs: async () => 5_000 - nowMs }),
-  }
-  const { nowNs } = await awaitAvailable(
-    recovery,
-    () => nowMs * 1e6,
-    async (ms) => (nowMs += ms),
-  )
-  expect(nowNs).toBe(5e9)
+  expect(await waited(99, 5_000)).toMatchObject({ nowNs: 6e9 })
 })
 
 it("the user's limit replaces the system's, and progress in the logs does not extend it", async () => {
-  let nowMs = 0
-  const patience = () => ({ leftMs: async () => 9_000 - nowMs })
-  const recovery = { withinMs: 1_000, stuck: async () => [{ node: 'n1', reason: 'silent' }], patience }
-  const standing = await awaitAvailable(
-    recovery,
-    () => nowMs * 1e6,
-    async (ms) => (nowMs += ms),
-    3_000,
-  )
-  expect(standing).toMatchObject({ withinMs: 3_000, nowNs: 3e9 })
+  expect(await waited(99, 9_000, 3_000)).toMatchObject({ withinMs: 3_000, nowNs: 4e9 })
 })

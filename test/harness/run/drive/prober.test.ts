@@ -8,7 +8,7 @@ import { ClientStarts } from '../../../../harness/run/drive/client-starts.ts'
 import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { LeaderLog } from '../../../../harness/run/drive/leader-log.ts'
 import { runProgram } from '../../../../harness/run/drive/phases.ts'
-import { Prober, serviceRulesOf } from '../../../../harness/run/drive/prober.ts'
+import { outageRulesOf, Prober } from '../../../../harness/run/drive/prober.ts'
 import { chosenCheckers, factsOfRun } from '../../../../harness/run/judge/run-facts.ts'
 import { historyFrom } from '../../../../harness/vitest/given-ops.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
@@ -47,7 +47,7 @@ function judge(
     maxOutageMs,
   }
   const subject = { scenario, workload: workloadNamed(name) }
-  const log = new ConditionLog(NODES, undefined, serviceRulesOf(subject, false))
+  const log = new ConditionLog(NODES, undefined, outageRulesOf(subject, false))
   const conductor = new Conductor({ ...runProgram(subject, [], NODES), prober: new Prober(subject, NODES, log, false) })
   const [ops, objects, positions] = [[], {}, {}]
   const answer = ({ request, node, worker, process, deadlineMs = scenario.deadlineMs }, nowNs) => {
@@ -123,7 +123,7 @@ it('probes on fresh keys do not hide that all of the workload’s keys are stuck
 it('a workload drops the inherited probes that do not fit its schema', () => {
   const list = workloadNamed('list')
   const workload = { ...list, schema: { ...list.schema, append: list.schema.read } }
-  expect(serviceRulesOf({ workload, scenario: {} }, false).probed).toEqual([{ of: 'read' }])
+  expect(outageRulesOf({ workload, scenario: {} }, false).probed).toEqual([{ of: 'read' }])
 })
 
 it('a replaced client is allowed the measured time of a start', () => {

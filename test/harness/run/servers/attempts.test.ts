@@ -8,7 +8,7 @@ import { kill, pause, ready, resume, SCRIPT_KEY, start, succeed } from '../../..
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
 import { guarantee } from '../../../../harness/vitest.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
-import { crashing } from '../../../support/sick-store/raft-kv.ts'
+import { crashing, readOnly } from '../../../support/sick-store/raft-kv.ts'
 
 const PANIC = 'panic: bad index'
 /** Each test says here which executions of the script restart a node, and which ones miss their situation. */
@@ -35,11 +35,13 @@ const restarts = {
     if (words.includes('miss')) throw new NotReached('it was too late', { triesMax: 1 })
   },
 }
-addParts([crashing, restarts], import.meta.filename)
+addParts([crashing, readOnly, restarts], import.meta.filename)
 
-async function guarantees(name, ...flags) {
+const guarantees = (...words) => guaranteesOn('crashing', ...words)
+
+async function guaranteesOn(system, name, ...flags) {
   const out = temporaryFolder()
-  const ended = await ordealHere(['guarantees', name, '--system', 'crashing', '--seed', '1', '--out', out, ...flags])
+  const ended = await ordealHere(['guarantees', name, '--system', system, '--seed', '1', '--out', out, ...flags])
   const folders = globSync(join(out, '*/*/play.json')).map(dirname)
   return { ...ended, out, folders }
 }
@@ -95,6 +97,18 @@ describe('an attempt with an unexplained exit', () => {
     })
     guarantee('by guarantee()', { scenario: 'restarts:usual', system: 'crashing', out })
   })
+})
+
+it('an attempt of release 0.6.0 whose cluster never served again is still invalid', async () => {
+  const [folder] = (await guaranteesOn('read-only', 'committed-write-survives:holders-crash', '--recovery-time=4s'))
+    .folders
+  const { servers: _, closing, ...earlier } = JSON.parse(read(folder, 'play.json'))
+  const { sentence: problem, outage } = closing.stall
+  const stored = { ...earlier, closing: { reads: closing.reads, problem, isUnserved: true, outage } }
+  writeFileSync(join(folder, 'play.json'), JSON.stringify(stored))
+  const { exitCode, stdout } = await ordealHere(['check', folder, '--json'])
+  expect([exitCode, JSON.parse(stdout).results]).toEqual([1, JSON.parse(read(folder, 'record.json')).results])
+  expect(stdout).toContain('no-write-served')
 })
 
 describe('a user accepts the exits of attempts', () => {

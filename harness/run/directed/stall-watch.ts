@@ -34,7 +34,7 @@ export const EVENTS_PER_SECOND_MAX = 5_000
 
 type Attempt = Attempted & { readonly onStep?: (text: string) => void; readonly isConvicted?: () => boolean }
 
-export class ServiceWatch {
+export class StallWatch {
   readonly #runtime: ScriptRuntime
   readonly #deadLooks = new Map<string, number>()
   #servedNs: number | undefined

@@ -17,7 +17,7 @@ export const ANY_NODE = 'the system'
 /** The times of a node's first and last success in the beginning. */
 type Span = { readonly fromNs: number; readonly toNs: number }
 
-export class ServiceWatch {
+export class RecoveryWatch {
   /** The number of the round of the closing phase whose requests are under way. */
   round: number | undefined
   readonly #workload: Workload
