@@ -25,7 +25,9 @@ describe('a command', { ...needs(LINUX), timeout: 30_000 }, () => {
 
   it('gets all of a stream that already flows, as one does whose bytes are counted', async () => {
     const input = Readable.from(['a', 'b', 'c'], { objectMode: false }).on('data', () => {})
-    expect(String((await shell('cat', { input })).stdout)).toBe('abc')
+    const running = shell('cat', { input })
+    expect(input.isPaused()).toBe(true) // Loading execa can take any time.
+    expect(String((await running).stdout)).toBe('abc')
   })
 
   it('need not read its input', async () => {
