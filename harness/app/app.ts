@@ -13,7 +13,7 @@ import { startKeeper } from '../runtime/local/local-cluster.ts'
 import { localWatch } from '../runtime/local/local-watch.ts'
 import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
-import { type Instance, type InstanceParts, type Program, prepareInstance } from './instance.ts'
+import { type AppProgram, type Instance, type InstanceParts, prepareInstance } from './instance.ts'
 import { portsWithInstances } from './ports.ts'
 
 /** A first commit that follows the first result within this time shows no timer. */
@@ -88,7 +88,7 @@ export class App {
   }
 
   /** Prepares instances of a program, which get this name and a number. The caller starts them. */
-  async add(program: Program, name: string, count: number): Promise<readonly Instance[]> {
+  async add(program: AppProgram, name: string, count: number): Promise<readonly Instance[]> {
     const preparing = this.#preparing.then(() => this.#prepare(program, name, count))
     this.#preparing = preparing.catch(() => {})
     // `stop` may have run while the preparation was still creating things.
@@ -142,7 +142,7 @@ export class App {
     await this.made.undoAll()
   }
 
-  async #prepare(program: Program, name: string, count: number): Promise<readonly Instance[]> {
+  async #prepare(program: AppProgram, name: string, count: number): Promise<readonly Instance[]> {
     const { advertising, logs, servers } = this.#parts
     const taken = [...this.names, ...servers.nodes]
     const numbered = Array.from({ length: taken.length + count }, (_, i) => `${name}${i + 1}`)

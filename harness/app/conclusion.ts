@@ -14,9 +14,14 @@ import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import { mistakeOf } from './mistakes.ts'
 import type { ServiceTest } from './service-test.ts'
-import type { Steps } from './steps.ts'
+import type { StepRunner } from './steps.ts'
 
-export type Tested = { readonly service: ServiceTest; readonly calm: Calm; readonly steps: Steps; readonly load: Load }
+export type Tested = {
+  readonly service: ServiceTest
+  readonly calm: Calm
+  readonly steps: StepRunner
+  readonly load: Load
+}
 
 export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
   const { service, calm, steps } = tested

@@ -7,8 +7,7 @@ import type { ServiceTest } from './service-test.ts'
 import { awaitQuiet } from './waits.ts'
 
 const READ_MS = 90_000
-const TRIES = 5
-const RETRY_MS = 2_000
+const RETRIES = { tries: 5, everyMs: 2_000 }
 
 /** The inputs after `afterId` are owed a result. A service that does not work may still have them in an outbox. */
 export async function endService(service: ServiceTest, afterId: number, works: boolean): Promise<Leftovers> {
@@ -33,12 +32,13 @@ export async function endService(service: ServiceTest, afterId: number, works: b
 }
 
 async function readLeftovers({ broker, signal }: ServiceTest): Promise<readonly Leftover[] | string> {
-  const answers: (readonly Leftover[] | string)[] = []
-  await until({ withinMs: Infinity, everyMs: RETRY_MS, signal }, async () => {
-    answers.push(await broker.leftovers().catch(messageOf))
-    return typeof answers.at(-1) !== 'string' || answers.length === TRIES
-  })
-  return answers.at(-1) as readonly Leftover[] | string
+  let problem = ''
+  const left = await until({ ...RETRIES, signal }, () =>
+    broker.leftovers().catch((error): undefined => {
+      problem = messageOf(error)
+    }),
+  )
+  return left ?? problem
 }
 
 function placeOf({ place, kind, messages }: Leftover, service: ServiceTest): Leftovers['places'] {

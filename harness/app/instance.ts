@@ -24,7 +24,7 @@ export const GRACE_MS = 30_000
 const CLOSE = { withinMs: 5_000, everyMs: 25 }
 const CONNECT_MS = 1_000
 
-export type Program = {
+export type AppProgram = {
   readonly command: string
   readonly env?: { readonly [name: string]: string }
   /** The servers to which the instance's connections are relayed. */
@@ -35,7 +35,7 @@ export type Program = {
   readonly mustConsume?: true
 }
 
-export type InstanceParts = Program & {
+export type InstanceParts = AppProgram & {
   readonly advertising: ContainerSystem['advertising']
   readonly watch: WatchCluster | undefined
   readonly follow: () => FollowedInstance

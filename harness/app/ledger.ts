@@ -1,6 +1,6 @@
 /** Knows, while the test runs, which inputs have had their results. The steps wait on it, but the verdict comes from the history. */
 
-export type Input = {
+type Input = {
   readonly id: number
   readonly partition: number
   readonly sentMs: number

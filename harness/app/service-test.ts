@@ -7,7 +7,7 @@ import type { App } from './app.ts'
 import { BrokerInputs } from './broker-inputs.ts'
 import { brokerPlaceholders } from './commands.ts'
 import { Feed } from './feed.ts'
-import type { Program } from './instance.ts'
+import type { AppProgram } from './instance.ts'
 
 const READ_EVERY_MS = { ofBroker: 250, ofCommand: 500 }
 
@@ -29,7 +29,7 @@ export async function prepareTest(app: App, support: ServiceSupport, hosts: read
   const { scenario, made, signal } = app
   const broker = await support.connect(hosts, scenario.from ?? '', scenario.to)
   app.follow(() => broker)
-  const program: Program = {
+  const program: AppProgram = {
     command: scenario.app ?? '',
     addresses: broker.addresses,
     placeholders: (all, i) => brokerPlaceholders(support, [...all.slice(i), ...all.slice(0, i)]),

@@ -25,12 +25,12 @@ const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
   'kill-before-commit': 'commits',
 }
 
-export type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
+type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
 
 /** Waits until the service works again after the step with this index. */
 export type AwaitRecovery = (step: number, signal: AbortSignal) => Promise<Recovery>
 
-export class Steps implements ServiceSteps {
+export class StepRunner implements ServiceSteps {
   readonly tried: Step[] = []
   readonly warnings: string[] = []
   /** Why the service does not work, once that is so. */

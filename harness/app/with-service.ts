@@ -12,7 +12,7 @@ import { conclusionOf, type Tested } from './conclusion.ts'
 import { endService } from './ending.ts'
 import { type LastSteps, Load } from './load.ts'
 import { prepareTest, type ServiceTest } from './service-test.ts'
-import { type AwaitRecovery, Steps } from './steps.ts'
+import { type AwaitRecovery, StepRunner } from './steps.ts'
 import { awaitRecovery } from './waits.ts'
 
 /** Stopping the returned cluster ends the service too. If this rejects, nothing of the service is left. */
@@ -37,7 +37,7 @@ export async function withService(
       open: () => load.client,
       stop: () => stop().finally(() => brokers.stop()),
     }
-    const steps = new Steps(app, support, cluster, blamingSteps(service))
+    const steps = new StepRunner(app, support, cluster, blamingSteps(service))
     return { cluster, run: runWith(run, { service, calm, load, steps }) }
   } catch (error) {
     await stop()

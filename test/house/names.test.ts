@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { sourceFiles } from '../support/source-files.ts'
 
 /** Rename one of the two declarations rather than add a name here. */
-const DECLARED_TWICE = ['Closing', 'Input', 'Program', 'ServiceWatch', 'Step', 'Steps']
+const DECLARED_TWICE = ['Closing', 'ServiceWatch']
 
 /** These are packages of their own, whose names are public. */
 const PACKAGES = /^checkers\/(porcupine|isolation)-ts\//

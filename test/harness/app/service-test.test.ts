@@ -9,7 +9,7 @@ import { endService } from '../../../harness/app/ending.ts'
 import { Feed } from '../../../harness/app/feed.ts'
 import { Gate } from '../../../harness/app/gate.ts'
 import { IDS } from '../../../harness/app/ids.ts'
-import { Steps } from '../../../harness/app/steps.ts'
+import { StepRunner } from '../../../harness/app/steps.ts'
 import { awaitNewResults, awaitRecovery } from '../../../harness/app/waits.ts'
 import { sleep } from '../../../harness/contracts/until.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
@@ -142,7 +142,7 @@ it.each([
 ])('the conclusion has the right doubts if %s', async (_, isConfirmed, recovery, codes) => {
   skipWaits()
   const service = fed()
-  const steps = new Steps(service.app, { victims: 'all' }, {}, async () => recovery)
+  const steps = new StepRunner(service.app, { victims: 'all' }, {}, async () => recovery)
   await steps.run(['kill-brokers'], { act: async () => isConfirmed, nowNs: () => 0, over: service.signal })
   const calm = { inputs: 40, handled: 40, resultsEach: 1 }
   const { causes } = conclusionOf({ service, steps, calm, load: { afterId: 0 } }, new HistoryBuilder().finish())
