@@ -1,5 +1,6 @@
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BACKGROUND_TESTS, BACKGROUND_TIMEOUT_MS } from './test/support/background-tests.ts'
+import { LongFirst } from './test/support/long-first.ts'
 import { unitProjects } from './test/support/unit-projects.ts'
 import {
   BUILT_IMAGES,
@@ -16,6 +17,7 @@ import {
 const config: ViteUserConfig = defineConfig({
   test: {
     reporters: ['default', './test/support/plain-line-reporter.ts'],
+    sequence: { sequencer: LongFirst },
     projects: [
       {
         ...FROM_SOURCE,

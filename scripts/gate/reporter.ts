@@ -3,8 +3,16 @@ import { relative } from 'node:path'
 import type { Reporter, SerializedError, TestModule, Vitest } from 'vitest/node'
 import { skippedText, type Tally, tallyOf } from '../../test/support/plain-line-reporter.ts'
 
+export type FileResult = {
+  readonly name: string
+  readonly tally: Tally
+  readonly timeMs: number
+  /** A test that is skipped without a reason does not apply at all, so it lacks nothing. */
+  readonly lacksPrerequisite: boolean
+}
+
 export type Message =
-  | { readonly type: 'file'; readonly name: string; readonly tally: Tally; readonly timeMs: number }
+  | ({ readonly type: 'file' } & FileResult)
   | { readonly type: 'image'; readonly name: string; readonly timeMs: number }
   /** An error was thrown outside of any test. `name` is the file that was running, if vitest knows it. */
   | { readonly type: 'error'; readonly name: string | undefined }
@@ -33,7 +41,8 @@ export default class GateReporter implements Reporter {
     if ([...module.children.allTests('pending')].length > 0) return
     const { setupDuration, collectDuration, duration } = module.diagnostic()
     const timeMs = setupDuration + collectDuration + duration
-    await send({ type: 'file', name: module.relativeModuleId, tally: tallyOf([module], []), timeMs })
+    const lacksPrerequisite = skippedText([module]) !== ''
+    await send({ type: 'file', name: module.relativeModuleId, tally: tallyOf([module], []), timeMs, lacksPrerequisite })
   }
 
   async onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): Promise<void> {

@@ -6,7 +6,7 @@ import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync 
 import { join } from 'node:path'
 import { readTree, type Tree } from './tree.ts'
 
-/** A file counts as skipped if one of its tests was, so it runs again when the machine may have what was missing. */
+/** A file counts as skipped if one of its tests lacked a prerequisite, so it runs again when the machine may have that. */
 export type State = 'passed' | 'failed' | 'skipped'
 
 const KEPT_TREES = 20

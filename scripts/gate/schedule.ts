@@ -11,7 +11,7 @@ export type Work = { readonly checks: readonly string[]; readonly files: readonl
 export const CHECKS: readonly string[] = ['check:types', 'check:lint', 'check:unused']
 
 /** The container tests need these images besides the default ones. They would build them too, but beside a running cluster. */
-const FURTHER_IMAGES = ['disk', 'eventbridge', 'etcd:3.5.16', 'etcd:3.5.2', 'etcd:3.7.4', 'zookeeper:3.9.3']
+const FURTHER_IMAGES = ['disk', 'etcd:3.5.16', 'etcd:3.5.2', 'etcd:3.7.4', 'zookeeper:3.9.3']
 
 const TIERS = ['house', 'images', 'quick', 'slow', 'slow-background', 'real-runs', 'containers'] as const
 type Tier = (typeof TIERS)[number]

@@ -1,5 +1,6 @@
 /** Prints and stores each result as it arrives, and writes the summary at the end of the gate. */
 import { type Tally, tallyLine } from '../../test/support/plain-line-reporter.ts'
+import type { FileResult } from './reporter.ts'
 import type { Results, State } from './results.ts'
 
 type Timed = { readonly name: string; readonly timeMs: number }
@@ -23,16 +24,16 @@ export class Scoreboard {
   }
 
   /** Adds to the counts of a check or a test file. An error outside of its tests may come before or after their counts. */
-  count(name: string, more: Tally): State {
-    const { passed, failed, skipped } = sum([this.#tallies.get(name) ?? NO_TESTS, more])
-    this.#tallies.set(name, { passed, failed, skipped })
-    const state = failed > 0 ? 'failed' : skipped > 0 ? 'skipped' : 'passed'
+  count(name: string, more: Tally, withoutFailure: State = 'passed'): State {
+    const tally = sum([this.#tallies.get(name) ?? NO_TESTS, more])
+    this.#tallies.set(name, tally)
+    const state = tally.failed > 0 ? 'failed' : withoutFailure
     this.#results.add(name, state)
     return state
   }
 
-  file(name: string, tally: Tally, timeMs: number): void {
-    const state = this.count(name, tally)
+  file({ name, tally, timeMs, lacksPrerequisite }: FileResult): void {
+    const state = this.count(name, tally, lacksPrerequisite ? 'skipped' : 'passed')
     this.#files.push({ name, timeMs })
     this.#print(timeLine({ name: state === 'passed' ? name : `${name} (${state})`, timeMs }))
   }

@@ -69,7 +69,7 @@ export class Steps {
   }
 
   #take(message: Message, title: string): void {
-    if (message.type === 'file') this.#board.file(message.name, message.tally, message.timeMs)
+    if (message.type === 'file') this.#board.file(message)
     else if (message.type === 'image') this.#board.image(message.name, message.timeMs)
     else if (message.type === 'error') this.#board.count(message.name ?? title, ONE_FAILURE)
     else this.#board.skipped(message.text)

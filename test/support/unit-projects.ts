@@ -54,8 +54,7 @@ function mocksModules(path: string): boolean {
 
 const common = {
   maxWorkers: MAX_WORKERS,
-  // The workers, and the processes that they start, share the compile cache of the command `ordeal`.
-  env: { ...NO_IMAGES, NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/ordeal') },
+  env: NO_IMAGES,
   // test/checkers/support/planted.ts loads its copies of porcupine-ts as vm modules.
   execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
 }

@@ -1,5 +1,6 @@
 /** Settings that vitest.config.ts and unit-projects.ts have in common. */
 import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
 import type { ViteUserConfig } from 'vitest/config'
 
 type Variables = { readonly [name: string]: string }
@@ -9,16 +10,23 @@ type Variables = { readonly [name: string]: string }
 const resolve = { conditions: ['ordeal-source', 'node', 'module', 'default'] }
 export const FROM_SOURCE: ViteUserConfig = { resolve, ssr: { resolve } }
 
-/** Printed commands then begin with `ordeal`, however it is installed on this machine. */
-const PLAIN_COMMANDS: Variables = { ORDEAL_COMMAND: 'ordeal' }
+const COMMON: Variables = {
+  // Printed commands then begin with `ordeal`, however it is installed on this machine.
+  ORDEAL_COMMAND: 'ordeal',
+  ORDEAL_REGISTRY_MIRROR: '',
+  // The workers, and the processes that they start, share the compile cache of the command `ordeal`.
+  NODE_COMPILE_CACHE: join(import.meta.dirname, '../../node_modules/.cache/ordeal'),
+  // The image of etcd is built with this flag. Without it, Go would compile its standard library again for the examples.
+  GOFLAGS: `${process.env['GOFLAGS'] ?? ''} -trimpath`.trim(),
+}
 
 /**
  * Apart from the real runs, no test and none of its child processes may ask a registry, or use a vendor's image that
  * happens to be in the engine. The tests of pulling name a registry of their own. Only the container tests may build what
  * they lack.
  */
-export const NO_IMAGES: Variables = { ...PLAIN_COMMANDS, ORDEAL_GET_IMAGES: 'never', ORDEAL_REGISTRY_MIRROR: '' }
-export const BUILT_IMAGES: Variables = { ...PLAIN_COMMANDS, ORDEAL_GET_IMAGES: 'build', ORDEAL_REGISTRY_MIRROR: '' }
+export const NO_IMAGES: Variables = { ...COMMON, ORDEAL_GET_IMAGES: 'never' }
+export const BUILT_IMAGES: Variables = { ...COMMON, ORDEAL_GET_IMAGES: 'build' }
 
 export const CONTAINER_TESTS = 'test/containers/**/*.test.ts'
 export const SLOW_TESTS = 'test/**/*.slow.test.ts'

@@ -70,7 +70,7 @@ async function timelineOf(page: string) {
   return { ...unpacked, said, faults: data.bands.map(({ fromNs, toNs }) => [at(fromNs), at(toNs)]) }
 }
 
-describe('the page of ordeal check --report', { timeout: 60_000 }, () => {
+describe('the page of ordeal check --report', () => {
   it.each(Object.keys(FORMATS))(
     'draws a stale read by its lines, with the fault of the nemesis: %s',
     async (format) => {

@@ -81,13 +81,14 @@ describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
     expect(output).toMatch(/\nThe slowest test files.*\n( +\d+\.\d s {2}[\w-]+\.test\.js\n){7}\n/)
   })
 
-  it('repeats only what failed or was skipped, unless it is asked to run everything', async () => {
+  it('repeats only what failed or lacked a prerequisite, unless it is asked to run everything', async () => {
     const { gate, plant, mend } = projectWith('quick', 'house', 'slow')
     plant('house', "throw new Error('planted')")
     plant('slow', "skip('a tool is missing')")
+    plant('quick', 'skip()')
     plant('check:lint')
     const first = await gate()
-    expect([first.exitCode, first.last]).toEqual([1, '1 passed, 2 failed, 1 skipped'])
+    expect([first.exitCode, first.last]).toEqual([1, '0 passed, 2 failed, 2 skipped'])
     expect(first.output).toMatch(
       /Error: planted.*because a tool is missing.*Failed:\n {2}check:lint\n {2}house.test.js/s,
     )
