@@ -7,16 +7,18 @@ import type { ServiceTest } from './service-test.ts'
 import { awaitQuiet } from './waits.ts'
 
 const READ_MS = 90_000
-const RETRIES = { tries: 5, everyMs: 2_000 }
+/** A broker that the last step has killed may need this long until its replicas are in sync. */
+const RETRIES = { withinMs: 60_000, everyMs: 2_000 }
 
 /** The inputs after `afterId` are owed a result. A service that does not work may still have them in an outbox. */
 export async function endService(service: ServiceTest, afterId: number, works: boolean): Promise<Leftovers> {
   const { app, feed, forbidsDuplicates, signal } = service
   const { instances } = app
-  const isIdle =
-    works && (await awaitQuiet(service, () => !forbidsDuplicates && feed.ledger.missingBetween(afterId).length === 0))
+  // If every input has its result and may have more, nothing that the brokers still have could change the verdict.
+  const isDecided = () => !forbidsDuplicates && feed.ledger.missingBetween(afterId).length === 0
+  const isIdle = works && (await awaitQuiet(service, isDecided))
   await Promise.all(instances.map((each) => (works ? each.shutDown() : each.kill())))
-  const left = await readLeftovers(service)
+  const left = await readLeftovers(service, works && !isDecided() ? RETRIES.withinMs : 0)
   // The results are read last, so an input that the broker has given up cannot have its result afterwards.
   const endedMs = performance.now()
   const isRead = works && (await until({ withinMs: READ_MS, signal }, () => feed.completeMs > endedMs))
@@ -25,15 +27,15 @@ export async function endService(service: ServiceTest, afterId: number, works: b
     !isIdle && 'the service did not become idle',
     instances.some(({ connections }) => connections > 0) &&
       'the service was still connected after its command had ended',
-    typeof left === 'string' && `ordeal could not read what the brokers still have (${left})`,
+    typeof left === 'string' && !isDecided() && `ordeal could not read what the brokers still have (${left})`,
     !isRead && `the results could not be read to their end (${feed.readProblem ?? 'a transaction may still be open'})`,
   ].filter((why) => why !== false)
   return { unsettled, places: typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service)) }
 }
 
-async function readLeftovers({ broker, signal }: ServiceTest): Promise<readonly Leftover[] | string> {
+async function readLeftovers({ broker, signal }: ServiceTest, withinMs: number): Promise<readonly Leftover[] | string> {
   let problem = ''
-  const left = await until({ ...RETRIES, signal }, () =>
+  const left = await until({ ...RETRIES, withinMs, signal }, () =>
     broker.leftovers().catch((error): undefined => {
       problem = messageOf(error)
     }),

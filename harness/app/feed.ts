@@ -38,7 +38,7 @@ export class Feed {
   keepsSpare = false
   /** The first input of the partition that was kept empty. */
   firstOfSpare: number | undefined
-  /** The feed sends one input at a time, unless this says that the caller will `take` and `send` them. */
+  /** If this is set, the caller takes and sends the due inputs. Otherwise the feed sends them, one at a time. */
   isTakenOver = false
   /** Why the last send failed, and why the last read of the results did. */
   sendProblem: string | undefined
@@ -110,6 +110,12 @@ export class Feed {
     }
   }
 
+  /** Sends nothing more, not even the rest of a backlog. */
+  stop(): void {
+    this.rate = 0
+    this.#due.length = 0
+  }
+
   /** Returns the id of an input that is due, which the caller must then send. */
   take(): number | undefined {
     return this.#due.shift()
@@ -127,7 +133,9 @@ export class Feed {
 
   /** Lets many inputs be sent without pauses, and returns whether any was accepted. A slow application gets fewer. */
   async sendBacklog(): Promise<boolean> {
-    const count = Math.min(BACKLOG_MAX, WAITING_MIN + this.ledger.recentlyHandled)
+    // The application's pace is known only while the results are followed.
+    const handled = this.#followsResults ? this.ledger.recentlyHandled : Infinity
+    const count = Math.min(BACKLOG_MAX, WAITING_MIN + handled)
     const ids: number[] = []
     while (ids.length < count) ids.push(await this.#prepare())
     return this.#deliver(ids)

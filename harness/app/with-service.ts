@@ -61,10 +61,12 @@ function blamingSteps(service: ServiceTest): AwaitRecovery {
 function clusterWith({ saveRaftLogs: _, ...brokers }: AsyncCluster, service: ServiceTest): AsyncCluster {
   const { app, broker, feed } = service
   const names = brokers.probe?.nodes.map(({ name }) => name) ?? brokers.nodes
+  // The partition stays the same when the spare one opens, since a change would look like an election.
+  const [partition = 0] = feed.partitions
   return {
     ...app.addedTo(brokers),
     lost: app.signal,
-    leader: async () => names[(await broker.leaderOf(feed.partitions[0] ?? 0).catch(() => undefined)) ?? -1],
+    leader: async () => names[(await broker.leaderOf(partition).catch(() => undefined)) ?? -1],
   }
 }
 

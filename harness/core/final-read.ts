@@ -2,7 +2,7 @@
  * Decides what the user's `finalRead` lists beside a recorded consumer. A list of results must have every received
  * message. A list of what the broker still has only tells late messages from lost ones.
  */
-import type { Topic } from './deliveries.ts'
+import type { Seen, Topic } from './deliveries.ts'
 import type { FinalReadOf } from './own-code.ts'
 
 /** Returns undefined if neither the test nor the broker's facts say it. */
@@ -11,6 +11,9 @@ export function finalReadOf(topic: Topic): FinalReadOf | undefined {
   // Without a consumer, a list of either kind takes the place of `received()`.
   if (!rules.consumer || !rules.hasOwnRead) return 'broker'
   if (rules.finalReadOf !== undefined) return rules.finalReadOf
+  // An earlier read may have shown missing results, which a last read that fails must not erase.
+  const wasFound = ({ id }: Seen) => topic.found.has(id)
+  if (read?.value === undefined && received.some(wasFound) && !received.every(wasFound)) return undefined
   const listed = new Set(read?.value)
   // An empty queue is the usual end of a correct test, so such a list only gets a warning.
   return received.some(({ id }) => listed.has(id)) ? byBrokersFacts(topic) : 'broker'

@@ -30,7 +30,7 @@ describeWithEngine('a service on a real broker', () => {
     expect(record).toMatchObject({ verdict: 'invalid', reasons: [], app })
   })
 
-  it("loses a message under during('service-steps') if it starts at the latest offset", async () => {
+  it("loses messages under during('service-steps') if it starts at the latest offset", async () => {
     await using kafka = await cluster('kafka', { nodes: 1, out: temporaryFolder(), onMessage() {} })
     await Promise.all([kafka.createTopic('orders', { partitions: 2 }), kafka.createTopic('invoices')])
     const client = new kafkajs.Kafka({ brokers: kafka.brokers, logLevel: 0 })
@@ -45,7 +45,9 @@ describeWithEngine('a service on a real broker', () => {
     const send = (id) => producer.send({ topic: 'orders', messages: [{ key: id, value: id }] })
     kafka.messages('orders', { send, finalRead: () => invoices })
     await kafka.during('service-steps:shutdown')
-    await expect(kafka.check({ within: '2s' })).rejects.toThrow(/1 of \d+ acknowledged messages of 'orders' was lost/)
+    const { message } = await kafka.check({ within: '2s' }).catch((error) => error)
+    expect(message).toMatch(/acknowledged messages of 'orders' (was|were) lost/)
+    expect(message).not.toContain('No partition of')
     await consumer.disconnect()
   })
 })

@@ -95,6 +95,38 @@ it.each([
 })
 
 it.each([
+  ['a result is missing, and the brokers answer after 30 s', false, 30_000, null],
+  ['a result is missing, and the brokers never answer', false, Infinity, expect.stringContaining('not in sync')],
+  ['no result is missing, and the brokers never answer', true, Infinity, null],
+])('the end waits for the brokers only as long as it needs them: %s', async (_, handles, afterMs, unsettled) => {
+  skipWaits()
+  const service = fed({ handles: () => handles })
+  await sleep(1_000)
+  service.feed.stop()
+  const answersMs = performance.now() + afterMs
+  service.broker.leftovers = async () => (performance.now() < answersMs ? Promise.reject(new Error('not in sync')) : [])
+  expect(await endService(service, 0, true)).toMatchObject({ unsettled })
+})
+
+it('a feed that does not follow its results sends a whole backlog, but none of it after its stop', async () => {
+  skipWaits()
+  const ending = new AbortController()
+  onTestFinished(() => ending.abort())
+  const feed = new Feed({ send: (value) => sleep(100).then(() => ({ type: 'ok', value })) }, ending.signal)
+  feed.rate = 0.001
+  feed.run().catch(() => {})
+  await sleep(1_000)
+  await feed.sendBacklog()
+  expect(feed.ledger.inputs.size).toBe(101)
+  feed.sendBacklog().catch(() => {})
+  await sleep(1_000)
+  feed.stop()
+  const sent = feed.ledger.inputs.size
+  await sleep(1_000)
+  expect(feed.ledger.inputs.size).toBe(sent)
+})
+
+it.each([
   ['both partitions work', () => true, 'came'],
   ['one partition works and the other is stuck', (partition) => partition === 1, 'stood still'],
 ])('the wait for new results ends rightly if %s', async (_, handles, outcome) => {
